@@ -1,6 +1,6 @@
 """Builds the one package `ionian` from six folders; ARCHITECTURE.md explains it.
 
-`IONIAN_COMPILE=1 pip install .` also compiles the Raft core (docs/raft-core.md).
+`IONIAN_COMPILE=1 pip install .` also compiles the Raft core (docs/how-to/embed-the-raft-core.md).
 """
 
 import os

@@ -1,6 +1,6 @@
 """Measures the speed of Ionian and of its peers.
 
-With `--write`, these programs replace their sections of docs/performance.md:
+With `--write`, these programs replace their sections of docs/reference/performance.md:
 
 - `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
 - `commands.py`: checks and proofs, from start to exit.
@@ -20,7 +20,7 @@ Targets and comparisons with an earlier release are only printed:
 
 Also in this folder:
 
-- `latency.py`: the output in docs/simulate-a-cluster.md.
+- `latency.py`: the output in docs/how-to/simulate-a-cluster.md.
 - `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
 - `inference/`: specs for `prove --suggest`.
 - `paxos_states.py`: counts the states of Paxos without a search.

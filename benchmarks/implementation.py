@@ -1,6 +1,6 @@
 """`python -m benchmarks.implementation [--quick | --write]`: measure the implementation.
 
-`--write` updates docs/performance.md.
+`--write` updates docs/reference/performance.md.
 
 `cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler.
 """

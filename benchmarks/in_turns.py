@@ -35,9 +35,9 @@ _CORE_TURNS = 60
 _FIRST_FAILURE = """
 import gc, sys, time
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
-import tests.conformance.planted
-tests.conformance.planted.__path__ = [{planted!r}]  # both releases get the same mutants
-from tests.conformance.planted.mutants import with_rare_ones
+import tests.conformance.mutants
+tests.conformance.mutants.__path__ = [{planted!r}]  # both releases get the same mutants
+from tests.conformance.mutants.catalogue import with_rare_ones
 gc.set_threshold(100_000)
 for line in sys.stdin:
     mutant, began = with_rare_ones()[int(line)], time.process_time()
@@ -107,8 +107,8 @@ def refinement(checkout: Path, quick: bool) -> Iterator[str]:
 
 def mutants(checkout: Path, quick: bool) -> Iterator[str]:
     """The processor time to the first failing run, for each mutant."""
-    program = _FIRST_FAILURE.format(planted=str(ROOT / "tests" / "conformance" / "planted"))
-    listed = import_module("tests.conformance.planted.mutants").with_rare_ones()
+    program = _FIRST_FAILURE.format(planted=str(ROOT / "tests" / "conformance" / "mutants"))
+    listed = import_module("tests.conformance.mutants.catalogue").with_rare_ones()
     with Worker(ROOT, program) as ours, Worker(checkout, program) as theirs:
         for number, mutant in enumerate(listed[:1] if quick else listed):
             yield f"{mutant.name}: {_compared(ours.ask(number), theirs.ask(number))}"

@@ -1,6 +1,6 @@
 """What the benchmarks share.
 
-They run programs, describe the machine, and write their sections of docs/performance.md.
+They run programs, describe the machine, and write their sections of docs/reference/performance.md.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ from typing import Any, TypeAlias
 from benchmarks.machines import with_named_machines
 
 ROOT = Path(__file__).parents[1]
-PERFORMANCE = ROOT / "docs" / "performance.md"
+PERFORMANCE = ROOT / "docs" / "reference" / "performance.md"
 LOAD = os.getloadavg()[0]
 """The average number of runnable programs in the minute before the first measurement."""
 _QUIET_LOAD = 0.5

@@ -9,12 +9,12 @@ installed command needs it.
 `campaign.py` goes through the seeds. Three folders do its three jobs, for any protocol:
 
 - `scenarios/` makes runs: random and scripted ones.
-- `judges/` judges each event by the spec, and each cluster by whether it serves its clients.
+- `oracles/` judges each event by the spec, and each cluster by whether it serves its clients.
 - `counterexamples/` shortens a run that fails, and says why it fails.
 
 `raft/`, `paxos/` and `multi_paxos/` have what is special to a protocol, above all its mapping.
 `code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.
-`against/` checks a refactor against a git revision.
+`refactor_check/` checks a refactor against a git revision.
 `own_raft/` runs a user's Raft.
 """
 

@@ -12,11 +12,11 @@ from typing import Final, TypeVar
 
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.checker import CHECK_OFF
-from ionian.conformance.judges.safety import MONITORED, NOT_SEEN
-from ionian.conformance.judges.sampling import FAILED, HELD
-from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
+from ionian.conformance.oracles.checker import CHECK_OFF
+from ionian.conformance.oracles.invariant_sampling import FAILED, HELD
+from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS
 from ionian.conformance.raft.scenarios import RUNS as RAFT

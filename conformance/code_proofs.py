@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.proving.obligations import (
 from ionian.model_check.symbolic.proving.prover import unfit
 from ionian.model_check.symbolic.proving.replays import replay
 from ionian.model_check.symbolic.proving.results import CodeProof
-from ionian.model_check.symbolic.values.shares import rank_of
+from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language import IonianError
 
@@ -45,7 +45,7 @@ def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
     import_module(f"ionian.impl.{name}")  # an error in the code is not one of the proof
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
-            changing = import_module("ionian.proofs.code.raft.members.obligations")
+            changing = import_module("ionian.proofs.code.raft.membership.obligations")
             found: Subject = changing.subject(nodes) if members else changing.whole()
         else:
             found = import_module(f"ionian.proofs.code.{name}.obligations").subject(nodes)

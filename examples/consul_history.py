@@ -1,7 +1,7 @@
 """Run three Consul servers, kill or pause the leader, and record what clients see.
 
 It needs `consul` on the PATH. The servers have no access control, so it runs only in a network
-namespace that has nothing but loopback. docs/histories.md shows the commands.
+namespace that has nothing but loopback. docs/how-to/check-linearizability.md shows the commands.
 """
 
 import argparse
@@ -184,7 +184,9 @@ def main():
     parser.add_argument("--multiplier", type=int, default=1, help="Consul's own default is 5")
     arguments = parser.parse_args()
     if [name for _, name in socket.if_nameindex()] != ["lo"]:
-        parser.error("run this in a network namespace that has only loopback (docs/histories.md)")
+        parser.error(
+            "run this in a network namespace that has only loopback (docs/how-to/check-linearizability.md)"
+        )
     if shutil.which("consul") is None:
         parser.error("`consul` is not on the PATH; install it, for example from conda-forge")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit("Stopped."))

@@ -12,7 +12,7 @@ Also in this folder:
 - `host/`: a node with its disk and its state machine, driven by events.
 - `runtime/`: `Replica`, which runs a host of Raft on real disks and sockets.
 - `simulation/`: simulated clusters with faults and clients.
-- `progress_judge/`: what a cluster promises about progress, and its judge.
+- `liveness_oracle/`: what a cluster promises about progress, and its judge.
 - `latency/`: how long writes and reads take there.
 """
 

@@ -53,8 +53,8 @@ if TYPE_CHECKING:
     from ionian.impl.runtime.network.certificates import TLS as TLS
     from ionian.impl.runtime.network.discovery import discover as discover
     from ionian.impl.runtime.replica.blocking import BlockingReplica as BlockingReplica
+    from ionian.impl.runtime.replica.offline.salvaging import salvage as salvage
     from ionian.impl.runtime.replica.replica import Replica as Replica
-    from ionian.impl.runtime.replica.salvaging import salvage as salvage
     from ionian.impl.runtime.replica.status import Status as Status
     from ionian.impl.runtime.roster import Lease as Lease
     from ionian.impl.runtime.testing.simulated import assert_replicates as assert_replicates
@@ -65,24 +65,24 @@ if TYPE_CHECKING:
     from ionian.model_check.shared.running.trace import Trace as Trace
     from ionian.model_check.simulation.simulate import Simulation as Simulation
     from ionian.model_check.simulation.simulate import simulate as simulate
-    from ionian.report.own_raft import assert_conforms as assert_conforms
-    from ionian.report.proving import ProofResult as ProofResult
-    from ionian.report.proving import assert_progress as assert_progress
-    from ionian.report.proving import assert_proved as assert_proved
-    from ionian.report.proving import prove as prove
-    from ionian.report.proving import prove_impl as prove_impl
-    from ionian.report.testing import assert_holds as assert_holds
+    from ionian.report.assertions.own_raft import assert_conforms as assert_conforms
+    from ionian.report.assertions.proofs import ProofResult as ProofResult
+    from ionian.report.assertions.proofs import assert_progress as assert_progress
+    from ionian.report.assertions.proofs import assert_proved as assert_proved
+    from ionian.report.assertions.proofs import prove as prove
+    from ionian.report.assertions.proofs import prove_impl as prove_impl
+    from ionian.report.assertions.specs import assert_holds as assert_holds
     from ionian.spec.language import *  # noqa: F403  # everything that a protocol needs
 
 _finder.install()  # `ionian.pth` looks for this name
 
 _PLACES = {
-    "assert_holds": "ionian.report.testing",
-    "ProofResult": "ionian.report.proving",
-    "assert_progress": "ionian.report.proving",
-    "assert_proved": "ionian.report.proving",
-    "prove": "ionian.report.proving",
-    "prove_impl": "ionian.report.proving",
+    "assert_holds": "ionian.report.assertions.specs",
+    "ProofResult": "ionian.report.assertions.proofs",
+    "assert_progress": "ionian.report.assertions.proofs",
+    "assert_proved": "ionian.report.assertions.proofs",
+    "prove": "ionian.report.assertions.proofs",
+    "prove_impl": "ionian.report.assertions.proofs",
     "Trace": "ionian.model_check.shared.running.trace",
     "Result": "ionian.model_check.explore.confirm.result",
     "check": "ionian.model_check.checking.check",
@@ -116,7 +116,7 @@ _RUNTIME = {
     "BlockingClient": "ionian.impl.runtime.client.blocking",
     "BlockingReplica": "ionian.impl.runtime.replica.blocking",
     "Replica": "ionian.impl.runtime.replica.replica",
-    "salvage": "ionian.impl.runtime.replica.salvaging",
+    "salvage": "ionian.impl.runtime.replica.offline.salvaging",
     "Status": "ionian.impl.runtime.replica.status",
     "assert_replicates": "ionian.impl.runtime.testing.simulated",
 }
@@ -126,7 +126,7 @@ and a spec's `import *` leaves them out.
 
 _OWN_RAFT = {
     "AsyncNode": "ionian.conformance.own_raft.harness.node",
-    "assert_conforms": "ionian.report.own_raft",
+    "assert_conforms": "ionian.report.assertions.own_raft",
 }
 """A spec's `import *` leaves these out, too."""
 

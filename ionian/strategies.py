@@ -17,13 +17,18 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, SIZES
-from ionian.conformance.judges.ending import World
-from ionian.conformance.raft.storage_runs import WritableStorage, state
-from ionian.conformance.scenarios.actions import Player
+from ionian.conformance.oracles.liveness import World
+from ionian.conformance.raft.storage_tests.random_writes import WritableStorage, state
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.generator import Focus, Schedule, draw_action, weights_of
 from ionian.conformance.scenarios.limits import limits_restored
-from ionian.conformance.scenarios.situations import settle
+from ionian.conformance.scenarios.random_runs.actions import Player
+from ionian.conformance.scenarios.random_runs.generator import (
+    Focus,
+    Schedule,
+    draw_action,
+    weights_of,
+)
+from ionian.conformance.scenarios.random_runs.situations import settle
 from ionian.impl.host import Host
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.host.host import CommandLog, StateMachine

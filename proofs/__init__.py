@@ -11,7 +11,7 @@ them. The safety properties follow. How the solver is used stands in `model_chec
 
 A proof's ledger records which lemmas each obligation uses. `ionian prove` uses it only to decide
 what to try first: every obligation is discharged again in every run.
-`python -m ionian.generate.ledger raft` writes it anew, with as few lemmas as possible. It also
+`python -m ionian.generate.proof_hints raft` writes it anew, with as few lemmas as possible. It also
 writes, for each lemma that is needed, a step that goes wrong without it.
 """
 

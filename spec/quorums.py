@@ -8,9 +8,9 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable
 
-from ionian.spec.language.context import QuorumSystem
-from ionian.spec.language.counted_quorums import majorities, of_size
+from ionian.spec.language.declarations.counted_quorums import majorities, of_size
 from ionian.spec.language.errors import ScopeError
+from ionian.spec.language.values.context import QuorumSystem
 
 __all__ = ["explicit", "majorities", "of_size", "symmetric", "weighted"]
 

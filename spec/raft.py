@@ -4,7 +4,7 @@ Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Exte
 (2014); sections and figures below are those of this paper. Messages form grow-only sets: any of
 them may be delivered any number of times, in any order, or never. A step is one event at one node,
 handled to its end as Figure 2 says. Where the paper leaves room, or this text takes some,
-`docs/specs.md` says so.
+`docs/reference/specs.md` says so.
 """
 
 from __future__ import annotations

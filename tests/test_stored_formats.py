@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.cli.protocols import read_trace
-from ionian.model_check.prove import ledger
+from ionian.cli.shared.protocols import read_trace
+from ionian.model_check.prove.hints import proof_hints as ledger
 from ionian.proofs.paxos.voting.proof import VotingProof
 
 STORED = Path(__file__).parent / "data" / "stored" / "b66f991"

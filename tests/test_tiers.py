@@ -1,11 +1,15 @@
 """The tests bear a refactor of a core."""
 
-from tests.conformance.planted.quoting import requoted
+from tests.conformance.mutants.quoting import requoted
 from tests.tiers import ROOT, knows_the_inside, looks_inside, may_depend_on_the_inside
 
 
 def test_tests_that_plant_mistakes_are_not_in_the_first_tier():
-    for name in ("../proofs/code/test_mistakes", "against/test_behaviour", "planted/test_mutants"):
+    for name in (
+        "../proofs/code/test_injected_bugs",
+        "refactor_check/test_behaviour",
+        "mutants/test_mutants",
+    ):
         assert knows_the_inside(ROOT / f"tests/conformance/{name}.py")
     safety = ROOT / "tests/impl/paxos/test_safety.py"
     assert may_depend_on_the_inside(safety, patches=True)

@@ -17,12 +17,12 @@ import pytest
 ROOT = Path(__file__).parents[1]
 
 _INSIDERS = (
-    "tests/conformance/planted/planting.py",
-    "tests/conformance/planted/quoting.py",
+    "tests/conformance/mutants/injection.py",
+    "tests/conformance/mutants/quoting.py",
     "tests/conformance/paxos/test_paxos.py",
-    "tests/conformance/raft/test_comparison.py",
+    "tests/conformance/raft/refinement/test_comparison.py",
     "tests/benchmarks/test_mutation.py",
-    "tests/ionian/cli/test_prove_impl.py",
+    "tests/ionian/cli/proofs/test_prove_impl.py",
     "tests/ionian/shipped_proofs/test_rule_cards.py",
 )
 _CORE = r"(?:raft|paxos|multi_paxos)\b"

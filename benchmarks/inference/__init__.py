@@ -4,5 +4,5 @@
 - `protocols/`: twelve protocols that papers on invariant inference use (SWISS, IC3PO, DuoAI),
   written anew. The list was fixed before the search existed.
 
-`tests/model_check/infer/test_inference.py` runs them.
+`tests/model_check/infer_lemmas/test_inference.py` runs them.
 """

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
-from ionian.conformance.judges.describe import name_nodes
-from ionian.conformance.judges.violation import NOT_SENT, RefinementViolation
+from ionian.conformance.oracles.describe import name_nodes
+from ionian.conformance.oracles.violation import NOT_SENT, RefinementViolation
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.traces.reasons import rule_of
 from ionian.spec.abstract.voting import Ballot

@@ -23,7 +23,7 @@ from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
 from ionian.conformance.scenarios.limits import limits_restored
-from ionian.conformance.scenarios.play import Move, Play
+from ionian.conformance.scenarios.replay import Move, Play
 
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""

@@ -21,14 +21,14 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.counterexamples.delta_debugging import shrink
 from ionian.conformance.counterexamples.repeat import WRITES, Repetition, Step, renamed
-from ionian.conformance.judges.ending import Stuck
-from ionian.conformance.judges.search import brief_searches
-from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.search import brief_searches
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.conformance.scenarios.play import Move, Play
-from ionian.conformance.scenarios.quorums import Weighted
+from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.replay import Move, Play
 from ionian.conformance.scenarios.runs import Runs
 
 _PATIENCE = 100

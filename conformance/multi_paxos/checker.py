@@ -10,7 +10,7 @@ checker demands more of a node:
 - *Commands are applied in the order of their slots, each once, none skipped*, and each is the one
   that was chosen. After a restart the state machine goes on where it is, or starts again.
 - *No command is chosen more often than it was sent.*
-- *A read covers everything that was chosen when it arrived* (`conformance/judges/reads.py`).
+- *A read covers everything that was chosen when it arrived* (`conformance/oracles/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
 - *Election timers and CheckQuorum keep their bounds* (`timers.py`).
 
@@ -25,12 +25,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
-from ionian.conformance.judges.checker import HUGE, Cells, WrongEvent
-from ionian.conformance.judges.reads import Reads
-from ionian.conformance.judges.violation import sent_before_written
 from ionian.conformance.multi_paxos.leases import Leases
 from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from ionian.conformance.multi_paxos.timers import ElectionTimer
+from ionian.conformance.oracles.checker import HUGE, Cells, WrongEvent
+from ionian.conformance.oracles.reads import Reads
+from ionian.conformance.oracles.violation import sent_before_written
 from ionian.conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from ionian.conformance.paxos.translation import Translation
 from ionian.impl.host import events

@@ -6,12 +6,12 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
-from ionian.conformance.judges.subject import RunSubject
 from ionian.conformance.multi_paxos.checker import Checker
+from ionian.conformance.oracles.liveness_adapter import RunSubject
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
+from ionian.impl.liveness_oracle.guarantee import Promise
 from ionian.impl.multi_paxos import ProposalRefused
-from ionian.impl.progress_judge.promise import Promise
 
 _ROOM = 1_000
 """Steady writes need so many open slots. They fill them while a leader waits for its lease."""

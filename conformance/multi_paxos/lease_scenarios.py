@@ -7,9 +7,9 @@ from typing import Any
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.multi_paxos.moves import ask, lead
-from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.contract import demand
+from ionian.conformance.scenarios.random_runs.situations import reboot, tell
 from ionian.conformance.scenarios.runs import with_settings
-from ionian.conformance.scenarios.situations import reboot, tell
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR

@@ -17,8 +17,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Protocol, TypeAlias
 
-from ionian.conformance.judges.checker import Cells, WrongEvent
-from ionian.conformance.judges.describe import describe_ballot
+from ionian.conformance.oracles.checker import Cells, WrongEvent
+from ionian.conformance.oracles.describe import describe_ballot
 from ionian.conformance.paxos.translation import Translation
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.multi_paxos import MemoryStorage, Ready, Vote, messages

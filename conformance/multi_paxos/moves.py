@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
-from ionian.conformance.scenarios.duties import demand
-from ionian.conformance.scenarios.situations import tell
+from ionian.conformance.scenarios.contract import demand
+from ionian.conformance.scenarios.random_runs.situations import tell
 
 MOST_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""

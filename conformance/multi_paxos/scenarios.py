@@ -9,15 +9,15 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.ending import World
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead
 from ionian.conformance.multi_paxos.timers import RESTARTS
-from ionian.conformance.scenarios.duties import DUTIES, demand, demand_backpressure
+from ionian.conformance.oracles.liveness import World
+from ionian.conformance.scenarios.contract import DUTIES, demand, demand_backpressure
 from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
+from ionian.conformance.scenarios.random_runs.situations import SITUATIONS, pass_time, reboot, tell
 from ionian.conformance.scenarios.runs import Runs, with_settings
-from ionian.conformance.scenarios.situations import SITUATIONS, pass_time, reboot, tell
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}

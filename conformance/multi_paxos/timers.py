@@ -1,7 +1,7 @@
 """When a node of Multi-Paxos may delay an election, must start one, and must step down.
 
 In the spec, a node may begin a ballot at any moment. These are the rules that Raft has
-(`conformance/raft/rules/timers.py`):
+(`conformance/raft/refinement/rules/timers.py`):
 
 - A timer restarts only for a leader or a candidate that no promise forbids, or with a new role.
   A follower stands after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a wrong
@@ -13,7 +13,7 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 
 from __future__ import annotations
 
-from ionian.conformance.judges.checker import WrongEvent
+from ionian.conformance.oracles.checker import WrongEvent
 from ionian.impl.host import events
 from ionian.impl.multi_paxos import Config, Node, Role, messages
 from ionian.impl.multi_paxos.contact import ROLL_CALL

@@ -14,12 +14,12 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 
-from ionian.conformance.judges.describe import describe_event
-from ionian.conformance.judges.safety import MONITORED, NodeFacts, Safety
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.safety import MONITORED, NodeFacts, Safety
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.applied import APPLIED, Applied
-from ionian.conformance.own_raft.following import FollowedNode
 from ionian.conformance.own_raft.host import Host
+from ionian.conformance.own_raft.steps import FollowedNode
 from ionian.conformance.own_raft.values import Moment
 from ionian.impl.host import events
 from ionian.model_check.traces.ionian.checker import TraceChecker

@@ -6,16 +6,16 @@ from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar
 
-from ionian.conformance.judges.describe import node_names
-from ionian.conformance.judges.ending import Stuck, World, draw_world
+from ionian.conformance.oracles.describe import node_names
+from ionian.conformance.oracles.liveness import Stuck, World, draw_world
 from ionian.conformance.own_raft.applied import refuse_rewritten
 from ionian.conformance.own_raft.checker import Checker
+from ionian.conformance.own_raft.cleanup import begin_run
 from ionian.conformance.own_raft.host import ConnectionChanged, Host
-from ionian.conformance.own_raft.lives import begin_run
+from ionian.conformance.own_raft.liveness_adapter import Flooded, OwnSubject
 from ionian.conformance.own_raft.loading import load
 from ionian.conformance.own_raft.node import ConnectedNode
 from ionian.conformance.own_raft.output import Transcript
-from ionian.conformance.own_raft.subject import Flooded, OwnSubject
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
 from ionian.model_check.traces.ionian.lines import Header
@@ -47,7 +47,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         settings: `make_node` names the function that makes a node: `module:function` or
             `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
             restarts does not hide all others. With `progress=True`, the judge of
-            `impl/progress_judge` takes the place of the milder one here.
+            `impl/liveness_oracle` takes the place of the milder one here.
     """
 
     protocol = "your-raft"

@@ -10,14 +10,14 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.own_raft.applied import APPLIED
+from ionian.conformance.own_raft.cleanup import one_run_at_a_time
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
-from ionian.conformance.own_raft.following import Entangled
-from ionian.conformance.own_raft.lives import one_run_at_a_time
 from ionian.conformance.own_raft.situations import SITUATIONS
+from ionian.conformance.own_raft.steps import Entangled
 from ionian.conformance.own_raft.values import described
 from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.outcome import Outcome
-from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.any_raft import AnyRaft

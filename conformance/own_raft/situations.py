@@ -6,8 +6,13 @@ Nobody can make their batches small, so these take many entries.
 from __future__ import annotations
 
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
-from ionian.conformance.scenarios import situations
-from ionian.conformance.scenarios.situations import elect_among, propose_many, reboot, rest
+from ionian.conformance.scenarios.random_runs import situations
+from ionian.conformance.scenarios.random_runs.situations import (
+    elect_among,
+    propose_many,
+    reboot,
+    rest,
+)
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""

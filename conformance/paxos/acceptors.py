@@ -36,7 +36,7 @@ from dataclasses import replace
 from itertools import islice
 from typing import Any, TypeAlias
 
-from ionian.conformance.judges.checker import (
+from ionian.conformance.oracles.checker import (
     Cells,
     RefinementChecker,
     Sent,
@@ -46,8 +46,8 @@ from ionian.conformance.judges.checker import (
     different_cells,
     key_of,
 )
-from ionian.conformance.judges.search import StepSearch
-from ionian.conformance.judges.violation import (
+from ionian.conformance.oracles.search import StepSearch
+from ionian.conformance.oracles.violation import (
     NO_MESSAGE,
     NOT_SENT,
     Difference,

@@ -12,8 +12,8 @@ from collections.abc import Mapping
 from contextlib import suppress
 from importlib import import_module
 
-from ionian.conformance.judges.checker import HUGE, WrongEvent
-from ionian.conformance.judges.sampling import Sampler
+from ionian.conformance.oracles.checker import HUGE, WrongEvent
+from ionian.conformance.oracles.invariant_sampling import Sampler
 from ionian.conformance.paxos.acceptors import PaxosChecker
 from ionian.conformance.paxos.mapping import CheckedNode, stored, translate
 from ionian.conformance.paxos.translation import Translation

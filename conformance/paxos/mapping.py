@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from typing import Any, Protocol, TypeAlias
 
-from ionian.conformance.judges.checker import Cells
+from ionian.conformance.oracles.checker import Cells
 from ionian.conformance.paxos.translation import Translation
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.host.paxos_host import PaxosNode, PaxosStorage

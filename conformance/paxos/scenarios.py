@@ -9,11 +9,11 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.ending import World
+from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
-from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.contract import demand
+from ionian.conformance.scenarios.random_runs.situations import answer, pass_time, reboot, rest
 from ionian.conformance.scenarios.runs import Runs, with_settings
-from ionian.conformance.scenarios.situations import answer, pass_time, reboot, rest
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Collection
 
-from ionian.conformance.judges.describe import describe_ballot
+from ionian.conformance.oracles.describe import describe_ballot
 from ionian.impl import paxos as impl
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot

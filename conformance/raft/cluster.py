@@ -8,17 +8,18 @@ from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
-from ionian.conformance.raft import asides, offers
-from ionian.conformance.raft.checker import Checker
 from ionian.conformance.raft.clocks import Clocks
-from ionian.conformance.raft.mapping import members_of
-from ionian.conformance.raft.subject import RaftSubject
+from ionian.conformance.raft.liveness_adapter import RaftSubject
+from ionian.conformance.raft.refinement import auxiliary_events as asides
+from ionian.conformance.raft.refinement import sendable_messages as offers
+from ionian.conformance.raft.refinement.checker import Checker
+from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
-from ionian.conformance.scenarios.lax import LaxRaftCaller
-from ionian.conformance.scenarios.play import Move
+from ionian.conformance.scenarios.replay import Move
+from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller
 from ionian.impl.host import RaftHost, events
 from ionian.impl.host.host import CommandLog, Host
-from ionian.impl.progress_judge.operator import draw_members
+from ionian.impl.liveness_oracle.membership_changes import draw_members
 from ionian.impl.raft import (
     MemoryStorage,
     ProposalRefused,
@@ -147,7 +148,7 @@ class RaftCluster(cluster.ScriptedCluster):
         if followers := [follower for follower in self.hosts if follower != n]:
             self.report(n, random.choice(followers), random.random() < 0.5)
 
-    # --- Messages that Raft allows, but the code does not choose (`offers.py`)
+    # --- Messages that Raft allows, but the code does not choose (`refinement/sendable_messages.py`)
 
     def offer(self, n: int, follower: int, first: int, last: int) -> None:
         """A leader at rest sends a follower some of its entries."""

@@ -8,21 +8,20 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.judges.ending import World
-from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.raft.duties import DUTIES
-from ionian.conformance.raft.first_attempt import FIRST_ATTEMPTS
-from ionian.conformance.raft.interruptions import interrupt_changes
-from ionian.conformance.raft.rivalries import Rivalry
-from ionian.conformance.raft.routes.follow import stored_routes
-from ionian.conformance.raft.rules.watch import OPTIONAL_CHECKS
-from ionian.conformance.raft.situations import (
+from ionian.conformance.oracles.liveness import World
+from ionian.conformance.raft.actions.diverging_logs import Rivalry
+from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
+from ionian.conformance.raft.actions.situations import (
     SITUATIONS,
     snapshot_under_way,
     terms_ahead_of_the_longest_log,
 )
-from ionian.conformance.scenarios.runs import Runs, with_settings
-from ionian.conformance.scenarios.situations import (
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.model_based_runs.follow import stored_routes
+from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
+from ionian.conformance.raft.scripted_runs.contract import DUTIES
+from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
+from ionian.conformance.scenarios.random_runs.situations import (
     MOST_TICKS,
     answer,
     propose_many,
@@ -30,6 +29,7 @@ from ionian.conformance.scenarios.situations import (
     round_trip,
     tell,
 )
+from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 

@@ -23,11 +23,11 @@ opened. pytest then runs all checks:
 - A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken
   for torn.
 - A short write or a failed sync raises an error. No later sync succeeds.
-- If you ask for these checks (`storage_faults.py`): the folder is locked, compaction frees space,
+- If you ask for these checks (`storage_tests/faults.py`): the folder is locked, compaction frees space,
   and the storage refuses a wiped folder, another owner's, and a later format.
 
 **Which writes are tried.** Every sequence of up to five writes, over an alphabet of eight. Then
-Hypothesis, if it is installed, draws sequences of up to sixty (`storage_sequences.py`).
+Hypothesis, if it is installed, draws sequences of up to sixty (`storage_tests/write_sequences.py`).
 
 **How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash
 leaves one of these copies, in which a file of the next write ends anywhere. What should be there is
@@ -38,8 +38,8 @@ what `ionian.impl.raft.MemoryStorage` holds after the same writes. A copy does n
 
 from __future__ import annotations
 
-from ionian.conformance.raft.storage_faults import FaultChecks
-from ionian.conformance.raft.storage_runs import (
+from ionian.conformance.raft.storage_tests.faults import FaultChecks
+from ionian.conformance.raft.storage_tests.random_writes import (
     Files,
     WritableStorage,
     Write,
@@ -47,7 +47,7 @@ from ionian.conformance.raft.storage_runs import (
     new_folder,
     state,
 )
-from ionian.conformance.raft.storage_sequences import try_long_ones, try_short_ones
+from ionian.conformance.raft.storage_tests.write_sequences import try_long_ones, try_short_ones
 from ionian.impl.raft import Entries
 
 __all__ = ["Files", "StorageContract", "WritableStorage", "Write", "state"]

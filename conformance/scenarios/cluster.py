@@ -12,12 +12,12 @@ from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
-from ionian.conformance.judges.elections import Elections
-from ionian.conformance.judges.ending import PATIENCE, Stuck, World, demand_progress, draw_world
-from ionian.conformance.judges.subject import RunSubject
-from ionian.conformance.scenarios.lax import Advance, LaxCaller, relaxed
+from ionian.conformance.oracles.elections import Elections
+from ionian.conformance.oracles.liveness import PATIENCE, Stuck, World, demand_progress, draw_world
+from ionian.conformance.oracles.liveness_adapter import RunSubject
 from ionian.conformance.scenarios.limits import set_limit
-from ionian.conformance.scenarios.play import Move, Play
+from ionian.conformance.scenarios.replay import Move, Play
+from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
 from ionian.impl.host import events
 from ionian.impl.host.host import CommandLog, Host, LogHost
 from ionian.impl.simulation import cluster as simulation
@@ -32,7 +32,7 @@ class ScriptedCluster:
     Args:
         nodes: the number of nodes.
         seed: of the nodes' random choices, such as election timeouts.
-        settings: of the implementation's Config. With `lax`, the callers are those of `lax.py`.
+        settings: of the implementation's Config. With `lax`, the callers are those of `worst_case_caller.py`.
     """
 
     protocol: ClassVar[str]

@@ -10,9 +10,9 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.duties import demand
+from ionian.conformance.scenarios.contract import demand
+from ionian.conformance.scenarios.random_runs.situations import rest
 from ionian.conformance.scenarios.runs import with_settings
-from ionian.conformance.scenarios.situations import rest
 
 TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
 """In ticks."""

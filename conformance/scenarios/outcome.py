@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field, replace
 
-from ionian.conformance.scenarios.generator import Schedule
-from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.random_runs.generator import Schedule
+from ionian.conformance.scenarios.replay import Play
 
 
 @dataclass(frozen=True)

@@ -14,12 +14,18 @@ from functools import cached_property, partial
 from random import Random
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from ionian.conformance.judges.checker import RefinementChecker
-from ionian.conformance.judges.violation import BrokenDuty
-from ionian.conformance.scenarios.actions import ACTIONS, ActionKind, Player, situation_kind
-from ionian.conformance.scenarios.chaos import Situation
+from ionian.conformance.oracles.checker import RefinementChecker
+from ionian.conformance.oracles.violation import BrokenDuty
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.generator import (
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.random_runs.actions import (
+    ACTIONS,
+    ActionKind,
+    Player,
+    situation_kind,
+)
+from ionian.conformance.scenarios.random_runs.generator import (
     IMPATIENT,
     Corpus,
     Ending,
@@ -31,10 +37,9 @@ from ionian.conformance.scenarios.generator import (
     draw_kinds,
     weights_of,
 )
-from ionian.conformance.scenarios.limits import limits_restored
-from ionian.conformance.scenarios.outcome import Failure, Outcome
-from ionian.conformance.scenarios.play import Play
-from ionian.conformance.scenarios.quorums import draw_quorums
+from ionian.conformance.scenarios.random_runs.quorums import draw_quorums
+from ionian.conformance.scenarios.random_runs.single_events import Situation
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.two_clusters import two_clusters
 from ionian.former.names.methods import former_method
 from ionian.impl.simulation.workload import Workload

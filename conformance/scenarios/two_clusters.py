@@ -8,11 +8,11 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
-from ionian.conformance.judges.ending import leader_of
-from ionian.conformance.judges.violation import BrokenDuty
+from ionian.conformance.oracles.liveness import leader_of
+from ionian.conformance.oracles.violation import BrokenDuty
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
-from ionian.conformance.scenarios.quorums import Weighted
-from ionian.conformance.scenarios.situations import elect_among, pass_time, rest
+from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.conformance.scenarios.random_runs.situations import elect_among, pass_time, rest
 from ionian.model_check.traces.reasons import Reason
 
 _SMALL, _LARGE = 2, 1 << 20

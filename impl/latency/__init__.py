@@ -1,6 +1,6 @@
 """What consensus costs: writes, reads and the loss of a leader, timed on simulated clusters.
 
-`docs/simulate-a-cluster.md` explains the figures.
+`docs/how-to/simulate-a-cluster.md` explains the figures.
 
 - `topology.py` reads regions and round trips from TOML files. Times are whole microseconds.
 - `methods.py` lists the ways to write and to read. `minimum.py` has a formula for the minimum of
@@ -18,7 +18,7 @@ large, because each makes the latency wrong.
 
 Also in this folder:
 
-- `study.py`: all figures of a topology, and their percentiles (`ionian/report/latency.py` prints
+- `study.py`: all figures of a topology, and their percentiles (`ionian/report/implementations/latency.py` prints
   them).
 - `plot.py`: the picture.
 - `errors.py`: `LatencyError`.

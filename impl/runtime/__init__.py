@@ -9,7 +9,7 @@ that `ionian refine impl` checks. Each line below imports only from later lines.
 - `disk/`: the folder. `network/`: the connections. `machine/`: the user's object.
 - `roster.py`: who belongs to the cluster. `tasks.py`: background work.
   `loop_thread.py`: the thread of a blocking replica or client. `checks.py`: of arguments.
-  `farewells.py`: their last calls before they close.
+  `close_hooks.py`: their last calls before they close.
 - `system/`: clocks, files, sockets and threads. `errors.py`. `formats.py`: the two formats.
 
 Folders, backups and frames outlive a release. Each begins with its version, and

@@ -21,8 +21,8 @@ from typing import cast
 import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
-from ionian.cli.internal_error import report_internal_error
-from ionian.cli.sources import check_sources, elsewhere
+from ionian.cli.shared.internal_error import report_internal_error
+from ionian.cli.shared.sources import check_sources, elsewhere
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
 from ionian.spec.language import IonianError
@@ -30,29 +30,29 @@ from ionian.spec.language.errors import InternalError, did_you_mean, short_path
 
 COMMANDS = {
     "Specs": {
-        "list": "listing.list_specs",
-        "explore": "explore.explore",
-        "play": "explore.play",
-        "check": "check.check",
-        "break": "breaking.break_rules",
-        "simulate": "simulate.simulate",
-        "prove": "prove.prove",
-        "why": "why_command.why",
-        "bmc": "bmc.bmc",
-        "induct": "induct.induct",
-        "refine": "refine.refine",
-        "replay": "replay.replay",
-        "export": "export.export",
+        "list": "model_checking.list_specs.list_specs",
+        "explore": "model_checking.explore.explore",
+        "play": "model_checking.explore.play",
+        "check": "model_checking.check.check",
+        "break": "model_checking.break_rules.break_rules",
+        "simulate": "model_checking.simulate.simulate",
+        "prove": "proofs.prove.prove",
+        "why": "proofs.why.why",
+        "bmc": "model_checking.bmc.bmc",
+        "induct": "model_checking.induct.induct",
+        "refine": "model_checking.refine.refine",
+        "replay": "model_checking.replay.replay",
+        "export": "model_checking.export.export",
     },
     "Code": {
-        "prove impl": "prove_impl.prove_impl",
-        "refine impl": "refine_impl.refine_impl",
-        "run": "run_cluster.run_cluster",
-        "trace": "trace.trace",
-        "linearize": "linearize.linearize",
-        "latency": "latency.latency",
+        "prove impl": "proofs.prove_impl.prove_impl",
+        "refine impl": "implementations.refine_impl.refine_impl",
+        "run": "implementations.run_cluster.run_cluster",
+        "trace": "implementations.trace.trace",
+        "linearize": "implementations.linearize.linearize",
+        "latency": "implementations.latency.latency",
     },
-    "Service": {"serve": "serve.serve", "inspect": "inspecting.inspect"},
+    "Service": {"serve": "operations.serve.serve", "inspect": "operations.inspect_replica.inspect"},
 }
 """The commands, grouped by what they work on. Each has its module in this folder, and its name
 there.
@@ -117,7 +117,8 @@ class Commands(click.Group):
 def _summary(place: str) -> str:
     """The first line of a command's docstring. Help is fast because the file is not imported."""
     module, _, name = place.rpartition(".")
-    tree = ast.parse(Path(__file__).with_name(f"{module}.py").read_text(encoding="utf-8"))
+    file = Path(__file__).parent.joinpath(*module.split(".")).with_suffix(".py")
+    tree = ast.parse(file.read_text(encoding="utf-8"))
     function = next(
         node for node in tree.body if isinstance(node, ast.FunctionDef) and node.name == name
     )
@@ -223,7 +224,7 @@ def _error(message: str) -> int:
 
     A terminal would break a long line within a word, so it is wrapped before.
     """
-    from ionian.report.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
+    from ionian.report.shared.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
 
     lines = f"error: {visible(message)}".split("\n")
     if sys.stderr.isatty():

@@ -23,7 +23,7 @@ Also in this folder:
 - `levels.py`, `play.py`: the levels of the game, and their pages.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `graph.py`, `history.py`: drawings of the next states, and of a history.
-- `landmarks.py`: ways to the spec's witnesses, for a graph that is too large to draw.
+- `witness_paths.py`: ways to the spec's witnesses, for a graph that is too large to draw.
 - `lemmas.py`: the properties and lemmas of the proof, and the order in which a run breaks them.
 - `rules.py`: each rule in the paper, the spec, the code and the proof.
 - `search.py`: the shortest way to a violation.

@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import lru_cache, partial
 
 from ionian.explorer.address import MOST_STEPS, Address, Move, protocol_at
-from ionian.model_check.shared.explaining.lanes import Diagram, diagram
+from ionian.model_check.shared.explaining.columns import Diagram, diagram
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import IonianError, Protocol, State, Step, ir

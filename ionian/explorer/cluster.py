@@ -17,13 +17,13 @@ from html import escape
 from typing import Any
 
 from ionian.explorer.steps import brief, words
-from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.spec.language import Protocol, State, ir
-from ionian.spec.language.context import activate
 from ionian.spec.language.errors import shown_place
 from ionian.spec.language.source import sources_of
 from ionian.spec.language.types import EnumType, RecordType, SeqType, SetType, SortType, Type
 from ionian.spec.language.values import show, sort_key
+from ionian.spec.language.values.context import activate
 
 _HUES = 8
 _SHOWN_ENTRIES = 11

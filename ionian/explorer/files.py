@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from ionian.cli.protocols import read_quorums
+from ionian.cli.shared.protocols import read_quorums
 from ionian.explorer.address import MOST_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
@@ -25,9 +25,9 @@ from ionian.model_check.shared.inputs.input_lines import at_its_place
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.traces.validate import check_trace
-from ionian.report.page import write_page, write_recording
-from ionian.report.recording import SHOWN_STEPS, Recording
-from ionian.report.traces import recording_of
+from ionian.report.counterexamples.page import write_page, write_recording
+from ionian.report.implementations.recording import SHOWN_STEPS, Recording
+from ionian.report.implementations.traces import recording_of
 from ionian.spec.language import IonianError
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos

@@ -15,13 +15,13 @@ import networkx as nx
 from ionian.explorer.address import Address, read_number
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
-from ionian.explorer.landmarks import Landmark, landmarks
 from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
-from ionian.model_check.shared.explaining.lanes import Lanes, legend
+from ionian.explorer.witness_paths import Landmark, landmarks
+from ionian.model_check.shared.explaining.columns import Lanes, legend
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.report.lanes import readable
+from ionian.report.counterexamples.columns import readable
 from ionian.spec.language import Protocol, State, Step
 
 MOST_STATES, _PART = 200, 60

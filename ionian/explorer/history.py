@@ -21,9 +21,9 @@ from rich.console import Console
 from ionian.explorer.address import read_number
 from ionian.model_check.histories import Operation, Result
 from ionian.model_check.histories.history import Fault, shown
-from ionian.report.files import labelled
-from ionian.report.histories import print_violation
-from ionian.report.lanes import readable
+from ionian.report.counterexamples.columns import readable
+from ionian.report.implementations.files import labelled
+from ionian.report.implementations.histories import print_violation
 
 _BEFORE, _AFTER = 30, 10
 """A page shows this many operations before the chosen one, and from it on."""

@@ -7,12 +7,12 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
-from ionian.model_check.prove.needs import Needs
+from ionian.model_check.explain_proofs.broken_lemmas import Ledger, dominoes, first_false
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Origin, Trace, spec_reference
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.model_check.study.dominoes import Ledger, dominoes, first_false
 from ionian.proofs import SHIPPED
-from ionian.report.why import where_false
+from ionian.report.explanations.lemma import where_false
 from ionian.shipped_proofs.catalogue import PROVED, Related, entry, topics
 from ionian.shipped_proofs.inherited import shipped_base, with_all_lemmas
 from ionian.shipped_proofs.property_cards import property_cards

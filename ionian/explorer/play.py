@@ -9,7 +9,7 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import LEVELS, Level
 from ionian.explorer.steps import steps_from
-from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.language.values import rule_id
 

@@ -8,9 +8,9 @@ from functools import cached_property
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.lemmas import Lemmas
-from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.running.trace import Trace
-from ionian.report.lanes import readable
+from ionian.report.counterexamples.columns import readable
 from ionian.shipped_proofs.rules.card import Card, cards
 
 

@@ -137,7 +137,8 @@ class Site:
         self.rule_cards = RuleCards(self.lemmas, self.behaviours)
         self.running: Search | None = None
         own, report = (
-            importlib.resources.files(package) for package in ("ionian.explorer", "ionian.report")
+            importlib.resources.files(package)
+            for package in ("ionian.explorer", "ionian.report.counterexamples")
         )
         self.assets = {
             "shared.css": (report.joinpath("style.css"), "text/css"),
@@ -212,7 +213,7 @@ class Site:
         if not self.lemmas.exist:
             raise IonianError(
                 f"{self.protocol.ir.name} has no lemmas; "
-                "docs/prove-a-spec.md shows how to write them"
+                "docs/how-to/prove-a-spec.md shows how to write them"
             )
         return self.page("lemmas.html", address_of=self.rule_cards.address, **self.lemmas.page)
 

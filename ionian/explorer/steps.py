@@ -13,14 +13,14 @@ from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
 from ionian.explorer.address import Move
+from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.model_check.shared.explaining.explain import Focus, evaluate
-from ionian.model_check.shared.explaining.lanes import Lanes
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, nearest_of, refusal
 from ionian.model_check.shared.explaining.rule_notes import false_values
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.words.wording import abridged
 from ionian.model_check.traces.reasons import rule_of
-from ionian.report.lanes import readable
+from ionian.report.counterexamples.columns import readable
 from ionian.spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
 from ionian.spec.language.errors import ForbiddenByRule
 from ionian.spec.language.source import comment_above

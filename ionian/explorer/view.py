@@ -13,15 +13,15 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import Possible, steps_from, words
+from ionian.model_check.shared.explaining.columns import Lanes, for_ever
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.explaining.explain import Explanation, explain
-from ionian.model_check.shared.explaining.lanes import Lanes, for_ever
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.report.lanes import causes_in_html, lanes_in_html, readable
-from ionian.report.recording import renamed
+from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
+from ionian.report.implementations.recording import renamed
 from ionian.spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28

@@ -5,10 +5,10 @@ from __future__ import annotations
 from collections.abc import Hashable
 from itertools import islice
 
-from ionian.conformance.judges.checker import Cells
+from ionian.conformance.oracles.checker import Cells
 from ionian.conformance.paxos.acceptors import PaxosChecker
-from ionian.conformance.raft.checker import Checker as RaftChecker
-from ionian.conformance.raft.mapping import VARIABLES, NodeState, values
+from ionian.conformance.raft.refinement.checker import Checker as RaftChecker
+from ionian.conformance.raft.refinement.mapping import VARIABLES, NodeState, values
 from ionian.spec.raft import Role
 
 

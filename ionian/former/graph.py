@@ -11,15 +11,15 @@ from typing import TYPE_CHECKING
 import click
 import networkx as nx
 
-from ionian.cli.command_kinds import SpecCommand
-from ionian.cli.files import writable
+from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.files import writable
 from ionian.former.dot import digraph, quoted
 from ionian.model_check.checking.state_graph import state_graph
 from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import as_json
-from ionian.report.printing import console
+from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:

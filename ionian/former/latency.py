@@ -10,7 +10,7 @@ from ionian.impl.latency import study
 from ionian.impl.latency.errors import LatencyError
 from ionian.impl.latency.study import Figure, Study
 from ionian.impl.latency.topology import Topology, find_topology, microseconds, parse, shipped
-from ionian.report.latency import print_heading, print_study
+from ionian.report.implementations.latency import print_heading, print_study
 
 __all__ = [
     "Figure",

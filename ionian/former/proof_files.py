@@ -6,9 +6,9 @@ import json
 from pathlib import Path
 
 from ionian.former.dot import digraph, quoted
-from ionian.model_check.prove.graph import Graph, proof_graph, write_proof_graph
-from ionian.model_check.prove.prover import Prover
+from ionian.model_check.prove.lemma_dependencies.graph import Graph, proof_graph, write_proof_graph
 from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.prover import Prover
 from ionian.model_check.shared.process.files import write_file
 from ionian.spec.language import IonianError
 

@@ -10,15 +10,15 @@ from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, S
 from dataclasses import replace
 from random import Random
 
-from ionian.conformance.judges.ending import World
-from ionian.conformance.scenarios import generator
-from ionian.conformance.scenarios.actions import ACTIONS, Action, Player
-from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.oracles.liveness import World
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.leader_changes import LeaderChanges
 from ionian.conformance.scenarios.outcome import Outcome
+from ionian.conformance.scenarios.random_runs import generator
+from ionian.conformance.scenarios.random_runs.actions import ACTIONS, Action, Player
+from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges
+from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.random_runs.situations import settle
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
-from ionian.conformance.scenarios.situations import settle
 
 GUIDED = "guided runs"
 CHAOTIC_EVENTS = 2_000

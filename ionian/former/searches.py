@@ -19,7 +19,7 @@ from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
 from ionian.model_check.explore.search.compiled_searches import breadth_first, diagrams
 from ionian.model_check.explore.search.covering.search import CoveringSearch
-from ionian.model_check.explore.search.diagrams.handover import Handover
+from ionian.model_check.explore.search.decision_diagrams.handover import Handover
 from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol

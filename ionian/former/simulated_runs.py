@@ -7,9 +7,9 @@ from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from random import Random
 
-from ionian.conformance.judges.checker import RefinementChecker
+from ionian.conformance.oracles.checker import RefinementChecker
 from ionian.conformance.scenarios.outcome import Outcome
-from ionian.conformance.scenarios.play import Move, Play
+from ionian.conformance.scenarios.replay import Move, Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.host import Host, events
 from ionian.impl.simulation.cluster import SimulatedCluster

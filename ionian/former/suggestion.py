@@ -6,14 +6,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
-from ionian.model_check.infer.candidates.houdini import TEMPLATE_SPEEDUP
-from ionian.model_check.infer.candidates.sifting import sift
-from ionian.model_check.prove.obligations import Obligation, obligations_of
+from ionian.model_check.infer_lemmas.candidates.filtering import sift
+from ionian.model_check.infer_lemmas.candidates.houdini import TEMPLATE_SPEEDUP
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof import search_small_scopes
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.result import extent_of, grounds_of
-from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.verdicts.gate import caveats_of
 from ionian.model_check.shared.verdicts.verdict import Judged
 from ionian.model_check.shared.words.caveats import Caveat, obstacle

@@ -2,13 +2,13 @@
 
 `python -m ionian.generate` rewrites all pages. Tests fail while one is out of date.
 
-- `commands.py`: the options in docs/cli.md.
+- `commands.py`: the options in docs/reference/cli.md.
 - `lemma_pages.py`, `rule_pages.py`: the properties, lemmas and rules in `proofs/`.
-- `proof_scopes.py`: what the proofs of the code cover, in docs/evidence.md.
+- `proof_scopes.py`: what the proofs of the code cover, in docs/explanation/evidence.md.
 - `clone.py`: the message for an installed Ionian, which has no pages.
 
 These run a solver, so each is started alone:
 
-- `ledger.py`, `progress_ledger.py`: which lemmas each obligation uses.
+- `proof_hints.py`, `liveness_hints.py`: which lemmas each obligation uses.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
 """

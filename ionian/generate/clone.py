@@ -8,7 +8,7 @@ from ionian.folders import PACKAGE
 
 def require_clone() -> None:
     """End with one message and status 2, unless Ionian runs from a clone."""
-    if not (PACKAGE.parent / "docs" / "cli.md").is_file():
+    if not (PACKAGE.parent / "docs" / "reference" / "cli.md").is_file():
         sys.stderr.write(
             "error: this program rewrites the pages of Ionian's repository, and an installed "
             "Ionian has none; run it in a clone\n"

@@ -1,4 +1,4 @@
-"""`python -m ionian.generate`: writes the commands and their options into docs/cli.md."""
+"""`python -m ionian.generate`: writes the commands and their options into docs/reference/cli.md."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ import click
 from ionian.cli.main import COMMANDS
 from ionian.generate.clone import require_clone
 
-PAGE = Path(__file__).parents[2] / "docs" / "cli.md"
+PAGE = Path(__file__).parents[2] / "docs" / "reference" / "cli.md"
 MARK = "<!-- `python -m ionian.generate` writes the rest of this page from the commands. -->"
 _ARGUMENT_OR_EXAMPLE = re.compile(r"^(?:SPEC|FILE|NAME|PROTOCOL|Examples?:|ionian) ")
 

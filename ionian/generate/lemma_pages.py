@@ -15,12 +15,12 @@ from pathlib import Path
 from ionian.folders import folder_of
 from ionian.generate import rule_pages as pages
 from ionian.generate.clone import require_clone
-from ionian.model_check.prove.graph import proof_graph, to_svg
-from ionian.model_check.prove.ledger import ledger_of, read_ledger
-from ionian.model_check.prove.needs import Needs
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.prover import Support
-from ionian.model_check.study.markdown import Section
+from ionian.model_check.explain_proofs.markdown import Section
+from ionian.model_check.prove.hints.proof_hints import ledger_of, read_ledger
+from ionian.model_check.prove.lemma_dependencies.graph import proof_graph, to_svg
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.prover import Support
 from ionian.proofs import HOMES, OF_THE_PAPERS, SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
 from ionian.shipped_proofs.properties import BY_SPEC
@@ -37,7 +37,7 @@ def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     found = read_ledger(protocol)
     if not found:
         raise IonianError(
-            f"{ledger_of(protocol)}: no ledger found; run `python -m ionian.generate.ledger`"
+            f"{ledger_of(protocol)}: no ledger found; run `python -m ionian.generate.proof_hints`"
         )
     return {obligation: hint.support for obligation, hint in found.items()}
 

@@ -1,4 +1,4 @@
-"""Writes the scopes of the proofs into `docs/evidence.md`."""
+"""Writes the scopes of the proofs into `docs/explanation/evidence.md`."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from ionian.model_check.symbolic.proving.scope import Limit
 from ionian.proofs.code.paxos.scope import SCOPE as PAXOS
 from ionian.proofs.code.raft.scope import SCOPE as RAFT
 
-PAGE = Path(__file__).parents[2] / "docs" / "evidence.md"
+PAGE = Path(__file__).parents[2] / "docs" / "explanation" / "evidence.md"
 
 
 def renewed(page: str) -> str:

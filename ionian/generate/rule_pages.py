@@ -6,8 +6,8 @@ import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ionian.model_check.prove.needs import Needs
-from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
+from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted

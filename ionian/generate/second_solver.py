@@ -20,8 +20,8 @@ import z3
 from ionian.folders import folder_of
 from ionian.generate.clone import require_clone
 from ionian.generate.lemma_pages import supports
-from ionian.model_check.prove.obligations import UNTOUCHED, Obligation, Query
-from ionian.model_check.prove.prover import Limits, Prover, Support
+from ionian.model_check.prove.proof_obligations.obligations import UNTOUCHED, Obligation, Query
+from ionian.model_check.prove.solving.prover import Limits, Prover, Support
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import shipped_proof
 from ionian.spec.language import IonianError, Protocol

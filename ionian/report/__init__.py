@@ -9,26 +9,26 @@ template of the page. It needs no network: styles, scripts and the trace are in 
 
 Modules:
 
-- `check.py`: `check`, `refine`, `simulate`. `search_progress.py`: while they run.
-- `printing.py`, `counterexample.py`: what the reports share.
-- `thorough.py`: `check --thorough`, and the rules that a scope cannot test.
-- `bounded.py`, `proof.py`, `cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
+- `model_checking/check.py`: `check`, `refine`, `simulate`. `model_checking/search_progress.py`: while they run.
+- `shared/printing.py`, `counterexamples/counterexample.py`: what the reports share.
+- `model_checking/thorough.py`: `check --thorough`, and the rules that a scope cannot test.
+- `model_checking/bounded.py`, `proofs/proof.py`, `model_checking/cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
   for them.
-- `code_proof.py`: `prove impl`.
-- `progress_proof.py`, `theorems.py`: `--progress`.
-- `simulated_runs.py`: `run`.
-- `dominoes.py`: the order in which lemmas turn false.
-- `property.py`, `rule.py`, `definition.py`: `ionian why` for these.
-- `one_screen.py`: cuts a report that is longer than a screen.
-- `why.py`, `lemma_list.py`: `ionian why` for a lemma, and without a name. `inference.py`:
+- `implementations/code_proof.py`: `prove impl`.
+- `proofs/liveness_proof.py`, `proofs/theorems.py`: `--progress`.
+- `implementations/simulated_runs.py`: `run`.
+- `counterexamples/broken_lemmas.py`: the order in which lemmas turn false.
+- `explanations/property.py`, `explanations/rule.py`, `explanations/definition.py`: `ionian why` for these.
+- `explanations/one_screen.py`: cuts a report that is longer than a screen.
+- `explanations/lemma.py`, `explanations/lemma_list.py`: `ionian why` for a lemma, and without a name. `proofs/inference.py`:
   `prove --suggest`.
-- `conformance.py`, `traces.py`, `histories.py`, `latency.py`: `refine impl`, `trace validate`,
+- `implementations/conformance.py`, `implementations/traces.py`, `implementations/histories.py`, `implementations/latency.py`: `refine impl`, `trace validate`,
   `linearize`, `latency`.
-- `lanes.py`, `style.css`: how lanes look.
-- `page.py`, `recording.py`: the page of a trace, and the run of an implementation on it.
-- `falls.py`: whether dominoes follow a counterexample.
+- `counterexamples/columns.py`, `style.css`: how lanes look.
+- `counterexamples/page.py`, `implementations/recording.py`: the page of a trace, and the run of an implementation on it.
+- `counterexamples/lemma_lookup.py`: whether dominoes follow a counterexample.
 - `notebook/`: results in the cell of a notebook, and under `print`.
-- `terminal.py`: keeps users' escape codes from the terminal.
-- `testing.py`, `proving.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users'
+- `shared/terminal.py`: keeps users' escape codes from the terminal.
+- `assertions/specs.py`, `assertions/proofs.py`: `assert_holds`, `prove`, `assert_proved` and `prove_impl`, for users'
   tests.
 """

@@ -1,6 +1,6 @@
 """Joins the proofs in `proofs/` with the engines, for commands and pages.
 
-- `progress.py`, `properties.py`: find a spec's theorems of progress, and its records of properties.
+- `liveness.py`, `properties.py`: find a spec's theorems of progress, and its records of properties.
 - `named.py`: takes the names of `--lemma` and `--without` in any spelling.
 - `inherited.py`: gives the lemmas to a subclass of a shipped spec.
 - `catalogue.py`, `property_cards.py`, `rules/`: what is shown of a lemma, a property and a rule.

@@ -11,22 +11,22 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ionian.model_check.prove.inheritance import Inheritance
-from ionian.model_check.prove.ledger import read_ledger, users_of
+from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, dominoes
+from ionian.model_check.prove.encoding.sort_order import default_order
+from ionian.model_check.prove.hints.proof_hints import read_ledger, users_of
+from ionian.model_check.prove.preparation.inheritance import Inheritance
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof import prove
-from ionian.model_check.prove.provable import check_provable
 from ionian.model_check.prove.result import Proof
-from ionian.model_check.prove.sort_order import default_order
-from ionian.model_check.prove.switched_off import provable_part
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.trace import Trace, shipped_name, spec_reference
-from ionian.model_check.study.dominoes import Dominoes, dominoes
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.spec.language import Protocol, SpecError, ir
 from ionian.spec.language.errors import is_shipped
-from ionian.spec.language.live.marks import is_generated
-from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.introspection.marks import is_generated
+from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.protocol import joined_class
 
 Load = Callable[[], type[Protocol]]

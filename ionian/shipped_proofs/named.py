@@ -8,12 +8,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from ionian.model_check.explain_proofs.fewer_lemmas import without_lemmas
+from ionian.model_check.explain_proofs.names import Meaning
 from ionian.model_check.prove.proof import prove
+from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
-from ionian.model_check.prove.selection import Selection
 from ionian.model_check.shared.running.trace import spec_reference
-from ionian.model_check.study.fewer_lemmas import without_lemmas
-from ionian.model_check.study.names import Meaning
 from ionian.shipped_proofs.inherited import Load, prove_with_inherited, with_all_lemmas
 from ionian.shipped_proofs.properties import names_of
 from ionian.spec.language import Protocol, SpecError

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ionian.model_check.explain_proofs.names import Names
+from ionian.model_check.explain_proofs.record import Property
 from ionian.model_check.shared.running.trace import shipped_name
-from ionian.model_check.study.names import Names
-from ionian.model_check.study.record import Property
 from ionian.proofs.paxos.properties import arguments as paxos
 from ionian.proofs.raft.properties import arguments as raft
 from ionian.spec.language import Protocol

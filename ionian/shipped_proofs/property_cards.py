@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from functools import partial
 
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.study.card import Places, PropertyCard
+from ionian.model_check.explain_proofs.property_summary import Places, PropertyCard
+from ionian.model_check.prove.hints.proof_hints import read_ledger
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import recorded_base, records_of
 from ionian.shipped_proofs.rules.card import code_of

@@ -23,8 +23,8 @@ from ionian.model_check.bounded.values import (
     Variables,
 )
 from ionian.spec.language import ir
-from ionian.spec.language.edge.capping import all_parts_fit
-from ionian.spec.language.edge.inlining import Inliner
+from ionian.spec.language.scope_bounds.capping import all_parts_fit
+from ionian.spec.language.scope_bounds.inlining import Inliner
 from ionian.spec.language.types import (
     BoolType,
     EnumType,

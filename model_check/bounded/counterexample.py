@@ -1,7 +1,7 @@
 """Searches a small cluster for a counterexample to induction, and decodes it into states and steps.
 
 The question is: does a step lead from a state that satisfies some properties to a state that
-violates another one? `induction.py` asks it for one scope, `prove/finite_models.py` for several.
+violates another one? `induction.py` asks it for one scope, `prove/solving/finite_models.py` for several.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.verdict import EngineError, as_json
 from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.states import within_scope
+from ionian.spec.language.execution.states import within_scope
 
 DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an expression without a value."""

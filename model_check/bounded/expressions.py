@@ -3,7 +3,7 @@
 They compute what CPython would compute, for all states at once.
 
 Evaluation is as lazy as CPython's. An expression that has no value counts only on the *path* on
-which CPython would evaluate it. Sums and sequences are capped (`spec/language/edge`).
+which CPython would evaluate it. Sums and sequences are capped (`spec/language/scope_bounds`).
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ from ionian.model_check.bounded.values import (
     ordinal,
 )
 from ionian.spec.language import ir
-from ionian.spec.language.edge.conditions import in_numbers
+from ionian.spec.language.scope_bounds.conditions import in_numbers
 from ionian.spec.language.types import (
     BoolType,
     EnumType,

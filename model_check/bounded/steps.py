@@ -27,7 +27,7 @@ from ionian.model_check.bounded.values import (
 )
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
 from ionian.spec.language import Protocol, Step, ir
-from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.scope_bounds.steps import explicit
 from ionian.spec.language.types import SetType, Type, closure
 
 

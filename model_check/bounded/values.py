@@ -23,7 +23,7 @@ from typing import Any, TypeAlias
 
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
 from ionian.spec.language import Map, Protocol, Seq, State, Window
-from ionian.spec.language.edge.room import sizes_with_room, too_much_room
+from ionian.spec.language.scope_bounds.headroom import sizes_with_room, too_much_room
 from ionian.spec.language.types import (
     BoolType,
     EnumType,
@@ -137,7 +137,7 @@ class Domains:
             found = "this value may lie too far beyond the scope for a circuit"
             raise place.error(f"{found}; bound it with `min`, or use `ionian check`")
         self.coded = sizes_with_room(protocol.ir, protocol.context)
-        """The sizes of the sorts with their room (`spec/language/edge`). Values have these."""
+        """The sizes of the sorts with their room (`spec/language/scope_bounds`). Values have these."""
         self.values: Callable[[Type], list[Any]] = functools.cache(
             lambda type_: list(self._enumerate(type_))
         )

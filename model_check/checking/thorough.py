@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
 from ionian.model_check.explore.common.contract import ending_in_order
-from ionian.model_check.explore.common.ladder import EXAMPLE, Ladder
+from ionian.model_check.explore.common.scope_lists import EXAMPLE, Ladder
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds

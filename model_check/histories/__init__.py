@@ -3,7 +3,7 @@
 This folder knows nothing of specs.
 
 A history records the requests of clients, their times and the responses. `formats.py` reads the
-formats, described in `docs/histories.md`. `models.py` has the objects that clients use: a register
+formats, described in `docs/how-to/check-linearizability.md`. `models.py` has the objects that clients use: a register
 and a key-value store. Keys are independent objects, and a history is linearizable if and only if
 its part for each key is (Herlihy and Wing, 1990, theorem 1). So each key is checked alone.
 

@@ -1,6 +1,6 @@
 """Decodes recorded histories: those of Jepsen, and Ionian's own NDJSON.
 
-`docs/histories.md` describes the formats. For any file, a decoder returns a history of the model or
+`docs/how-to/check-linearizability.md` describes the formats. For any file, a decoder returns a history of the model or
 raises InputError with file and line.
 """
 
@@ -20,17 +20,17 @@ from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.times import exact_number, read_time
 from ionian.model_check.histories.values import KeyNames, read_value
 from ionian.model_check.shared.inputs.detection import Format, detect, field_pattern, names_pattern
-from ionian.model_check.shared.inputs.file import InputFile, as_file, readable
-from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
-from ionian.model_check.shared.inputs.log_lines import Fields, Records
-from ionian.model_check.shared.inputs.spelling import (
+from ionian.model_check.shared.inputs.extra_fields import Sorted, flattened, sorted_fields
+from ionian.model_check.shared.inputs.field_names import (
     NOTE,
     as_flag,
     as_integer,
     as_word,
     known_fields,
 )
-from ionian.model_check.shared.inputs.surroundings import Sorted, flattened, sorted_fields
+from ionian.model_check.shared.inputs.file import InputFile, as_file, readable
+from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.shared.words.caveats import Caveat
 
 MOST_OPERATIONS = 1_000_000

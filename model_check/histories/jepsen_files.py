@@ -10,11 +10,11 @@ from dataclasses import dataclass, field
 from ionian.model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
 from ionian.model_check.histories.times import exact_number
 from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
+from ionian.model_check.shared.inputs.extra_fields import fields_of_text, sorted_fields
+from ionian.model_check.shared.inputs.field_names import as_integer
 from ionian.model_check.shared.inputs.file import InputFile, check_text
 from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.shared.inputs.log_lines import Enclosed, Fields, Records
-from ionian.model_check.shared.inputs.spelling import as_integer
-from ionian.model_check.shared.inputs.surroundings import fields_of_text, sorted_fields
 
 NEMESIS = "nemesis"
 

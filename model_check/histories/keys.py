@@ -14,8 +14,8 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
 from ionian.model_check.histories.history import Operation
+from ionian.model_check.shared.inputs.extra_fields import ENCLOSING, WORD
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
-from ionian.model_check.shared.inputs.surroundings import ENCLOSING, WORD
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, listed, number
 

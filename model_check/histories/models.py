@@ -114,7 +114,11 @@ class Model(ABC):
         arity = self.functions.get(operation.function)
         if arity is None:
             instead = self.other_names.get(operation.function.lower())
-            hint = f". Record it as {instead} (docs/histories.md)" if instead else ""
+            hint = (
+                f". Record it as {instead} (docs/how-to/check-linearizability.md)"
+                if instead
+                else ""
+            )
             return (
                 f"unknown operation {shown(operation.function)}; "
                 f"the {self.name} model has {', '.join(self.functions)}{hint}"

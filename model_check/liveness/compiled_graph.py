@@ -20,8 +20,8 @@ from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
 from ionian.model_check.explore.search.storing.table import Prints, Words
 from ionian.model_check.liveness import cycles
 from ionian.model_check.liveness.graph import Graph
-from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import Protocol, State
 
 

@@ -11,9 +11,9 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.liveness import cycles
-from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.evaluation import attempts
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope
 

@@ -10,14 +10,20 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ionian.model_check.prove.counting import monotonicity
-from ionian.model_check.prove.definedness import DEFINED, Definedness
-from ionian.model_check.prove.environment import Frame
-from ionian.model_check.prove.needs_scope import refuse_what_needs_a_scope
-from ionian.model_check.prove.obligations import IMPLICATION, Encoding, Obligation, Query, untouched
-from ionian.model_check.prove.prover import Limits, Prover
-from ionian.model_check.shared.running.edge import growing_history
+from ionian.model_check.prove.encoding.environment import Frame
+from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.proof_obligations.counting import monotonicity
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED, Definedness
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    Encoding,
+    Obligation,
+    Query,
+    untouched,
+)
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.history import ir_without_history, unread_history
+from ionian.model_check.shared.running.scope_bounds import growing_history
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.spec.language import Protocol, SpecError, ir
 

@@ -24,21 +24,25 @@ from ionian.model_check.explore.interpreted.cross_check import (
     cross_check,
     small_scopes,
 )
-from ionian.model_check.prove.arithmetic import arithmetic_of
-from ionian.model_check.prove.definedness import DEFINED
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.prove.obligations import IMPLICATION, Obligation, obligations_of
-from ionian.model_check.prove.processes import Task, discharge_all
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.prover import Discharge, Limits
-from ionian.model_check.prove.result import Proof
-from ionian.model_check.prove.selection import Selection
-from ionian.model_check.prove.switched_off import (
+from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.preparation.switched_off import (
     provable_part,
     refuse_left_off,
     whole_of,
     with_idle_history,
 )
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    Obligation,
+    obligations_of,
+)
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.processes import Task, discharge_all
+from ionian.model_check.prove.solving.prover import Discharge, Limits
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.errors import HistoryOverflow
 

@@ -8,17 +8,21 @@ from typing import Any
 
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
-from ionian.model_check.prove.arithmetic import arithmetic_of
-from ionian.model_check.prove.definedness import DEFINED
-from ionian.model_check.prove.inheritance import Inheritance
-from ionian.model_check.prove.ledger import entry_of, solver_version
-from ionian.model_check.prove.obligations import IMPLICATION, INITIATION, obligations_of
-from ionian.model_check.prove.prover import Discharge, Limits
-from ionian.model_check.prove.selection import Selection
-from ionian.model_check.prove.switched_off import (
+from ionian.model_check.prove.hints.proof_hints import entry_of, solver_version
+from ionian.model_check.prove.preparation.inheritance import Inheritance
+from ionian.model_check.prove.preparation.switched_off import (
     left_off,
     whole_of,
 )
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    INITIATION,
+    obligations_of,
+)
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.solving.prover import Discharge, Limits
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_axioms

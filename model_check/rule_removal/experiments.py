@@ -16,7 +16,7 @@ from typing import Any
 
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
-from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.rule_removal.distinct_values import with_distinct_values
@@ -25,9 +25,9 @@ from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation
 from ionian.spec.language import IonianError, Protocol, Rung, Scope, State, ir
-from ionian.spec.language.context import QuorumSystem
-from ionian.spec.language.switches import switches_for
+from ionian.spec.language.declarations.switches import switches_for
 from ionian.spec.language.values import rule_id
+from ionian.spec.language.values.context import QuorumSystem
 from ionian.spec.rules import BY_SPEC, Search, is_shipped
 
 

@@ -6,9 +6,9 @@ These are constants, sorts, records, variables, operators, Init, actions and pro
 from __future__ import annotations
 
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
-from ionian.model_check.shared.running.edge import sorts_passed
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.fairness import Entry, Fairness, Part
+from ionian.model_check.shared.running.scope_bounds import sorts_passed
 from ionian.model_check.tla import layout as tla
 from ionian.model_check.tla.comments import block, prose
 from ionian.model_check.tla.expressions import Translator

@@ -18,9 +18,9 @@ from ionian.model_check.tla.comments import above
 from ionian.model_check.tla.expressions import Translator, function
 from ionian.model_check.tla.layout import Bullet, Piece, atom
 from ionian.spec.language import ir
-from ionian.spec.language.checks import accesses
-from ionian.spec.language.edge.capping import Sums
-from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.parsing.checks import accesses
+from ionian.spec.language.scope_bounds.capping import Sums
+from ionian.spec.language.scope_bounds.steps import explicit
 
 if TYPE_CHECKING:
     from ionian.model_check.tla.module import Module

@@ -24,7 +24,7 @@ from ionian.model_check.traces import short_logs
 from ionian.model_check.traces.etcd import logged as etcd_logged
 from ionian.model_check.traces.etcd.lines import Event, decode, read_etcd_events
 from ionian.model_check.traces.etcd.usual_lines import UsualLines
-from ionian.model_check.traces.ionian.given_disks import begins_empty, given_disks
+from ionian.model_check.traces.ionian.initial_disks import begins_empty, given_disks
 from ionian.model_check.traces.ionian.lines import NO_HEADER, Line
 from ionian.model_check.traces.ionian.logged import RECORDS, LoggedTrace
 from ionian.model_check.traces.monitor.etcd_lines import monitor_events

@@ -7,5 +7,5 @@
 - `properties/`: the argument for each property, and runs that break it.
 - `deployed/`, `any_raft/`: the proofs of the specs that code and traces are compared with.
 - `durable/`: the proof of Raft with disks, on which the proof of the code rests.
-- `progress/`: once faults end, a live majority commits every command.
+- `liveness/`: once faults end, a live majority commits every command.
 """

@@ -8,10 +8,10 @@ rejected there, with file, line, column and what to write instead.
 Engines rest on these rules:
 
 - **Only storing leaves the scope.** `x + 1` and `append` may exceed their sorts. A step whose next
-  state would hold such a value is not enabled, so every state space is finite (`edge/`).
+  state would hold such a value is not enabled, so every state space is finite (`scope_bounds/`).
 - **An expression without a value is an error of the spec**: a field of None, a read past the end,
   `x - 1` at 0. CPython would pass None on in silence where it is stored, put into a record or given
-  to a helper. There the parser asks for a guard (`narrowing.py`).
+  to a helper. There the parser asks for a guard (`parsing/narrowing.py`).
 - **A step is atomic and sequential.** Statements see what earlier ones have stored. A guard that
   fails anywhere undoes the whole step.
 - **Evaluation follows the text**, and the IR keeps its order. Places in the source are for messages
@@ -22,7 +22,7 @@ Engines rest on these rules:
   another does, their order would matter, and elements that symmetry treats as interchangeable would
   differ.
 - **Plain values are converted where the parser says so.** In a spec, `0` may be a term and `{n}` a
-  stored set. CPython converts them at the same places (`live/conversions.py`).
+  stored set. CPython converts them at the same places (`introspection/conversions.py`).
 - **History variables exist for properties.** No guard and no other variable may read them. They
   record what happened and cannot change what can happen.
 - **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the
@@ -33,42 +33,40 @@ is made.
 
 Also in this folder:
 
-- `values/`, `protocol.py`, `states.py`, `context.py`, `set_order.py`: what a spec means under
-  CPython. `decorators.py` marks its methods, and `sizing.py` fits a scope to it.
-- `choices.py`: the arguments that CPython tries, also for `enabled`.
-- `idioms/`: rewrites forms such as `match` or `x.copy()` into simpler Python.
-- `live/`: finds the text of what Python would run, and compares the IR with the live class.
-- `parser.py`, `statements.py`: parse classes and statements, also `send` and `receive`.
-- `action_parser.py`, `property_parser.py`, `signatures.py`: parse the methods of a class.
-- `local_names.py`, `stores.py`: parse the statements that set local names, and variables.
-- `loops.py`, `gathering.py`, `ranges.py`: parse `for`.
-- `helper_bodies.py` turns a helper into one expression.
-- `syntax.py`: rewrites statements such as an early `return` before they are parsed.
-- `tuples.py`, `elements.py`: the IR for tuples, and for numbers that mean elements.
-  `plain_values.py` has their conversions under CPython.
-- `inherited.py`: finds the method that `super()` calls. `results.py` takes its result apart.
-- `operators.py`: the base of the parser of expressions. `names.py`, `comparisons.py`, `binders.py`,
-  `arithmetic.py` and `expressions.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
-  `sequences.py` adds lists and slices, and `extrema.py` the forms of `min` and `max`.
-- `fixed.py`, `fixed_constants.py`, `tables.py`, `maps.py`, `enabling.py`: parse fixed values, maps
+- `values/`, `protocol.py`, `execution/states.py`, `values/context.py`, `execution/set_order.py`: what a spec means under
+  CPython. `declarations/decorators.py` marks its methods, and `declarations/scope_sizes.py` fits a scope to it.
+- `execution/action_arguments.py`: the arguments that CPython tries, also for `enabled`.
+- `parsing/idioms/`: rewrites forms such as `match` or `x.copy()` into simpler Python.
+- `introspection/`: finds the text of what Python would run, and compares the IR with the live class.
+- `parsing/parser.py`, `parsing/statements/bodies.py`: parse classes and statements, also `send` and `receive`.
+- `parsing/action_parser.py`, `parsing/property_parser.py`, `parsing/signatures.py`: parse the methods of a class.
+- `parsing/statements/local_names.py`, `parsing/statements/assignments.py`: parse the statements that set local names, and variables.
+- `parsing/statements/loops.py`, `parsing/statements/loop_splitting.py`, `parsing/expressions/ranges.py`: parse `for`.
+- `parsing/statements/helper_bodies.py` turns a helper into one expression.
+- `parsing/desugaring.py`: rewrites statements such as an early `return` before they are parsed.
+- `parsing/tuples.py`, `parsing/expressions/elements.py`: the IR for tuples, and for numbers that mean elements.
+  `execution/plain_values.py` has their conversions under CPython.
+- `parsing/super_calls.py`: finds the method that `super()` calls. `parsing/results.py` takes its result apart.
+- `parsing/expressions/operators.py`: the base of the parser of expressions. `parsing/expressions/names.py`, `parsing/expressions/comparisons.py`, `parsing/expressions/binders.py`,
+  `parsing/expressions/arithmetic.py` and `parsing/expressions/calls.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
+  `parsing/expressions/sequences.py` adds lists and slices, and `parsing/expressions/extrema.py` the forms of `min` and `max`.
+- `parsing/expressions/fixed_values.py`, `parsing/expressions/fixed_constants.py`, `parsing/expressions/tables.py`, `parsing/expressions/maps.py`, `parsing/expressions/enabled_actions.py`: parse fixed values, maps
   and `enabled`. These become comparisons and helpers, so no engine has a case for them.
-- `types.py`, `annotations.py`: types, and how they are written.
-- `environment.py`, `checks.py`: visible names, and checks beyond types.
-- `channels.py`, `captions.py`: faults of channels, and captions of actions.
-- `switches.py`, `configurations.py`: parts that a scope turns on, and records that say who decides.
-- `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses need not know.
-- `dropping.py`: the actions, refinements and switches that a variant leaves out.
-- `counted_quorums.py`: majorities, and quorums of a given size.
-- `quorum_kinds.py`: kinds of quorum, which of them meet, and their sizes in a scope.
-- `progress_marks.py`: the decorators for theorems of progress and their stages.
-- `ladder.py`: the scopes of a thorough check.
+- `types.py`, `parsing/annotations.py`: types, and how they are written.
+- `parsing/environment.py`, `parsing/checks.py`: visible names, and checks beyond types.
+- `declarations/channels.py`, `declarations/captions.py`: faults of channels, and captions of actions.
+- `declarations/switches.py`, `declarations/configurations.py`: parts that a scope turns on, and records that say who decides.
+- `declarations/optional_parts.py`, `declarations/plain_bases.py`: switches that scopes and subclasses need not know.
+- `declarations/omissions.py`: the actions, refinements and switches that a variant leaves out.
+- `declarations/counted_quorums.py`: majorities, and quorums of a given size.
+- `declarations/quorum_kinds.py`: kinds of quorum, which of them meet, and their sizes in a scope.
+- `declarations/liveness_decorators.py`: the decorators for theorems of progress and their stages.
+- `declarations/scope_lists.py`: the scopes of a thorough check.
 - `source.py`, `errors.py`: places and errors.
 """
 
-from ionian.spec.language.choices import enabled
-from ionian.spec.language.configurations import configuration
-from ionian.spec.language.context import Scope
-from ionian.spec.language.decorators import (
+from ionian.spec.language.declarations.configurations import configuration
+from ionian.spec.language.declarations.decorators import (
     action,
     action_property,
     constraint,
@@ -83,11 +81,18 @@ from ionian.spec.language.decorators import (
     refines,
     witness,
 )
+from ionian.spec.language.declarations.liveness_decorators import (
+    meanwhile,
+    progress,
+    rises,
+    stage,
+    steps_of,
+)
+from ionian.spec.language.declarations.scope_lists import Rung
 from ionian.spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
-from ionian.spec.language.ladder import Rung
-from ionian.spec.language.progress_marks import meanwhile, progress, rises, stage, steps_of
+from ionian.spec.language.execution.action_arguments import enabled
+from ionian.spec.language.execution.states import State, Step
 from ionian.spec.language.protocol import Protocol
-from ionian.spec.language.states import State, Step
 from ionian.spec.language.values import (
     Channels,
     Constant,
@@ -117,6 +122,7 @@ from ionian.spec.language.values import (
     require,
     subsets,
 )
+from ionian.spec.language.values.context import Scope
 
 __all__ = [
     "Channels",

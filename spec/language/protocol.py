@@ -12,11 +12,23 @@ from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
 from ionian.spec.language import ir as tree
-from ionian.spec.language.choices import initial_choices, values_in
-from ionian.spec.language.context import Context, QuorumSystem, Scope, activate, active
-from ionian.spec.language.counted_quorums import majorities
-from ionian.spec.language.dropping import without_parts
-from ionian.spec.language.edge.running import run
+from ionian.spec.language.declarations.counted_quorums import majorities
+from ionian.spec.language.declarations.omissions import without_parts
+from ionian.spec.language.declarations.optional_parts import (
+    not_taken_over,
+    parts_of,
+    sizes_of_parts,
+)
+from ionian.spec.language.declarations.plain_bases import avoid_clashes
+from ionian.spec.language.declarations.scope_lists import Rung
+from ionian.spec.language.declarations.scope_sizes import (
+    add_quorum_kinds,
+    check_quorum_sorts,
+    check_tables,
+    kind_names,
+    sort_option,
+)
+from ionian.spec.language.declarations.switches import init_with, with_switches
 from ionian.spec.language.errors import (
     NotEnabled,
     ScopeError,
@@ -25,27 +37,24 @@ from ionian.spec.language.errors import (
     running_line,
     short_path,
 )
-from ionian.spec.language.ladder import Rung
-from ionian.spec.language.live.chapters import is_unread, read_on_request
-from ionian.spec.language.live.marks import generated
-from ionian.spec.language.live.reading import clear_caches, members_of, reading_of, until_read_again
-from ionian.spec.language.live.witness import compare, compare_instance
-from ionian.spec.language.optional_parts import not_taken_over, parts_of, sizes_of_parts
-from ionian.spec.language.parser import read_protocol, with_sorts
-from ionian.spec.language.plain_bases import avoid_clashes
-from ionian.spec.language.set_order import AscendingSet, ascending, order_matters
-from ionian.spec.language.sizing import (
-    add_quorum_kinds,
-    check_quorum_sorts,
-    check_tables,
-    kind_names,
-    sort_option,
+from ionian.spec.language.execution.action_arguments import initial_choices, values_in
+from ionian.spec.language.execution.set_order import AscendingSet, ascending, order_matters
+from ionian.spec.language.execution.states import Overgrown, State, Step, within_scope
+from ionian.spec.language.introspection.cross_check import compare, compare_instance
+from ionian.spec.language.introspection.lazy_parsing import is_unread, read_on_request
+from ionian.spec.language.introspection.marks import generated
+from ionian.spec.language.introspection.parse_record import (
+    clear_caches,
+    members_of,
+    reading_of,
+    until_read_again,
 )
+from ionian.spec.language.parsing.parser import read_protocol, with_sorts
+from ionian.spec.language.scope_bounds.running import run
 from ionian.spec.language.source import class_text
-from ionian.spec.language.states import Overgrown, State, Step, within_scope
-from ionian.spec.language.switches import init_with, with_switches
 from ionian.spec.language.types import SortType, elements_of
 from ionian.spec.language.values import ChannelSlot, Map, Seq, rule_id
+from ionian.spec.language.values.context import Context, QuorumSystem, Scope, activate, active
 
 
 class Protocol:

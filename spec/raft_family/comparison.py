@@ -1,6 +1,6 @@
 """Comparison: replicas compare what their commands did, and agree on versions of `apply`.
 
-This is the protocol of `impl/runtime/replica/tally.py` and `versions.py`. It begins where Raft
+This is the protocol of `impl/runtime/replica/divergence/tally.py` and `versions.py`. It begins where Raft
 ends: there is one log, and all its entries are committed.
 
 A faulty node may get any command wrong, in any of its lives. At most half of the nodes are faulty.

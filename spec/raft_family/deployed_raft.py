@@ -5,7 +5,7 @@ They add snapshots, for example, and writes that a crash interrupts.
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), and Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014). All actions of
 `spec/raft.py` stay as they are, though three note what a leader has counted; the ones below are
-added, and every property of Raft has to hold with them. `docs/check-a-refactor.md` says which
+added, and every property of Raft has to hold with them. `docs/how-to/compare-with-a-revision.md` says which
 feature of an implementation comes to which of them, and which (leadership transfer, PreVote) come
 to nothing at all.
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ionian.spec.language import Scope
-from ionian.spec.language.context import QuorumSystem
+from ionian.spec.language.values.context import QuorumSystem
 
 
 @dataclass(frozen=True)

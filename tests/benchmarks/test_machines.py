@@ -1,4 +1,4 @@
-"""docs/performance.md describes each machine once."""
+"""docs/reference/performance.md describes each machine once."""
 
 from benchmarks.page import PERFORMANCE, conditions, machine, with_section
 

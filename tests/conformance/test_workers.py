@@ -10,7 +10,7 @@ import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.conformance.scenarios.outcome import Failure, Outcome
-from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.spec.language import IonianError
 

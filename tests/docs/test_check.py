@@ -1,4 +1,4 @@
-"""docs/check.md: the first verdict is printed as shown, and needs no knowledge of the engine."""
+"""docs/how-to/check-a-spec.md: the first verdict is printed as shown, and needs no knowledge of the engine."""
 
 import re
 
@@ -13,7 +13,7 @@ JARGON = ("CPython", "audit", "covering", "dead message", "partial-order", "symm
 @pytest.mark.slow
 def test_the_first_verdict_is_as_shown(capsys, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
-    text = section("check.md", "Read the verdict")
+    text = section("how-to/check-a-spec.md", "Read the verdict")
     ((command, shown),) = re.findall(r"```text\n\$ ionian (.*?)\n(.*?)```", text, flags=re.DOTALL)
     assert run(command.split()) == 0
     printed = capsys.readouterr().out

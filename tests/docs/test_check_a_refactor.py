@@ -1,4 +1,4 @@
-"""docs/check-a-refactor.md: both refactors are made as shown, and the commands print what
+"""docs/how-to/compare-with-a-revision.md: both refactors are made as shown, and the commands print what
 is shown.
 """
 
@@ -15,11 +15,13 @@ import pytest
 from ionian.cli.main import run
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
-from tests.conformance.against.repositories import Repository
-from tests.conformance.planted.mutants import REPOSITORY
+from tests.conformance.mutants.catalogue import REPOSITORY
+from tests.conformance.refactor_check.repositories import Repository
 from tests.docs.pages import assert_shown
 
-DOCUMENT = (REPOSITORY / "docs" / "check-a-refactor.md").read_text(encoding="utf-8")
+DOCUMENT = (REPOSITORY / "docs" / "how-to" / "compare-with-a-revision.md").read_text(
+    encoding="utf-8"
+)
 CORRECT, WRONG = re.findall(r"```diff\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 AGAINST, CONFORMS, DIVERGES, FULL = re.findall(
     r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL

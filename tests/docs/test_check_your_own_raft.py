@@ -1,4 +1,4 @@
-"""docs/check-your-own-raft.md: its example conforms, and its mistake is found as shown."""
+"""docs/how-to/check-your-own-raft.md: its example conforms, and its mistake is found as shown."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.cli.main import run
 from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = (ROOT / "docs" / "check-your-own-raft.md").read_text(encoding="utf-8")
+DOCUMENT = (ROOT / "docs" / "how-to" / "check-your-own-raft.md").read_text(encoding="utf-8")
 EXAMPLE = ROOT / "examples" / "small_raft.py"
 
 

@@ -17,11 +17,11 @@ OTHER_PAGES = [
     for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code/README.md")
 ]
 TUTORIALS = {
-    "explore-in-the-browser.md",
-    "prove-a-spec.md",
-    "prove-progress.md",
-    "serve.md",
-    "traces.md",
+    "how-to/explore-in-the-browser.md",
+    "how-to/prove-a-spec.md",
+    "how-to/prove-liveness.md",
+    "how-to/serve-etcd-api.md",
+    "how-to/validate-traces.md",
 }
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
@@ -46,8 +46,8 @@ QUICK = ("ionian list", "ionian export")
 
 
 def shown():
-    for page in [*sorted(DOCS.glob("*.md")), *OTHER_PAGES]:
-        if page.name not in TUTORIALS:
+    for page in [*sorted(DOCS.rglob("*.md")), *OTHER_PAGES]:
+        if f"{page.parent.name}/{page.name}" not in TUTORIALS:
             text = page.read_text(encoding="utf-8")
             yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
             # In help, a remark follows three spaces.
@@ -55,7 +55,9 @@ def shown():
                 r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE
             )
     yield "ionian prove spec/paxos.py --suggest"  # a tutorial names it in passing
-    (others,) = re.findall(r"Try\s+also\s[^.]*", (DOCS / "specs.md").read_text(encoding="utf-8"))
+    (others,) = re.findall(
+        r"Try\s+also\s[^.]*", (DOCS / "reference/specs.md").read_text(encoding="utf-8")
+    )
     for rule in re.findall(r"`([a-z-]+)`", others):
         yield f"ionian break deployed-raft --rule {rule}"
 

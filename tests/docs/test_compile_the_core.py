@@ -16,7 +16,7 @@ from benchmarks import compiled
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = section("raft-core.md", "Compile the Raft core")
+TEXT = section("how-to/embed-the-raft-core.md", "Compile the Raft core")
 
 
 def test_the_module_says_whether_it_is_compiled() -> None:
@@ -31,7 +31,9 @@ def test_the_module_says_whether_it_is_compiled() -> None:
 
 def test_the_link_leads_to_the_rates() -> None:
     assert "performance.md#cores" in TEXT
-    assert "\n### Cores\n" in (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
+    assert "\n### Cores\n" in (ROOT / "docs" / "reference" / "performance.md").read_text(
+        encoding="utf-8"
+    )
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""docs/histories.md: the commands for Consul give the verdicts that the page names."""
+"""docs/how-to/check-linearizability.md: the commands for Consul give the verdicts that the page names."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ from ionian.cli.main import run
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = section("histories.md", "A real system: Consul")
+TEXT = section("how-to/check-linearizability.md", "A real system: Consul")
 RECORD, CHECK = re.findall(r"^(?:unshare|ionian) .*", TEXT, flags=re.MULTILINE)
 
 

@@ -1,4 +1,4 @@
-"""The commands of docs/traces.md, run as shown."""
+"""The commands of docs/how-to/validate-traces.md, run as shown."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.cli.main import run
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = section("traces.md", "Traces of etcd/raft")
+DOCUMENT = section("how-to/validate-traces.md", "Traces of etcd/raft")
 
 
 def test_the_commands(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:

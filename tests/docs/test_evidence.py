@@ -15,7 +15,7 @@ from tests.docs.pages import section
 from tests.model_check.tlc import entries
 
 ROOT = Path(__file__).parents[2]
-EVIDENCE = (ROOT / "docs" / "evidence.md").read_text(encoding="utf-8")
+EVIDENCE = (ROOT / "docs" / "explanation" / "evidence.md").read_text(encoding="utf-8")
 
 CHECKED = dict(
     re.findall(
@@ -26,7 +26,7 @@ CHECKED = dict(
 
 
 def test_every_row_of_the_table_of_scopes_is_read() -> None:
-    assert len(CHECKED) == section("evidence.md", "Checked").count("\n| `") > 0
+    assert len(CHECKED) == section("explanation/evidence.md", "Checked").count("\n| `") > 0
 
 
 @pytest.mark.long
@@ -51,7 +51,7 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
 def test_planted_mistakes_are_counted() -> None:
     rows = re.findall(
         r"^\| .*\.py`",
-        (ROOT / "tests" / "conformance" / "planted" / "MUTANTS.md").read_text(encoding="utf-8"),
+        (ROOT / "tests" / "conformance" / "mutants" / "MUTANTS.md").read_text(encoding="utf-8"),
         flags=re.MULTILINE,
     )
     assert f" {len(rows)} planted mistakes are found" in EVIDENCE

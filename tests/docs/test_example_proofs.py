@@ -10,7 +10,7 @@ import pytest
 
 from ionian import assert_proved, prove
 from ionian.cli.main import run
-from ionian.generate import ledger
+from ionian.generate import proof_hints as ledger
 from tests.docs.test_example_protocols import (
     CLASSICS,
     FOLDER,

@@ -1,4 +1,4 @@
-"""docs/explore-in-the-browser.md: the pages have what it names.
+"""docs/how-to/explore-in-the-browser.md: the pages have what it names.
 
 tests/ionian/explorer/test_shown_commands.py runs its commands.
 """
@@ -14,7 +14,7 @@ from ionian.cli.main import run
 from ionian.explorer.levels import LEVELS
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = (ROOT / "docs" / "explore-in-the-browser.md").read_text(encoding="utf-8")
+DOCUMENT = (ROOT / "docs" / "how-to" / "explore-in-the-browser.md").read_text(encoding="utf-8")
 PAGES = "".join(
     page.read_text(encoding="utf-8")
     for page in (ROOT / "ionian" / "explorer" / "pages").glob("*.html")

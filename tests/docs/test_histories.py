@@ -1,4 +1,4 @@
-"""The examples of docs/histories.md, checked as shown."""
+"""The examples of docs/how-to/check-linearizability.md, checked as shown."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ import pytest
 
 from ionian.cli.main import run
 
-DOCUMENT = (Path(__file__).parents[2] / "docs" / "histories.md").read_text(encoding="utf-8")
+DOCUMENT = (Path(__file__).parents[2] / "docs" / "how-to" / "check-linearizability.md").read_text(
+    encoding="utf-8"
+)
 
 
 def _without_seconds(text: str) -> str:

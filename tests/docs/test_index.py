@@ -43,14 +43,14 @@ def test_the_index_names_every_page_once() -> None:
     index = ROOT / "docs" / "README.md"
     links = LINK.findall(index.read_text(encoding="utf-8"))
     named = [index.parent / target for target, _ in links if not target.startswith("../")]
-    assert sorted([index, *named]) == sorted(ROOT.glob("docs/*.md"))
+    assert sorted([index, *named]) == sorted(ROOT.glob("docs/**/*.md"))
 
 
 def test_messages_and_comments_name_pages_that_exist() -> None:
     sources = [file for folder in FOLDERS for file in (ROOT / folder).rglob("*.py")]
     for file in (*sources, *PAGES):
         for page in re.findall(
-            r"\b(?:docs|benchmarks)/[\w-]+\.md\b", file.read_text(encoding="utf-8")
+            r"\b(?:docs|benchmarks)/[\w/-]+\.md\b", file.read_text(encoding="utf-8")
         ):
             assert (ROOT / page).exists(), f"{file} names {page}"
 

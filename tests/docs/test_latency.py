@@ -1,4 +1,4 @@
-"""docs/simulate-a-cluster.md: each shown output is what the command prints, the example topology
+"""docs/how-to/simulate-a-cluster.md: each shown output is what the command prints, the example topology
 works, the lists are complete.
 """
 
@@ -12,12 +12,12 @@ import click
 import pytest
 
 from benchmarks.latency import PAGE, PICTURE, TRANSCRIPT, transcript
-from ionian.cli.latency import latency
+from ionian.cli.implementations.latency import latency
 from ionian.cli.main import run
 from ionian.impl.latency.topology import shipped
 from tests.docs.pages import section
 
-TEXT = section("simulate-a-cluster.md", "Latency")
+TEXT = section("how-to/simulate-a-cluster.md", "Latency")
 SHOWN = {found[1]: found[0] for found in TRANSCRIPT.finditer(TEXT)}
 
 
@@ -57,7 +57,7 @@ def test_the_command_for_json_and_a_picture_runs(
 
 def test_all_options_are_listed() -> None:
     options = [p.opts for p in latency.params if isinstance(p, click.Option) and not p.hidden]
-    named = set(re.findall(r"--[\w-]+", section("cli.md", "ionian latency")))
+    named = set(re.findall(r"--[\w-]+", section("reference/cli.md", "ionian latency")))
     assert [names for names in options if named.isdisjoint(names)] == []
 
 

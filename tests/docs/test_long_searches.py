@@ -1,4 +1,4 @@
-"""docs/check.md: a search that is saved goes on with the command that its report shows."""
+"""docs/how-to/check-a-spec.md: a search that is saved goes on with the command that its report shows."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from ionian.cli.main import run
 from tests.docs.pages import section
 
-PAGE = section("check.md", "Save a search, and go on later")
+PAGE = section("how-to/check-a-spec.md", "Save a search, and go on later")
 
 
 @pytest.mark.slow

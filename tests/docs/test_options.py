@@ -5,8 +5,8 @@ from pathlib import Path
 
 import click
 
+from ionian.cli.implementations.refine_impl import refine_impl
 from ionian.cli.main import ionian
-from ionian.cli.refine_impl import refine_impl
 
 ROOT = Path(__file__).parents[2]
 
@@ -17,7 +17,7 @@ def test_every_option_has_a_document() -> None:
         for page in (
             ROOT / "README.md",
             ROOT / "CONTRIBUTING.md",
-            *ROOT.glob("docs/*.md"),
+            *ROOT.glob("docs/**/*.md"),
             *ROOT.glob("proofs/*.md"),
         )
     ]

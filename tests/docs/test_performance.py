@@ -1,4 +1,4 @@
-"""docs/performance.md has the words of the programs that write it."""
+"""docs/reference/performance.md has the words of the programs that write it."""
 
 import pkgutil
 import string
@@ -21,6 +21,6 @@ TEMPLATES = [
 @pytest.mark.parametrize("name", TEMPLATES)
 def test_a_section_follows_its_template(name):
     heading, _, template = pkgutil.resolve_name(f"benchmarks.{name}").partition("\n")
-    text = section("performance.md", heading.removeprefix("## ")) + "\n"
+    text = section("reference/performance.md", heading.removeprefix("## ")) + "\n"
     for words, *_ in string.Formatter().parse(template):
         assert words in text

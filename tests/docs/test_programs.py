@@ -23,14 +23,14 @@ QUICK = ["", ".commands checks", ".commands proofs", ".implementation"]
 SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
-    "-m ionian.generate.ledger FILE": (
-        "-m ionian.generate.ledger examples/protocols/fenced_lock_proof.py"
+    "-m ionian.generate.proof_hints FILE": (
+        "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
     ),
     "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
-    "-m ionian.generate.ledger raft": "-m ionian.generate.ledger paxos",
-    "-m ionian.generate.ledger deployed-raft": "-m ionian.generate.ledger voting",
-    "-m tests.conformance.planted.mutants --write": (
-        "-m tests.conformance.planted.mutants --write 'one vote too few'"
+    "-m ionian.generate.proof_hints raft": "-m ionian.generate.proof_hints paxos",
+    "-m ionian.generate.proof_hints deployed-raft": "-m ionian.generate.proof_hints voting",
+    "-m tests.conformance.mutants.catalogue --write": (
+        "-m tests.conformance.mutants.catalogue --write 'one vote too few'"
     ),
     "-m tests.model_check.explore.search.boxes.random_clusters 0 500": (
         "-m tests.model_check.explore.search.boxes.random_clusters 0 2"
@@ -126,7 +126,7 @@ def test_the_hook_refuses_a_commit_that_ruff_refuses(tmp_path):
 @pytest.mark.long
 @pytest.mark.skipif(JAR not in os.environ, reason=NO_TLC)
 def test_tlc_checks_an_export_as_the_page_says(tmp_path, monkeypatch):
-    page = (DOCS / "for-tla-users.md").read_text(encoding="utf-8")
+    page = (DOCS / "explanation/for-tla-users.md").read_text(encoding="utf-8")
     export, cd, java = map(
         str.split, re.findall(r"^    ((?:ionian|cd|java) .*)", page, re.MULTILINE)
     )

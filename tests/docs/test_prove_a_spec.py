@@ -16,13 +16,13 @@ import pytest
 from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.prove.houdini import suggest
-from ionian.model_check.prove.obligations import obligations_of
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.proof_obligations.obligations import obligations_of
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import Protocol
 
 DOCS = Path(__file__).parents[2] / "docs"
 SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")
-DOCUMENT = (DOCS / "prove-a-spec.md").read_text(encoding="utf-8")
+DOCUMENT = (DOCS / "how-to/prove-a-spec.md").read_text(encoding="utf-8")
 BEGIN, DECISION, VOTES = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 SUGGESTED, NONE, SOME, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 

@@ -13,10 +13,12 @@ def names_after(text):
 
 
 def test_the_members_change():
-    page = outside("raft-core.md", "A storage of your own")
-    names = names_after(page.replace(section("raft-core.md", "Test on a faulty cluster"), ""))
+    page = outside("how-to/embed-the-raft-core.md", "A storage of your own")
+    names = names_after(
+        page.replace(section("how-to/embed-the-raft-core.md", "Test on a faulty cluster"), "")
+    )
     assert names["members"].voters == (2, 3, 4)
 
 
 def test_a_host_with_a_lease_ticks():
-    assert names_after(section("leases.md", "Raft"))["host"].node.election_elapsed == 1
+    assert names_after(section("how-to/use-leases.md", "Raft"))["host"].node.election_elapsed == 1

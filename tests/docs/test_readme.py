@@ -209,7 +209,7 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
     ],
 )
 def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) -> None:
-    performance = (ROOT / "docs" / "performance.md").read_text(encoding="utf-8")
+    performance = (ROOT / "docs" / "reference" / "performance.md").read_text(encoding="utf-8")
     (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
     assert int(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
 

@@ -1,4 +1,4 @@
-"""docs/cli.md is current, and the names in docs/api.md are those that Python finds."""
+"""docs/reference/cli.md is current, and the names in docs/reference/python-api.md are those that Python finds."""
 
 import importlib
 import inspect
@@ -16,7 +16,7 @@ from tests.docs.pages import DOCS
 from tests.released.surface import JSON_COMMANDS, json_of
 
 CLI = reference.PAGE.read_text(encoding="utf-8")
-API = (DOCS / "api.md").read_text(encoding="utf-8")
+API = (DOCS / "reference/python-api.md").read_text(encoding="utf-8")
 
 
 def table(page, heading):

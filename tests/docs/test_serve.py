@@ -1,4 +1,4 @@
-"""The commands of docs/serve.md work, at free ports."""
+"""The commands of docs/how-to/serve-etcd-api.md work, at free ports."""
 
 import json
 import re
@@ -14,7 +14,7 @@ from ionian.cli.main import run
 from tests.docs.pages import DOCS
 from tests.ionian.serve.clients import etcdctl, needs_etcd
 
-PAGE = (DOCS / "serve.md").read_text(encoding="utf-8")
+PAGE = (DOCS / "how-to/serve-etcd-api.md").read_text(encoding="utf-8")
 FIRST_STEPS, REAL_MEMBER, BACKUP = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 
 

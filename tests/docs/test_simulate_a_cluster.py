@@ -1,4 +1,4 @@
-"""docs/simulate-a-cluster.md, done as a reader would do it."""
+"""docs/how-to/simulate-a-cluster.md, done as a reader would do it."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ionian.impl.simulation import faults
 from ionian.impl.simulation.workload import OBJECTS
 from tests.docs.pages import outside
 
-DOCUMENT = outside("simulate-a-cluster.md", "Latency")
+DOCUMENT = outside("how-to/simulate-a-cluster.md", "Latency")
 
 
 def _without_seconds(text: str) -> str:

@@ -1,4 +1,4 @@
-"""docs/traces.md, done as a reader would do it."""
+"""docs/how-to/validate-traces.md, done as a reader would do it."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ionian.model_check.traces.validate import check_trace
 from tests.docs.pages import assert_shown, outside
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = outside("traces.md", "Traces of etcd/raft")
+DOCUMENT = outside("how-to/validate-traces.md", "Traces of etcd/raft")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
 GOOD, BAD = re.findall(
     r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE

@@ -1,4 +1,4 @@
-"""docs/use-raft.md, done as a reader would do it."""
+"""docs/how-to/run-replicas.md, done as a reader would do it."""
 
 import dataclasses
 import json
@@ -22,11 +22,11 @@ from ionian import objects
 from ionian.impl.runtime.replica.settings import Options, Settings
 from ionian.impl.runtime.testing.ports import reserve_address
 from tests.impl.runtime.clusters import PATIENCE
-from tests.impl.runtime.test_planted import BUGS
+from tests.impl.runtime.testing.test_mutants import BUGS
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs" / "use-raft.md").read_text(encoding="utf-8")
-OBJECTS = (ROOT / "docs" / "clients-and-objects.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "how-to" / "run-replicas.md").read_text(encoding="utf-8")
+OBJECTS = (ROOT / "docs" / "how-to" / "use-clients-and-objects.md").read_text(encoding="utf-8")
 
 
 def blocks(language, page=PAGE):

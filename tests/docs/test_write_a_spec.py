@@ -16,9 +16,9 @@ from ionian.cli.main import run
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Scope
 
-DOCUMENT = Path(__file__).parents[2] / "docs" / "write-a-spec.md"
+DOCUMENT = Path(__file__).parents[2] / "docs" / "how-to" / "write-a-spec.md"
 WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
-REFERENCE = DOCUMENT.with_name("language.md").read_text(encoding="utf-8")
+REFERENCE = (DOCUMENT.parents[1] / "reference/language.md").read_text(encoding="utf-8")
 STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS = re.findall(
     r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL
 )
@@ -54,7 +54,7 @@ WHOLE = (STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END, WITNESS)
 def test_each_command_prints_what_is_shown(
     blocks, shown, status, tmp_path, monkeypatch, capsys
 ) -> None:
-    monkeypatch.chdir(tmp_path if blocks else DOCUMENT.parents[1])
+    monkeypatch.chdir(tmp_path if blocks else DOCUMENT.parents[2])
     monkeypatch.setenv("COLUMNS", "80")
     command, expected = shown
     if blocks:

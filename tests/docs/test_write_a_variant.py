@@ -1,4 +1,4 @@
-"""docs/write-a-variant.md shows what Ionian prints, and is enough for variants from papers."""
+"""docs/how-to/write-a-variant.md shows what Ionian prints, and is enough for variants from papers."""
 
 import re
 
@@ -8,7 +8,7 @@ from ionian import prove
 from ionian.cli.main import run
 from tests.docs.pages import DOCS
 
-PAGE = (DOCS / "write-a-variant.md").read_text(encoding="utf-8")
+PAGE = (DOCS / "how-to/write-a-variant.md").read_text(encoding="utf-8")
 PROMISED, FLEXIBLE = re.findall(r"```python\n(.*?)```", PAGE, flags=re.DOTALL)
 EXAMPLE = (DOCS.parent / "examples/variants/flexible_paxos.py").read_text(encoding="utf-8")
 SESSIONS = [

@@ -4,7 +4,8 @@ from functools import partial
 
 import pytest
 
-from ionian.generate import clone, commands, lemma_pages, progress_ledger, second_solver
+from ionian.generate import clone, commands, lemma_pages, second_solver
+from ionian.generate import liveness_hints as progress_ledger
 
 PROGRAMS = {
     "commands": commands.main,

@@ -23,9 +23,10 @@ from ionian import (
     prove,
     require,
 )
-from ionian.model_check.prove import formulas, processes
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.prover import Limits
+from ionian.model_check.prove.encoding import formulas
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving import processes
+from ionian.model_check.prove.solving.prover import Limits
 from tests.docs.test_references import API, table
 
 

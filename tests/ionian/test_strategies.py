@@ -41,7 +41,9 @@ def failure_of(run, **given):
 
 @pytest.mark.slow
 def test_the_example_of_the_manual_passes():
-    page = (Path(__file__).parents[2] / "docs" / "raft-core.md").read_text(encoding="utf-8")
+    page = (Path(__file__).parents[2] / "docs" / "how-to" / "embed-the-raft-core.md").read_text(
+        encoding="utf-8"
+    )
     (code,) = [c for c in re.findall(r"(?s)```python\n(.*?)```", page) if "cluster_runs" in c]
     names = {"MyMachine": CommandLog, "MyStorage": FileStorage}
     code = re.sub("from my_package.*", "", code).replace("deadline", "max_examples=8, deadline")

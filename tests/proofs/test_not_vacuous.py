@@ -8,10 +8,10 @@ import pytest
 import z3
 
 from ionian import simulate
-from ionian.model_check.prove.finite_models import SmallClusters
-from ionian.model_check.prove.ledger import read_ledger, redundant, users_of
-from ionian.model_check.prove.obligations import Obligation, Query
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant, users_of
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
+from ionian.model_check.prove.solving.finite_models import SmallClusters
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.language import Protocol, Scope, ir, lemma

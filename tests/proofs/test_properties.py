@@ -10,13 +10,13 @@ import z3
 
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.bounded.circuit import Solver
-from ionian.model_check.prove.graph import proof_graph
+from ionian.model_check.explain_proofs.stored_runs import run_of, take
+from ionian.model_check.prove.lemma_dependencies.graph import proof_graph
 from ionian.model_check.shared.verdicts.verdict import violation
-from ionian.model_check.study.stories import run_of, take
 from ionian.proofs import shipped_proof
 from ionian.proofs.paxos.properties import arguments as paxos
 from ionian.proofs.raft.properties import arguments as raft
-from ionian.proofs.raft.properties import stories as raft_stories
+from ionian.proofs.raft.properties import counterexamples as raft_stories
 from ionian.shipped_proofs.properties import BY_SPEC, names_of
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs

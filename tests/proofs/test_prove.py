@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.prove.obligations import Obligation, obligations_of
+from ionian.model_check.prove.hints.proof_hints import read_ledger
 from ionian.model_check.prove.proof import prove
-from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
+from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.language import Protocol, lemma

@@ -11,14 +11,14 @@ import pytest
 import z3
 
 from ionian.cli.main import run
-from ionian.generate import ledger
-from ionian.model_check.prove.needs import Needs
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.prover import Limits, Prover
-from ionian.model_check.prove.switched_off import provable_part
-from ionian.model_check.prove.third_node import voters_in, with_third_node
-from ionian.model_check.prove.why import is_complete, why
-from ionian.model_check.prove.wrong_steps import Question, own_steps
+from ionian.generate import proof_hints as ledger
+from ionian.model_check.prove.counterexamples.cti_records import Question, own_steps
+from ionian.model_check.prove.counterexamples.third_node import voters_in, with_third_node
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
+from ionian.model_check.prove.lemma_dependencies.why import is_complete, why
+from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.proofs.paxos.proof import PaxosProof
 
@@ -136,7 +136,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert provable_part(lambda: needs.protocol) is needs.protocol, "--why relies on this"
-    assert is_complete(needs), f"run: python -m ionian.generate.ledger {name} --only-steps"
+    assert is_complete(needs), f"run: python -m ionian.generate.proof_hints {name} --only-steps"
     needed = [
         lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
     ]

@@ -106,7 +106,7 @@ def test_disk_is_fsync():
 
 
 def test_a_divergence_has_the_keys_of_both_releases():
-    from tests.conformance.planted.mutants import named
+    from tests.conformance.mutants.catalogue import named
 
     with named("a promise is not saved", "paxos").in_place():
         result = json_of("refine impl paxos")

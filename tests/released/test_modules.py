@@ -28,7 +28,7 @@ def python(*words):
 
 @pytest.mark.slow
 def test_a_former_name_is_the_present_module():
-    assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 50
+    assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 62
     for former, home in MOVED.items():
         package, _, name = re.sub(r"^cli\.", "ionian.cli.", former).rpartition(".")
         present = import_module(f"ionian.{home}")

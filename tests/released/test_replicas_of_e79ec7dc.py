@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from tests.impl.runtime.clusters import PATIENCE, items, with_cluster
-from tests.impl.runtime.test_changing_classes import journal_of
-from tests.impl.runtime.test_defaults import Hundred, Thousand
+from tests.impl.runtime.machine.test_defaults import Hundred, Thousand
+from tests.impl.runtime.replica.test_changing_classes import journal_of
 
 pytestmark = pytest.mark.slow
 

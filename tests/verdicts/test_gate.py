@@ -70,7 +70,7 @@ def test_an_option_with_two_meanings_is_refused(sort, command, clashing, instead
 
 
 def test_an_internal_error_has_a_status_of_its_own(monkeypatch, ionian):
-    monkeypatch.setattr("ionian.cli.check.run_check", lambda *_, **__: 1 / 0)
+    monkeypatch.setattr("ionian.cli.model_checking.check.run_check", lambda *_, **__: 1 / 0)
     status, text = ionian("check consensus")
     assert (status, "Traceback" in text, "Please report it" in text) == (4, False, True)
     assert "ZeroDivisionError" in Path(text.split()[-1]).read_text()

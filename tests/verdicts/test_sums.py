@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.model_check.shared.running.edge import unjudged_runs
+from ionian.model_check.shared.running.scope_bounds import unjudged_runs
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "d62713c0"
 FOLLOWING = "self.head = self.following()"

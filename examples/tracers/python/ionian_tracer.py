@@ -1,4 +1,4 @@
-"""A tracer for Ionian. Copy this file into your Raft, and call it where docs/traces.md says.
+"""A tracer for Ionian. Copy this file into your Raft, and call it where docs/how-to/validate-traces.md says.
 
 A state is a dictionary with term, voted_for, role, last_log_index, last_log_term and commit_index,
 and snapshot_index if there is a snapshot. A message is one with kind, from, to, term, and the

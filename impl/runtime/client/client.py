@@ -14,6 +14,7 @@ from typing import Any, Self
 
 from ionian.impl.runtime.checks import check_number, check_seconds
 from ionian.impl.runtime.client.link import Link
+from ionian.impl.runtime.close_hooks import Farewells
 from ionian.impl.runtime.errors import (
     CommandFailed,
     NotApplied,
@@ -23,7 +24,6 @@ from ionian.impl.runtime.errors import (
     Stopped,
     Unreadable,
 )
-from ionian.impl.runtime.farewells import Farewells
 from ionian.impl.runtime.machine import clients, entries
 from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.network.certificates import TLS

@@ -6,7 +6,7 @@ log records one default for each field. A node fills in only that value, and dro
 
 The first committed record of a field counts, also for all earlier entries. A node that needs an
 unrecorded default therefore guesses it, pauses until the log has decided, and reads the value
-again if the guess was wrong. `replica/upgrade.py` proposes the records.
+again if the guess was wrong. `replica/rolling_upgrades/after_restart.py` proposes the records.
 
 They travel in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
 """

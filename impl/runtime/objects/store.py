@@ -14,7 +14,7 @@ from typing import Any, Literal, TypeAlias
 
 from ionian.impl.runtime.machine.long_work import Copy
 from ionian.impl.runtime.machine.reading import READING
-from ionian.impl.runtime.objects.lines import Held, Line, Turn
+from ionian.impl.runtime.objects.wait_queues import Held, Line, Turn
 from ionian.impl.runtime.system.present import system
 
 Ending: TypeAlias = Literal["done", "failed", "unused"]

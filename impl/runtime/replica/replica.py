@@ -13,6 +13,7 @@ from msgspec import json
 from msgspec.structs import replace
 
 from ionian.impl.runtime.checks import check_number, check_seconds
+from ionian.impl.runtime.close_hooks import Farewells
 from ionian.impl.runtime.errors import (
     NoDescriptor,
     NoSpace,
@@ -21,20 +22,21 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.farewells import Farewells
 from ionian.impl.runtime.machine import claims, entries, parts, shapes, values
 from ionian.impl.runtime.machine.long_work import LongWork, state_of
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
-from ionian.impl.runtime.replica import calls, changes, settings
-from ionian.impl.runtime.replica.backups import back_up, backup_path
-from ionian.impl.runtime.replica.changes import Wish
-from ionian.impl.runtime.replica.driver import Driver
-from ionian.impl.runtime.replica.opening import open_log
-from ionian.impl.runtime.replica.reads import Kind
-from ionian.impl.runtime.replica.serving import ClientPort
+from ionian.impl.runtime.replica import settings
+from ionian.impl.runtime.replica.client_requests import admission as calls
+from ionian.impl.runtime.replica.client_requests.client_port import ClientPort
+from ionian.impl.runtime.replica.client_requests.reads import Kind
+from ionian.impl.runtime.replica.divergence.marker_file import standing_verdict
+from ionian.impl.runtime.replica.membership import changes
+from ionian.impl.runtime.replica.membership.changes import Wish
+from ionian.impl.runtime.replica.node.driver import Driver
+from ionian.impl.runtime.replica.node.startup import open_log
 from ionian.impl.runtime.replica.settings import AnyPath, Options, Settings
+from ionian.impl.runtime.replica.snapshots.backups import back_up, backup_path
 from ionian.impl.runtime.replica.status import Status, status_of
-from ionian.impl.runtime.replica.verdicts import standing_verdict
 from ionian.impl.runtime.system.present import system
 from ionian.impl.runtime.tasks import in_thread
 
@@ -55,7 +57,7 @@ class Replica(Generic[M]):
         id: This node's number. An id belongs to one folder for ever.
         members: The addresses by id. At the first start, these nodes are the voters; later, the log
             says who votes. Without members, the node is alone and opens no port.
-        options: See `docs/use-raft.md`, or `Settings`.
+        options: See `docs/how-to/run-replicas.md`, or `Settings`.
     """
 
     def __init__(

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ionian.impl.runtime.errors import described
-from ionian.impl.runtime.replica.driver import Driver
+from ionian.impl.runtime.replica.node.driver import Driver
 
 
 @dataclass(frozen=True)

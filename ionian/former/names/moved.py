@@ -5,37 +5,138 @@ a new name. The modules of a package move with it.
 """
 
 MOVES: dict[str, dict[str, str]] = {
-    "cli": {"generate": "reference=commands"},
-    "conformance": {
-        "conformance": "explaining=counterexamples judging=judges making=scenarios",
-        "conformance.counterexamples": "shrink=delta_debugging reason repeat shorten",
-        "conformance.judges": (
-            "checker following=checker describe progress=ending reads search views violation"
+    "cli": {
+        "cli.implementations": "latency linearize refine_impl run_cluster run_real trace",
+        "cli.model_checking": (
+            "bmc breaking=break_rules check check_progress=check_liveness explore export induct "
+            "listing=list_specs refine replay simulate thorough"
         ),
-        "conformance.scenarios": (
-            "chaos cluster duties limits outcome quorums runs schedules situations"
+        "cli.operations": "inspecting=inspect_replica serve",
+        "cli.proofs": (
+            "prove prove_impl prove_progress=prove_liveness suggesting=suggest why=why_answers"
         ),
-        "report": "report=conformance",
+        "cli.shared": (
+            "dominoes=broken_lemmas command_kinds files internal_error long_search "
+            "clashes=option_clashes output protocols common=search_options sources watch"
+        ),
+        "generate": "reference=commands",
     },
-    "conformance.judging": {"conformance.judges": "progress=ending"},
+    "conformance": {
+        "conformance": (
+            "explaining=counterexamples judging=oracles judges=oracles against=refactor_check "
+            "making=scenarios"
+        ),
+        "conformance.counterexamples": "shrink=delta_debugging reason repeat shorten",
+        "conformance.oracles": (
+            "checker following=checker describe progress=liveness reads search views violation"
+        ),
+        "conformance.scenarios": "cluster duties=contract limits outcome runs schedules",
+        "conformance.scenarios.random_runs": "quorums chaos=single_events situations",
+        "report.implementations": "report=conformance",
+    },
+    "conformance.against": {
+        "conformance.refactor_check.coverage": "probes reach",
+        "conformance.refactor_check.differential": "behaviour loading outputs twins=paired_hosts",
+        "conformance.refactor_check": "tapes=recordings bench=runner ladder=stages",
+        "conformance.refactor_check.source_diff": (
+            "changes conditions digests exemptions bounds=implicit_branches renames revision "
+            "statements thresholds"
+        ),
+    },
+    "conformance.against.tapes": {
+        "conformance.refactor_check.recordings": (
+            "states=checksums shared=global_state tape=recorded_run recording=recorder"
+        )
+    },
+    "conformance.judges": {
+        "conformance.oracles": (
+            "driven=cluster_interface sampling=invariant_sampling ending=liveness "
+            "subject=liveness_adapter world=permanent_faults"
+        )
+    },
+    "conformance.judging": {"conformance.oracles": "progress=liveness"},
     "conformance.multi_paxos": {"conformance.multi_paxos": "runs=scenarios"},
+    "conformance.own_raft": {
+        "conformance.own_raft": "lives=cleanup subject=liveness_adapter following=steps"
+    },
     "conformance.paxos": {"conformance.paxos": "runs=scenarios", "proofs.code": "proof=paxos"},
-    "conformance.raft": {"conformance.raft": "runs=scenarios", "proofs.code": "proof=raft"},
-    "impl.latency": {"impl.latency": "bounds=minimum", "report": "report=latency"},
+    "conformance.raft": {
+        "conformance.raft.actions": (
+            "rivalries=diverging_logs interruptions=interrupted_changes situations"
+        ),
+        "conformance.raft": "subject=liveness_adapter routes=model_based_runs runs=scenarios",
+        "conformance.raft.refinement": (
+            "asides=auxiliary_events checker comparison crashes mapping reasons rules "
+            "offers=sendable_messages steps translation"
+        ),
+        "conformance.raft.scripted_runs": "duties=contract",
+        "conformance.raft.storage_tests": (
+            "storage_faults=faults storage_runs=random_writes storage_sequences=write_sequences"
+        ),
+        "proofs.code": "proof=raft",
+    },
+    "conformance.raft.rules": {
+        "conformance.raft.refinement.rules": (
+            "flow=flow_control watch=monitor beliefs=peer_state answers=replies"
+        )
+    },
+    "conformance.scenarios": {
+        "conformance.scenarios": "duties=contract play=replay lax=worst_case_caller",
+        "conformance.scenarios.random_runs": (
+            "quorums chaos=single_events situations echoes=stale_messages swarm"
+        ),
+    },
+    "explorer": {"explorer": "landmarks=witness_paths"},
+    "generate": {"generate": "progress_ledger=liveness_hints ledger=proof_hints"},
+    "impl": {"impl": "progress_judge=liveness_oracle"},
+    "impl.latency": {"impl.latency": "bounds=minimum", "report.implementations": "report=latency"},
+    "impl.progress_judge": {
+        "impl.liveness_oracle": (
+            "subject=adapter promise=guarantee operator=membership_changes judge=oracle"
+        )
+    },
+    "impl.runtime": {"impl.runtime": "farewells=close_hooks"},
+    "impl.runtime.objects": {"impl.runtime.objects": "lines=wait_queues"},
+    "impl.runtime.replica": {
+        "impl.runtime.replica.client_requests": (
+            "calls=admission serving=client_port commands losses=lost_proposals reads"
+        ),
+        "impl.runtime.replica.divergence": "audit comparison verdicts=marker_file tally",
+        "impl.runtime.replica.membership": "changes requests=leader_requests",
+        "impl.runtime.replica.node": (
+            "driver inbox outbox hearing=peer_health opening=startup recording=tracing "
+            "obstacles=unavailability"
+        ),
+        "impl.runtime.replica.offline": "inspecting salvaging",
+        "impl.runtime.replica.rolling_upgrades": "readers=compatibility versions",
+        "impl.runtime.replica.snapshots": "backups compaction turns=staggering transfers",
+    },
+    "impl.runtime.testing.virtual": {
+        "impl.runtime.testing.virtual": (
+            "service=availability subject=liveness_adapter lasting=permanent_faults life=process"
+        )
+    },
+    "impl.runtime.testing.virtual.objects": {
+        "impl.runtime.testing.virtual.objects": "judge=oracle shop=sample_application"
+    },
     "impl.simulation": {"impl.host": "events host multi_paxos_host paxos_host raft_host"},
     "model_check": {
         "former": "native",
         "model_check.checking": "refine",
+        "model_check": (
+            "study=explain_proofs infer=infer_lemmas progress=prove_liveness behaviour=shared"
+        ),
         "model_check.explore.interpreted": "walks=random_walks",
         "model_check.explore.prepare.reduction": "possibilities=abstract_run dead=dead_messages",
-        "model_check": "behaviour=shared",
         "model_check.shared.explaining": "explain",
         "model_check.shared.process": "cache_folder",
         "model_check.shared.running": "evaluation itf trace",
-        "report": "pytest_helper=testing",
+        "report.assertions": "pytest_helper=specs",
     },
     "model_check.behaviour": {
-        "model_check.shared.explaining": "deadlock explain lanes refusal rule_notes senders",
+        "model_check.shared.explaining": (
+            "lanes=columns deadlock explain refusal rule_notes senders"
+        ),
         "model_check.shared.given_steps": "lookups run run_values",
         "model_check.shared.inputs": "input_lines",
         "model_check.shared.loading": "known_kinds nesting scope_limits spec_modules specs",
@@ -43,29 +144,35 @@ MOVES: dict[str, dict[str, str]] = {
             "cache_folder deadline extras files interrupts progress workers"
         ),
         "model_check.shared.running": (
-            "edge effects endless evaluation fairness history itf switches trace"
+            "effects evaluation fairness history itf endless=lassos edge=scope_bounds switches "
+            "trace"
         ),
         "model_check.shared.verdicts": "gate no_effect redefined spec_caveats verdict",
         "model_check.shared.words": "caveats wording",
     },
     "model_check.cli": {
-        "cli": (
-            "bmc breaking check export files induct latency listing main prove refine refine_impl "
-            "replay run_cluster simulate trace"
+        "cli.implementations": "latency refine_impl run_cluster trace",
+        "cli": "main",
+        "cli.model_checking": (
+            "bmc breaking=break_rules check export induct listing=list_specs refine replay simulate"
         ),
+        "cli.proofs": "prove",
+        "cli.shared": "files",
         "former": "graph",
         "model_check.shared.loading": "specs",
     },
     "model_check.explore": {
         "model_check.checking": "check refine state_graph thorough",
         "model_check.explore.common": (
-            "cache contract cost estimate ladder memory spec_digest time_limit"
+            "cache contract cost estimate memory ladder=scope_lists spec_digest time_limit"
         ),
         "model_check.explore.confirm": "result search_caveats=result",
         "model_check.explore.interpreted": "cross_check random_walks shortening walk_guide",
         "model_check.explore.native": "kernel_types",
         "model_check.explore.prepare": "settling=decided_properties spelling=normal_form reduction",
-        "model_check.explore.search": "audit parts=distributed earlier_edge interpreter",
+        "model_check.explore.search": (
+            "audit parts=distributed earlier_edge=former_scope_bounds interpreter"
+        ),
         "model_check": "liveness",
         "model_check.rule_removal": (
             "distinct_values rule_removal=experiments fewer_actions removals"
@@ -82,34 +189,72 @@ MOVES: dict[str, dict[str, str]] = {
             "symmetry values"
         ),
         "model_check.explore.search": (
-            "boxes searching=breadth_first covering diagrams_for_paxos=diagrams storing"
+            "boxes searching=breadth_first covering diagrams_for_paxos=decision_diagrams storing"
         ),
-        "model_check.explore.search.breadth_first": "explorer late on_disk probe",
+        "model_check.explore.search.breadth_first": (
+            "late=delayed_duplicates explorer on_disk probe"
+        ),
         "model_check.explore.search.program": (
-            "codegen dead_messages doubtful_ends engine walk_kernel wide_kernel"
+            "codegen dead_messages engine doubtful_ends=possible_deadlocks walk_kernel wide_kernel"
         ),
         "model_check.explore.search.storing": "chunks saved upgrade visited",
         "model_check.explore.search.walks": "random_walks=compiled",
         "model_check.liveness": "state_graph=compiled_graph",
         "model_check.simulation": "audited_walks",
     },
+    "model_check.explore.native.boxes": {
+        "model_check.explore.search.boxes": (
+            "pilot=abstraction_choice premise=applicability fates=message_classes "
+            "scout=path_confirmation crew=worker_pool"
+        )
+    },
+    "model_check.explore.native.boxes.kernel": {
+        "model_check.explore.search.boxes.kernel": "shadows=message_masks"
+    },
     "model_check.explore.native.compiling": {
         "model_check.explore.search.program": "search_kernel walk_kernel wide_kernel"
     },
+    "model_check.explore.native.covering": {
+        "model_check.explore.search.covering": "waiting=frontier shadows=message_masks"
+    },
+    "model_check.explore.native.diagrams_for_paxos": {
+        "model_check.explore.search.decision_diagrams": "parcel=state_set"
+    },
+    "model_check.explore.native.diagrams_for_paxos.kernel": {
+        "model_check.explore.search.decision_diagrams.kernel": (
+            "parcels=serialization forks=set_operations"
+        )
+    },
     "model_check.explore.native.generating": {
-        "model_check.explore.search.program": "codegen dead_messages doubtful_ends"
+        "model_check.explore.search.program": (
+            "codegen dead_messages doubtful_ends=possible_deadlocks"
+        )
     },
     "model_check.explore.native.searching": {
+        "model_check.explore.search.breadth_first": "late=delayed_duplicates",
         "model_check.explore.search.program": "engine",
         "model_check.explore.search.walks": "random_walks=compiled",
         "model_check.liveness": "state_graph=compiled_graph",
         "model_check.simulation": "audited_walks",
     },
     "model_check.explore.native.storing": {"model_check.explore.native.compiling": "pages"},
+    "model_check.explore.reduction": {
+        "model_check.explore.prepare.reduction": "watching=observed_messages"
+    },
     "model_check.explore.spelling": {"model_check.explore.common": "copying=ir_copies"},
+    "model_check.infer.candidates": {"model_check.infer_lemmas.candidates": "sifting=filtering"},
+    "model_check.infer.language": {
+        "model_check.infer_lemmas.language": "reading=readable_form phrases=spec_predicates"
+    },
+    "model_check.infer.scopes": {"model_check.infer_lemmas.scopes": "lanes=bit_slices"},
+    "model_check.infer.search": {
+        "model_check.infer_lemmas.search": (
+            "witnessed=existential_clauses argument=partial_proof plain=universal_clauses"
+        )
+    },
     "model_check.linearizability": {
         "model_check.histories": "checker edn models needs search",
-        "report": "report=histories",
+        "report.implementations": "report=histories",
     },
     "model_check.native": {
         "model_check.explore.native.compiling": "kernel",
@@ -120,10 +265,34 @@ MOVES: dict[str, dict[str, str]] = {
         "model_check.explore.search.program": "codegen forgetting=dead_messages walk_kernel",
         "model_check.explore.search.walks": "walker=compiled",
     },
+    "model_check.progress": {
+        "model_check.prove_liveness": "playing=cross_check reading=parsing ledger=proof_hints"
+    },
     "model_check.prove": {
         "former": "houdini=suggestion",
-        "model_check.infer.candidates": "templates",
+        "model_check.infer_lemmas.candidates": "templates",
+        "model_check.prove.counterexamples": (
+            "wrong_steps=cti_records wrong_step_search=cti_search third_node"
+        ),
+        "model_check.prove.encoding": (
+            "comparisons configurations environment extremes formulas opaque relevance sort_ends "
+            "sort_order sorts steps values"
+        ),
+        "model_check.prove.hints": "ledger=proof_hints record_files",
+        "model_check.prove.lemma_dependencies": "graph minimal needs picture why",
+        "model_check.prove.preparation": "history inheritance needs_scope provable switched_off",
+        "model_check.prove.proof_obligations": (
+            "arithmetic counting definedness obligations refinement selection"
+        ),
+        "model_check.prove.solving": "finite_models processes prover",
         "model_check.shared.verdicts": "redefined",
+    },
+    "model_check.shared.explaining": {"model_check.shared.explaining": "lanes=columns"},
+    "model_check.shared.inputs": {
+        "model_check.shared.inputs": "surroundings=extra_fields spelling=field_names"
+    },
+    "model_check.shared.running": {
+        "model_check.shared.running": "endless=lassos edge=scope_bounds"
     },
     "model_check.smt": {
         "model_check.bounded": (
@@ -132,13 +301,33 @@ MOVES: dict[str, dict[str, str]] = {
         )
     },
     "model_check.smt.unbounded": {
-        "model_check.infer.candidates": "templates",
-        "model_check.prove": (
-            "comparisons frames=environment small_clusters=finite_models formulas ledger "
-            "obligations workers=processes refinement universe=sorts steps values"
+        "model_check.infer_lemmas.candidates": "templates",
+        "model_check.prove.encoding": (
+            "comparisons frames=environment formulas universe=sorts steps values"
         ),
+        "model_check.prove.hints": "ledger=proof_hints",
+        "model_check.prove.proof_obligations": "obligations refinement",
+        "model_check.prove.solving": "small_clusters=finite_models workers=processes",
     },
-    "model_check.symbolic.values": {"model_check.symbolic.values": "groups=crowds"},
+    "model_check.study": {
+        "model_check.explain_proofs": (
+            "dominoes=broken_lemmas card=property_summary stories=stored_runs"
+        )
+    },
+    "model_check.symbolic.code": {
+        "model_check.symbolic.code": (
+            "blending=joined_values live=loaded_code crowd_calls=per_node_calls texts=strings"
+        )
+    },
+    "model_check.symbolic.paths": {"model_check.symbolic.paths": "lasts=last_index"},
+    "model_check.symbolic.values": {
+        "model_check.symbolic.values": (
+            "groups=per_node_containers crowds=per_node_containers shares=ratios"
+        )
+    },
+    "model_check.traces.ionian": {
+        "model_check.traces.ionian": "commit_news=commit_propagation given_disks=initial_disks"
+    },
     "model_check.validation": {
         "model_check.shared.given_steps": "run",
         "model_check.traces.etcd": (
@@ -148,10 +337,10 @@ MOVES: dict[str, dict[str, str]] = {
         ),
         "model_check.traces.ionian": "ionian_lines=lines ionian_restart=restarts",
         "model_check.traces": "trace_check=validate",
-        "report": "trace_report=traces",
+        "report.implementations": "trace_report=traces",
     },
     "proofs": {
-        "generate": "ledger study=lemma_pages second_solver",
+        "generate": "study=lemma_pages ledger=proof_hints second_solver",
         "proofs.paxos.multi_paxos": "multi_paxos=proof",
         "proofs.paxos.voting": "voting=proof",
         "proofs.raft.any_raft": "any_raft=proof",
@@ -161,17 +350,47 @@ MOVES: dict[str, dict[str, str]] = {
         "": "progress=shipped_proofs",
         "shipped_proofs": "catalogue examples rules",
     },
-    "proofs.code.raft.members": {"proofs.code.raft.members": "scope=obligations"},
+    "proofs.code.paxos": {"proofs.code.paxos": "scene=pre_state"},
+    "proofs.code.raft": {
+        "proofs.code.raft": (
+            "arrivals=incoming_messages rounds=loop_invariants members=membership judge=refinement"
+        )
+    },
+    "proofs.code.raft.members": {
+        "proofs.code.raft.membership": "rounds=loop_invariants scope=obligations judge=refinement"
+    },
+    "proofs.paxos": {"proofs.paxos": "progress=liveness"},
+    "proofs.paxos.multi_paxos": {"proofs.paxos.multi_paxos": "progress=liveness"},
+    "proofs.paxos.properties": {"proofs.paxos.properties": "mistake=mutant"},
     "proofs.progress": {
-        "generate": "record=progress_ledger",
-        "proofs.paxos.multi_paxos": "multi_paxos=progress",
-        "proofs.paxos": "paxos=progress",
-        "proofs.raft.progress": (
+        "generate": "record=liveness_hints",
+        "proofs.paxos": "paxos=liveness",
+        "proofs.paxos.multi_paxos": "multi_paxos=liveness",
+        "proofs.raft.liveness": (
             "raft_assumptions=assumptions raft_commit=commit raft_figure_2=figure_2 "
             "raft_lemmas=lemmas raft=proof"
         ),
     },
+    "proofs.raft": {"proofs.raft": "progress=liveness"},
+    "proofs.raft.properties": {"proofs.raft.properties": "stories=counterexamples mistake=mutant"},
     "proofs.rules": {"generate": "pages=rule_pages"},
+    "report": {
+        "report.assertions": "own_raft proving=proofs testing=specs",
+        "report.counterexamples": (
+            "dominoes=broken_lemmas lanes=columns counterexample falls=lemma_lookup page"
+        ),
+        "report.explanations": "definition why=lemma lemma_list property rule",
+        "report.implementations": (
+            "code_proof conformance files histories latency recording refactor simulated_runs "
+            "traces"
+        ),
+        "report.model_checking": "bounded check cross_check search_progress thorough",
+        "report.proofs": "inference progress_proof=liveness_proof proof theorems",
+        "report.shared": "caveats printing terminal",
+    },
+    "serve.ports": {"serve.ports": "room=quotas"},
+    "serve.store": {"serve.store": "piecemeal=incremental"},
+    "shipped_proofs": {"shipped_proofs": "progress=liveness"},
     "spec": {
         "former.names": "former_names=lemmas",
         "spec.abstract": "consensus consensus_log replicated_log voting",
@@ -181,5 +400,30 @@ MOVES: dict[str, dict[str, str]] = {
             "reads"
         ),
         "spec.raft_family.etcd_raft": "etcd_replication=replication",
+    },
+    "spec.language": {
+        "spec.language.declarations": (
+            "captions channels configurations counted_quorums decorators "
+            "progress_marks=liveness_decorators dropping=omissions optional_parts plain_bases "
+            "quorum_kinds ladder=scope_lists sizing=scope_sizes switches"
+        ),
+        "spec.language.execution": "choices=action_arguments set_order states",
+        "spec.language": "live=introspection edge=scope_bounds",
+        "spec.language.parsing": (
+            "action_parser annotations checks environment narrowing parser property_parser "
+            "results signatures inherited=super_calls"
+        ),
+        "spec.language.parsing.expressions": (
+            "arithmetic binders expressions=calls comparisons enabling=enabled_actions "
+            "fixed_constants fixed=fixed_values maps names operators tables"
+        ),
+        "spec.language.parsing.statements": "statements=bodies local_names",
+        "spec.language.values": "context",
+    },
+    "spec.language.edge": {"spec.language.scope_bounds": "room=headroom"},
+    "spec.language.live": {
+        "spec.language.introspection": (
+            "witness=cross_check chapters=lazy_parsing reading=parse_record"
+        )
     },
 }

@@ -8,13 +8,16 @@ compiled.
 """
 
 LOST_NAMES: dict[str, dict[str, str]] = {
-    "cli.common": {"cli.command_kinds": "*", "cli.output": "*", "cli.protocols": "*"},
-    "conformance.against.refactor": {"conformance.against.ladder": "PROOF_NODES"},
-    "conformance.judges.driven": {"": "Cluster=DrivenCluster"},
-    "conformance.judges.violation": {"conformance.scenarios.outcome": "*"},
+    "cli.shared.search_options": {
+        "cli.shared.command_kinds": "*",
+        "cli.shared.output": "*",
+        "cli.shared.protocols": "*",
+    },
     "conformance.multi_paxos": {"": "Cluster=MultiPaxosCluster"},
     "conformance.multi_paxos.checker": {"conformance.multi_paxos.mapping": "vote=proposal"},
     "conformance.multi_paxos.cluster": {"": "Cluster=MultiPaxosCluster"},
+    "conformance.oracles.cluster_interface": {"": "Cluster=DrivenCluster"},
+    "conformance.oracles.violation": {"conformance.scenarios.outcome": "*"},
     "conformance.own_raft": {"": "Cluster=OwnRaftCluster"},
     "conformance.own_raft.cluster": {"": "Cluster=OwnRaftCluster"},
     "conformance.own_raft.host": {"conformance.own_raft.values": "OTHER"},
@@ -22,25 +25,31 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "conformance.paxos.checker": {"conformance.paxos.mapping": "SpecMessage said=translate"},
     "conformance.paxos.cluster": {"": "Cluster=PaxosCluster"},
     "conformance.raft": {"": "Cluster=RaftCluster"},
-    "conformance.raft.checker": {"": "Followed=TrackedNode"},
     "conformance.raft.cluster": {"": "Cluster=RaftCluster"},
-    "conformance.raft.mapping": {"": "look=view_of Server=NodeState", "former.checkers": "cells"},
-    "conformance.raft.rules.members": {"impl.progress_judge.promise": "is_quorum=decides"},
-    "conformance.raft.steps": {"": "Guide=RaftSearch Happening=NodeEvent"},
-    "conformance.scenarios.chaos": {"former.simulated_runs": "Recorder"},
+    "conformance.raft.refinement.checker": {"": "Followed=TrackedNode"},
+    "conformance.raft.refinement.mapping": {
+        "": "look=view_of Server=NodeState",
+        "former.checkers": "cells",
+    },
+    "conformance.raft.refinement.rules.members": {
+        "impl.liveness_oracle.guarantee": "is_quorum=decides"
+    },
+    "conformance.raft.refinement.steps": {"": "Guide=RaftSearch Happening=NodeEvent"},
+    "conformance.refactor_check.refactor": {"conformance.refactor_check.stages": "PROOF_NODES"},
     "conformance.scenarios.cluster": {
-        "conformance.scenarios.play": "*",
+        "conformance.scenarios.replay": "*",
         "": "Cluster=ScriptedCluster",
     },
+    "conformance.scenarios.random_runs.single_events": {"former.simulated_runs": "Recorder"},
+    "conformance.scenarios.random_runs.situations": {"former.runs": "talk"},
     "conformance.scenarios.runs": {
         "": "BY_HAND=SCRIPTED",
         "former.runs": "CHAOTIC_EVENTS GUIDED",
         "former.simulated_runs": "SIMULATED_TIME",
     },
-    "conformance.scenarios.situations": {"former.runs": "talk"},
     "former.suggestion": {
-        "model_check.infer.candidates.houdini": "Houdini",
-        "model_check.infer.candidates.sifting": "explore with_templates",
+        "model_check.infer_lemmas.candidates.houdini": "Houdini",
+        "model_check.infer_lemmas.candidates.filtering": "explore with_templates",
     },
     "generate.lemma_pages": {"": "HERE=FOLDER", "shipped_proofs.catalogue": "formula"},
     "impl.latency": {
@@ -49,8 +58,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
             "print_heading print_study shipped to_json"
         )
     },
-    "impl.runtime.replica.commands": {"impl.runtime.machine.entries": "MAX_COMMAND"},
-    "impl.runtime.replica.compaction": {"": "Compaction=SnapshotMachine"},
+    "impl.runtime.replica.client_requests.commands": {
+        "impl.runtime.machine.entries": "MAX_COMMAND"
+    },
+    "impl.runtime.replica.snapshots.compaction": {"": "Compaction=SnapshotMachine"},
     "impl.simulation.cluster": {"": "Cluster=SimulatedCluster", "impl.paxos": "RandomSource"},
     "model_check.bounded.values": {"model_check.bounded.algebra": "Algebra"},
     "model_check.checking.check": {
@@ -84,7 +95,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.breadth_first.explorer": {
         "model_check.explore.native": "explore explore_for source"
     },
-    "model_check.explore.search.diagrams.handover": {"former.searches": "explore_with_diagrams"},
+    "model_check.explore.search.decision_diagrams.handover": {
+        "former.searches": "explore_with_diagrams"
+    },
     "model_check.explore.search.interpreter": {
         "model_check.explore.interpreted.checks": "*",
         "model_check.explore.interpreted.permutations": "*",
@@ -112,28 +125,28 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         )
     },
     "proofs.code.paxos.obligations": {
-        "proofs.code.paxos.scene": "OF_REPLIES on_disk",
+        "proofs.code.paxos.pre_state": "OF_REPLIES on_disk",
         "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
     },
-    "proofs.code.raft.judge": {"proofs.code.raft.ownership": "Shared=_Shared"},
     "proofs.code.raft.obligations": {"model_check.symbolic.shapes.ids": "STRANGER=_STRANGER"},
+    "proofs.code.raft.refinement": {"proofs.code.raft.ownership": "Shared=_Shared"},
     "proofs.paxos": {"proofs.paxos.proof": "*"},
     "proofs.raft": {"proofs.raft.proof": "*"},
-    "report.check": {
-        "report.counterexample": "*",
-        "report.printing": "*",
-        "report.search_progress": "*",
+    "report.model_checking.check": {
+        "report.counterexamples.counterexample": "*",
+        "report.shared.printing": "*",
+        "report.model_checking.search_progress": "*",
     },
     "serve.ports.listening": {"serve.ports.certificates": "ClientTLS"},
-    "serve.ports.rpc": {"serve.ports.room": "OVERHEAD_BYTES=_OVERHEAD_BYTES"},
+    "serve.ports.rpc": {"serve.ports.quotas": "OVERHEAD_BYTES=_OVERHEAD_BYTES"},
     "serve.services.cluster": {"": "Cluster=ClusterService"},
     "serve.start.identity": {"serve.start.flags": "FILE=IDENTITY_FILE"},
-    "shipped_proofs": {"shipped_proofs.progress": "SHIPPED find_progress"},
-    "spec.language.checks": {"": "where_turns_meet=order_dependent"},
+    "shipped_proofs": {"shipped_proofs.liveness": "SHIPPED find_progress"},
+    "spec.language.parsing.checks": {"": "where_turns_meet=order_dependent"},
     "spec.language.protocol": {
-        "spec.language.decorators": "*",
-        "spec.language.sizing": "*",
-        "spec.language.states": "*",
+        "spec.language.declarations.decorators": "*",
+        "spec.language.declarations.scope_sizes": "*",
+        "spec.language.execution.states": "*",
     },
     "spec.language.values": {
         "spec.language.values.records": "*",

@@ -12,9 +12,9 @@ from pathlib import Path
 from rich.segment import Segment
 from rich.text import Text
 
-from ionian.model_check.shared.explaining.lanes import Diagram, for_ever
-from ionian.report.lanes import DrawingConsole, lanes_in_html
-from ionian.report.terminal import visible
+from ionian.model_check.shared.explaining.columns import Diagram, for_ever
+from ionian.report.counterexamples.columns import DrawingConsole, lanes_in_html
+from ionian.report.shared.terminal import visible
 
 _WIDTH = 100
 _ROOT = "ionian-cell"
@@ -84,7 +84,7 @@ def _span(segment: Segment) -> str:
 @cache
 def _style() -> str:
     folder = Path(__file__).parent
-    files = (folder.parent / "style.css", folder / "cell.css")
+    files = (folder.parent / "counterexamples" / "style.css", folder / "cell.css")
     return _confined("".join(file.read_text(encoding="utf-8") for file in files))
 
 

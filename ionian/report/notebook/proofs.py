@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from ionian.model_check.prove.graph import OWN, Graph, proof_graph, topics_of
-from ionian.model_check.prove.picture import draw
+from ionian.model_check.prove.lemma_dependencies.graph import OWN, Graph, proof_graph, topics_of
+from ionian.model_check.prove.lemma_dependencies.picture import draw
 from ionian.model_check.prove.result import Proof
 from ionian.report.notebook.cell import Cell
-from ionian.report.proof import print_proof
+from ionian.report.proofs.proof import print_proof
 
 _GOALS, _OPEN = "what is to be proved", "open: an obligation is not proved"
 

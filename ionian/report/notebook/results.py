@@ -9,18 +9,19 @@ from rich.console import Console
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.histories.checker import Result as HistoryResult
-from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.simulation.simulate import Simulation
 from ionian.model_check.traces.verdict import Result as TraceResult
-from ionian.report import check, histories, traces
-from ionian.report.counterexample import print_trace
-from ionian.report.falls import print_falls
-from ionian.report.lanes import print_lanes
+from ionian.report.counterexamples.columns import print_lanes
+from ionian.report.counterexamples.counterexample import print_trace
+from ionian.report.counterexamples.lemma_lookup import print_falls
+from ionian.report.implementations import histories, traces
+from ionian.report.implementations.recording import renamed
+from ionian.report.model_checking import check
 from ionian.report.notebook.cell import Cell
-from ionian.report.printing import console, print_origin, put
-from ionian.report.recording import renamed
+from ionian.report.shared.printing import console, print_origin, put
 
 
 def as_text(result: Shown) -> str:

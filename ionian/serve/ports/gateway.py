@@ -23,7 +23,7 @@ from ionian.serve.api.errors import CallError, Code, Error, EtcdError, invalid, 
 from ionian.serve.ports import monitoring
 from ionian.serve.ports.deadlines import DeadlineExceeded, seconds_of
 from ionian.serve.ports.metrics import Meter, Metrics
-from ionian.serve.ports.room import Body, Room, client_left, until_client_leaves
+from ionian.serve.ports.quotas import Body, Room, client_left, until_client_leaves
 from ionian.serve.services import methods
 from ionian.serve.services.member import Member
 from ionian.serve.services.methods import Method, Streaming, Unary

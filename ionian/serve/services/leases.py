@@ -15,7 +15,7 @@ from ionian.serve.api.errors import Error, EtcdError
 from ionian.serve.services.member import Member
 from ionian.serve.services.racing import forever, race
 from ionian.serve.store import commands
-from ionian.serve.store.piecemeal import sorted_in_runs
+from ionian.serve.store.incremental import sorted_in_runs
 from ionian.serve.store.store import Store, paced
 
 _MAX_TTL = 9_000_000_000

@@ -15,7 +15,7 @@ from ionian import Replica, Stopped
 from ionian.serve.ports import gateway, port
 from ionian.serve.ports.listening import StartError, bound
 from ionian.serve.ports.metrics import Metrics
-from ionian.serve.ports.room import Room
+from ionian.serve.ports.quotas import Room
 from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services import backups, cluster, expiry, retention
 from ionian.serve.services.member import Member, logger

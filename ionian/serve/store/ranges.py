@@ -8,8 +8,8 @@ from operator import attrgetter
 
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
+from ionian.serve.store.incremental import runs, sorted_in_runs
 from ionian.serve.store.keyspace import Keyspace
-from ionian.serve.store.piecemeal import runs, sorted_in_runs
 
 _SORT_FIELDS = ("key", "version", "create_revision", "mod_revision", "value")
 """By `SortTarget`."""

@@ -15,9 +15,9 @@ from ionian.serve.api.errors import Error, EtcdError
 from ionian.serve.api.schema import Message
 from ionian.serve.store import commands, ranges, transaction
 from ionian.serve.store.commands import Command, Describe
+from ionian.serve.store.incremental import encoded_in_runs, sorted_in_runs
 from ionian.serve.store.keyspace import Keyspace, SavedKeyspace
 from ionian.serve.store.leases import Lease, Leases
-from ionian.serve.store.piecemeal import encoded_in_runs, sorted_in_runs
 from ionian.serve.store.transaction import Transaction
 
 T = TypeVar("T")

@@ -6,10 +6,10 @@ import shlex
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.prove.needs import Needs
+from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, dominoes
+from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Trace, spec_reference
-from ionian.model_check.study.dominoes import Dominoes, dominoes
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks

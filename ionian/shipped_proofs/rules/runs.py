@@ -11,13 +11,13 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 
-from ionian.model_check.prove.record_files import RECORDS
+from ionian.model_check.explain_proofs.broken_lemmas import dominoes, first_false
+from ionian.model_check.explain_proofs.stored_runs import take
+from ionian.model_check.prove.hints.record_files import RECORDS
 from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.model_check.shared.verdicts.verdict import violation
-from ionian.model_check.study.dominoes import dominoes, first_false
-from ionian.model_check.study.stories import take
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import recorded_base, records_of
 from ionian.spec.language import Protocol, Scope

@@ -20,8 +20,9 @@ from ionian.model_check.explore.prepare.reduction import locality
 from ionian.model_check.explore.prepare.reduction.covering import obstacle
 from ionian.model_check.explore.prepare.stage import Prepared, advice_at
 from ionian.model_check.explore.search import compiled_searches as searches
-from ionian.model_check.explore.search.boxes import journal, premise
-from ionian.model_check.explore.search.diagrams.handover import MOST_TURNS, Handover
+from ionian.model_check.explore.search.boxes import applicability as premise
+from ionian.model_check.explore.search.boxes import journal
+from ionian.model_check.explore.search.decision_diagrams.handover import MOST_TURNS, Handover
 from ionian.model_check.explore.search.walks.beside_search import WalksBesideSearch
 from ionian.spec.language.errors import is_shipped
 

@@ -5,7 +5,7 @@
 - `certificate.py`: the inductive invariant that a search hands to the checker.
 - `time_limit.py`, `memory.py`: make `--max-time` and `--max-memory` bind.
 - `cost.py`, `estimate.py`: the work of one state, and the expected number of states.
-- `ladder.py`: the scopes that a spec declares for its rules.
+- `scope_lists.py`: the scopes that a spec declares for its rules.
 - `temporal.py`: the temporal properties that some options ask for.
 - `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
 - `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.

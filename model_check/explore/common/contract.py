@@ -111,7 +111,7 @@ class Options:
         boxes: With `cover`, keep a set of local states for each node
             (`explore/search/boxes/`).
         diagrams: Keep sets of states as decision diagrams; None does so once the search is large
-            (`explore/search/diagrams/`).
+            (`explore/search/decision_diagrams/`).
     """
 
     engine: str = "native"

@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any, TypeVar
 
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.scope_bounds.inlining import with_parts
 
 T = TypeVar("T")
 _BINDING = (ir.Binder, ir.Let, ir.LetIn)

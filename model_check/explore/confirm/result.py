@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome
-from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.model_check.explore.common.stages import Cause
-from ionian.model_check.shared.running.edge import sorts_passed, unjudged_runs
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
+from ionian.model_check.shared.running.scope_bounds import sorts_passed, unjudged_runs
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.gate import NO_PROPERTY, Grounds, no_step
 from ionian.model_check.shared.verdicts.no_effect import misspelled_settings
@@ -21,7 +21,7 @@ from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.sizing import sort_option
+from ionian.spec.language.declarations.scope_sizes import sort_option
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
 _MOST_NAMED = 10

@@ -51,7 +51,7 @@ def _of_messages(prepared: Prepared) -> Iterator[str]:
     if can_cover and not asked.cover:
         yield "--cover"
     if asked.engine == "native":
-        from ionian.model_check.explore.search.boxes.premise import locality_of  # noqa: PLC0415  # it loads LLVM
+        from ionian.model_check.explore.search.boxes.applicability import locality_of  # noqa: PLC0415  # it loads LLVM
 
         with suppress(NotLocal, NotCompilable):
             locality_of(protocol, replace(options, cover=True, boxes=True))

@@ -25,9 +25,9 @@ from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.model_check.shared.verdicts.verdict import as_json, confirm
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import Protocol, Scope, ScopeError, State, Step, ir
-from ionian.spec.language.choices import initial_choices
-from ionian.spec.language.sizing import kind_names
-from ionian.spec.language.states import within_scope
+from ionian.spec.language.declarations.scope_sizes import kind_names
+from ionian.spec.language.execution.action_arguments import initial_choices
+from ionian.spec.language.execution.states import within_scope
 
 EFFORT = 40_000
 """The work of one cross-check. A tried step counts 1, and an evaluated property `_PROPERTY`."""

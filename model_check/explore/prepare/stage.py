@@ -6,8 +6,8 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.common.contract import ENGINES, FLEETS, Options
 from ionian.model_check.explore.common.cost import is_affordable
-from ionian.model_check.explore.common.ladder import Ladder
 from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts
+from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties

@@ -9,7 +9,7 @@
 | `breadth_first/` | a fingerprint of each state, in memory or on disk |
 | `covering/` | only the states that no other state exceeds in messages |
 | `boxes/` | a set of local states for each node |
-| `diagrams/` | sets of states, as decision diagrams |
+| `decision_diagrams/` | sets of states, as decision diagrams |
 | `distributed/` | fingerprints or boxes, on many machines |
 
 The first two search in the same order (`../common/contract.py`), count the same things, and report
@@ -20,6 +20,6 @@ diagrams have orders of their own.
 - `walks/`: random walks, for `simulate` and beside a long search.
 - `program/`: the compiled program of a search. `program_source.py` shows its text.
 - `storing/`: tables of fingerprints, and saved searches.
-- `earlier_edge.py`: the steps that a saved search of an earlier release may lack.
+- `former_scope_bounds.py`: the steps that a saved search of an earlier release may lack.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
 """

@@ -16,8 +16,8 @@ from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
 from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
 from ionian.model_check.explore.search.covering.search import CoveringSearch
-from ionian.model_check.explore.search.diagrams import split
-from ionian.model_check.explore.search.diagrams.search import DiagramSearch
+from ionian.model_check.explore.search.decision_diagrams import split
+from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from ionian.model_check.explore.search.endings import ending_of
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import is_shipped

@@ -10,8 +10,8 @@ from ionian.model_check.explore.prepare.normal_form.steps import respelled
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.covering.program import CoveringProgram
-from ionian.model_check.explore.search.diagrams.program import DiagramProgram
-from ionian.model_check.explore.search.diagrams.split import Unsuited
+from ionian.model_check.explore.search.decision_diagrams.program import DiagramProgram
+from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.spec.language import Protocol

@@ -16,7 +16,7 @@ from ionian.model_check.explore.common.stages import (
     Unsuited,
     Violated,
 )
-from ionian.model_check.explore.search.earlier_edge import may_lack_steps
+from ionian.model_check.explore.search.former_scope_bounds import may_lack_steps
 from ionian.model_check.shared.process.progress import announce, doing
 from ionian.spec.language import Protocol
 

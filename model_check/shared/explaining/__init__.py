@@ -6,6 +6,6 @@ its body. `refusal.py` does the same for the guard that forbids a step. `rule_no
 removed rule, at which steps it would have made a difference.
 
 - `deadlock.py`: the guard that each action comes closest to passing.
-- `lanes.py`: the picture of a trace, with one row for each step and one column for each node.
+- `columns.py`: the picture of a trace, with one row for each step and one column for each node.
 - `senders.py`: which step sent a message in a channel.
 """

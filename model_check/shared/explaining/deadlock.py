@@ -6,11 +6,11 @@ from contextlib import suppress
 
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.refusal import nearest_of
-from ionian.model_check.shared.running.edge import guard_follows_store, sorts_passed
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end, outcome
+from ionian.model_check.shared.running.scope_bounds import guard_follows_store, sorts_passed
 from ionian.spec.language import NotEnabled, Protocol, State, Step, ir
-from ionian.spec.language.edge.running import UNDEFINED
 from ionian.spec.language.errors import LeavesScope, shown_place
+from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.values import SparseMap
 
 

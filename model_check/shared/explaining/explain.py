@@ -20,13 +20,13 @@ from typing import Any
 
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from ionian.spec.language import Protocol, State
-from ionian.spec.language.context import activate
 from ionian.spec.language.errors import shown_place
-from ionian.spec.language.live.conversions import converted
-from ionian.spec.language.live.functions import Definition, name_after_super
-from ionian.spec.language.live.reading import reading_of
-from ionian.spec.language.syntax import stored_names
+from ionian.spec.language.introspection.conversions import converted
+from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.parsing.desugaring import stored_names
 from ionian.spec.language.values import Undefined, show, sort_key
+from ionian.spec.language.values.context import activate
 
 _EDITS = "__edits__"
 

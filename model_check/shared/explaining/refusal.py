@@ -31,13 +31,13 @@ from ionian.model_check.shared.explaining.explain import (
 )
 from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_scope, outcome
 from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
-from ionian.spec.language.choices import initial_choices
-from ionian.spec.language.context import activate
 from ionian.spec.language.errors import EmptyChannel, LeavesScope, shown_place
-from ionian.spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language.execution.action_arguments import initial_choices
+from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
 from ionian.spec.language.source import module_tree
 from ionian.spec.language.types import BOOL
 from ionian.spec.language.values import require, show, sort_key
+from ionian.spec.language.values.context import activate
 from ionian.spec.language.values.sorts import Undefined
 
 _SHOWN_MEMBERS = 6

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator, Mapping
 from itertools import takewhile
 
 from ionian.spec.language import Protocol
-from ionian.spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
 
 
 class _Rewritten:

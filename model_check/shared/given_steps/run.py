@@ -32,10 +32,10 @@ from ionian.model_check.shared.given_steps.run_values import (
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Map, NotEnabled, Protocol, State, Step, ir
-from ionian.spec.language.context import activate, active
-from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.types import EnumType, SortType
 from ionian.spec.language.values import SparseMap, elements, quorums
+from ionian.spec.language.values.context import activate, active
 
 _STEP_ENDS: Change = ("", None, None)
 _LARGE_SET = 200

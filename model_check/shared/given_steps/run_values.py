@@ -8,10 +8,10 @@ from operator import attrgetter
 from typing import Any, TypeAlias
 
 from ionian.spec.language import Map, Protocol, Seq, Window, ir
-from ionian.spec.language.context import active
-from ionian.spec.language.live.reading import until_read_again
+from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import SetType
 from ionian.spec.language.values import Changeable, Queues, SparseMap, Undefined
+from ionian.spec.language.values.context import active
 
 Change: TypeAlias = tuple[str, Any, Any]
 """A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old

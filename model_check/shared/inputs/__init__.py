@@ -8,6 +8,6 @@ part of a format is an error.
 - `documents.py`: takes the objects of a JSON array as lines.
 - `detection.py`: tells the format from the contents.
 - `log_lines.py`: finds the JSON objects of a format among the lines of a log.
-- `surroundings.py`: fields of a format that stand beside its object.
-- `spelling.py`: a logger's own fields, letter case, and numbers in quotes.
+- `extra_fields.py`: fields of a format that stand beside its object.
+- `field_names.py`: a logger's own fields, letter case, and numbers in quotes.
 """

@@ -22,7 +22,7 @@ from types import ModuleType
 
 from ionian.folders import FOLDERS
 from ionian.former.names.finder import forget_aliases
-from ionian.spec.language.live.bytecode import is_library
+from ionian.spec.language.introspection.bytecode import is_library
 from ionian.spec.language.source import read_text, top_level, tree_of_text
 
 

@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import Any
 
 import ionian.spec.language
-from ionian.model_check.shared.running.edge import history_as_bound
+from ionian.model_check.shared.running.scope_bounds import history_as_bound
 from ionian.spec.language import (
     Map,
     NotEnabled,
@@ -33,10 +33,10 @@ from ionian.spec.language import (
     Window,
     ir,
 )
-from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.declarations.scope_sizes import kind_names
+from ionian.spec.language.execution.states import within_scope
 from ionian.spec.language.protocol import with_variables_of
-from ionian.spec.language.sizing import kind_names
-from ionian.spec.language.states import within_scope
+from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.types import (
     BoolType,
     EnumType,
@@ -53,7 +53,7 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import SparseMap, Undefined, show
 
 _LANGUAGE = Path(ionian.spec.language.__file__).parent
-_OWN = (*Path(__file__).parents[1].iterdir(), _LANGUAGE, _LANGUAGE / "values", _LANGUAGE / "edge")
+_OWN = (*Path(__file__).parents[1].iterdir(), _LANGUAGE, *_LANGUAGE.iterdir())
 """The folders whose lines an error of a spec never names."""
 
 

@@ -17,7 +17,7 @@ from typing import Any, NoReturn
 
 from ionian.spec.language import Protocol, SpecError, Step, ir
 from ionian.spec.language.errors import nearest_or
-from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.types import Type, elements_of
 from ionian.spec.language.values import show, sort_key
 

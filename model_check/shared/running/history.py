@@ -32,9 +32,9 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.errors import HistoryOverflow
-from ionian.spec.language.live.reading import reading_of
-from ionian.spec.language.local_names import names_set_by
-from ionian.spec.language.states import Overgrown
+from ionian.spec.language.execution.states import Overgrown
+from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.parsing.statements.local_names import names_set_by
 
 
 def unread_history(

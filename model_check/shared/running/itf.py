@@ -21,8 +21,8 @@ from enum import Enum
 from typing import Any, TypeAlias
 
 from ionian.former.names.lemmas import present_name
-from ionian.model_check.shared.running.edge import growing_history
 from ionian.model_check.shared.running.evaluation import BOUNDLESS, in_scope
+from ionian.model_check.shared.running.scope_bounds import growing_history
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import (
     IonianError,

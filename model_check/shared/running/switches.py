@@ -8,9 +8,9 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import switch_option
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ScopeError, State, ir
-from ionian.spec.language.live.reading import reading_of
+from ionian.spec.language.declarations.switches import switches_until
+from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.protocol import with_variables_of
-from ionian.spec.language.switches import switches_until
 
 
 def switches_off(protocol: Protocol) -> tuple[Caveat, ...]:

@@ -14,8 +14,8 @@ from typing import Any
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.model_check.shared.words.shown import Shown
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
+from ionian.spec.language.declarations.scope_sizes import kind_names
 from ionian.spec.language.errors import InternalError
-from ionian.spec.language.sizing import kind_names
 from ionian.spec.quorums import majorities
 
 

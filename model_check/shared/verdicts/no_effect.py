@@ -14,11 +14,11 @@ from types import FunctionType
 
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.live.functions import names_of
-from ionian.spec.language.live.marks import mark_of
-from ionian.spec.language.live.members import owners_of
-from ionian.spec.language.live.reading import Reading, reading_of
-from ionian.spec.language.progress_marks import StageMark
+from ionian.spec.language.declarations.liveness_decorators import StageMark
+from ionian.spec.language.introspection.functions import names_of
+from ionian.spec.language.introspection.marks import mark_of
+from ionian.spec.language.introspection.members import owners_of
+from ionian.spec.language.introspection.parse_record import Reading, reading_of
 from ionian.spec.language.source import find_class_text
 from ionian.spec.language.types import SetType
 

@@ -12,7 +12,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
-from ionian.model_check.shared.running.edge import history_as_bound
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.model_check.shared.running.history import (
     projected,
@@ -20,6 +19,7 @@ from ionian.model_check.shared.running.history import (
     with_history,
     without_history,
 )
+from ionian.model_check.shared.running.scope_bounds import history_as_bound
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.spec.language import IonianError, Protocol, ir

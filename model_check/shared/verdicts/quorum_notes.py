@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import listed
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.quorum_kinds import always_meet
+from ionian.spec.language.declarations.quorum_kinds import always_meet
 
 
 def quorum_axioms(spec: ir.ProtocolIR, called: str = "quorums") -> Iterator[str]:

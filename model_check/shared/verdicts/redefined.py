@@ -13,10 +13,10 @@ from dataclasses import dataclass
 
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.live.chapters import is_unread
-from ionian.spec.language.live.clashes import calls_super
-from ionian.spec.language.live.functions import Definition
-from ionian.spec.language.live.reading import reading_of, until_read_again
+from ionian.spec.language.introspection.clashes import calls_super
+from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.introspection.lazy_parsing import is_unread
+from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
 
 _NO_CLAIMS = ("init", "action", "lane", "lemma", "stage", "meanwhile", "witness", "constraint")
 

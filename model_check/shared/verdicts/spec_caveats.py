@@ -15,8 +15,8 @@ from ionian.model_check.shared.verdicts.redefined import (
 )
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.live.reading import reading_of
-from ionian.spec.language.optional_parts import not_taken_over
+from ionian.spec.language.declarations.optional_parts import not_taken_over
+from ionian.spec.language.introspection.parse_record import reading_of
 
 
 def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:

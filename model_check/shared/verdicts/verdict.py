@@ -14,13 +14,13 @@ from ionian.model_check.shared.explaining.deadlock import explain_deadlock, is_d
 from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.running import itf
-from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.evaluation import (
     DEADLOCK,
     TYPE_INVARIANT,
     guarded,
     well_typed,
 )
+from ionian.model_check.shared.running.lassos import instances
 from ionian.model_check.shared.running.switches import refuse_switched_off, switches_off
 from ionian.model_check.shared.running.trace import Origin, Trace, short
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of

@@ -6,19 +6,19 @@ import logging
 from types import ModuleType
 from typing import Any
 
-from ionian.model_check.symbolic.code.texts import LOGGING
+from ionian.model_check.symbolic.code.strings import LOGGING
 from ionian.model_check.symbolic.values.choices import Choice, resolve
 from ionian.model_check.symbolic.values.counts import Counts
-from ionian.model_check.symbolic.values.crowds import (
+from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
+from ionian.model_check.symbolic.values.per_node_containers import (
     CrowdDict,
     CrowdKeys,
     CrowdList,
     CrowdSet,
     Union,
 )
-from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
+from ionian.model_check.symbolic.values.ratios import Share
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.shares import Share
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Stream
 from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View

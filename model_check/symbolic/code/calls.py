@@ -18,8 +18,13 @@ from types import UnionType
 from typing import Any, cast, get_args
 
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
-from ionian.model_check.symbolic.code.crowd_calls import from_keys, is_crowd, rows_of, with_crowds
-from ionian.model_check.symbolic.code.texts import (
+from ionian.model_check.symbolic.code.per_node_calls import (
+    from_keys,
+    is_crowd,
+    rows_of,
+    with_crowds,
+)
+from ionian.model_check.symbolic.code.strings import (
     LOGGING,
     get_logger,
     is_plain,

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from functools import cached_property
 
 from ionian.model_check.symbolic.code.blocks import Definition, Mark
+from ionian.model_check.symbolic.code.strings import LOGGING
 from ionian.model_check.symbolic.code.syntax import has
-from ionian.model_check.symbolic.code.texts import LOGGING
 from ionian.model_check.symbolic.coverage.flows import final_uses
 from ionian.model_check.symbolic.coverage.names import (
     Names,

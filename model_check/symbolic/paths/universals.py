@@ -58,7 +58,7 @@ class Universal(Fact):
 
 @dataclass(frozen=True)
 class Definition:
-    """An index that always exists, and what holds of it (`lasts.py`)."""
+    """An index that always exists, and what holds of it (`last_index.py`)."""
 
     index: int
     fact: bool

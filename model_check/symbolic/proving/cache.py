@@ -22,7 +22,7 @@ import z3
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.symbolic.code.blocks import Block, Marked
-from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Obligation, Subject
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.spec.language import IonianError

@@ -10,7 +10,7 @@ from functools import partial
 
 from ionian.model_check.shared.process.workers import Worker, share
 from ionian.model_check.symbolic.code.blocks import Block, Kind, Marked, Piece
-from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.coverage.exclusions import Unreached, unreached_in
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving.cache import Cache, digest_of_sources

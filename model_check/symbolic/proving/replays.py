@@ -20,9 +20,13 @@ from ionian.model_check.symbolic.proving.results import Counterexample
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of
 from ionian.model_check.symbolic.values.counts import Counts
-from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdFrozenSet, CrowdTuple
+from ionian.model_check.symbolic.values.per_node_containers import (
+    CrowdDict,
+    CrowdFrozenSet,
+    CrowdTuple,
+)
+from ionian.model_check.symbolic.values.ratios import Share, with_rank
 from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.shares import Share, with_rank
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
 from ionian.model_check.symbolic.values.terms import Term, Text
 from ionian.model_check.symbolic.values.writes import fields_of

@@ -17,7 +17,7 @@ from functools import partial
 from typing import Any, TypeVar, cast, get_origin
 
 from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
-from ionian.model_check.symbolic.code.live import EVERYTHING
+from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
@@ -34,8 +34,8 @@ from ionian.model_check.symbolic.shapes.constants import alike
 from ionian.model_check.symbolic.shapes.ids import WATCHED, any_ids
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.clusters import is_unseen
-from ionian.model_check.symbolic.values.crowds import all_members
 from ionian.model_check.symbolic.values.lists import holds_item
+from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_

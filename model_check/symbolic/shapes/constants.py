@@ -15,7 +15,7 @@ from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
-from ionian.model_check.symbolic.values.crowds import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.per_node_containers import Crowd, CrowdDict, CrowdList
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
 from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies

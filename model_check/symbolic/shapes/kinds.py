@@ -22,11 +22,11 @@ from ionian.model_check.symbolic.values.clusters import (
     is_member,
     is_unseen,
 )
-from ionian.model_check.symbolic.values.crowds import CrowdDict, CrowdSet
 from ionian.model_check.symbolic.values.lists import Items
+from ionian.model_check.symbolic.values.per_node_containers import CrowdDict, CrowdSet
+from ionian.model_check.symbolic.values.ratios import Share, share
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.shares import Share, share
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import (
     INDEX,

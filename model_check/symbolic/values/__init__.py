@@ -1,11 +1,11 @@
 """Symbolic values, which stand in for Python's own.
 
 - `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
-  `direct.py` builds their terms. `shares.py`: floats from 0 to below 1.
+  `direct.py` builds their terms. `ratios.py`: floats from 0 to below 1.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
   `containers.py` has what they share. `counts.py`: dicts for monitoring.
 - `iterables.py`: arguments that may be any kind of collection.
-- `clusters.py`: any number of nodes. `rows.py`, `crowds.py`: containers with an item for each.
+- `clusters.py`: any number of nodes. `rows.py`, `per_node_containers.py`: containers with an item for each.
 - `summaries.py`: formulas in the place of code.
 - `run.py`: the run that makes values, and that they fork. `signals.py`: how a run ends early.
 

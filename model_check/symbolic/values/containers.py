@@ -52,7 +52,7 @@ class Mutable(Symbolic):
 
 
 class OfAllNodes(Mutable):
-    """The base of the containers in `crowds.py`. Other containers leave operations to these."""
+    """The base of the containers in `per_node_containers.py`. Other containers leave operations to these."""
 
     __slots__ = ()
 

@@ -14,7 +14,7 @@ from typing import cast
 
 from ionian.model_check.symbolic.values.choices import cases_of, one_of
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset
-from ionian.model_check.symbolic.values.crowds import (
+from ionian.model_check.symbolic.values.per_node_containers import (
     CrowdFrozenSet,
     CrowdList,
     CrowdSet,

@@ -9,7 +9,6 @@ from ionian.model_check.symbolic.values.choices import Case, as_int, joined, tru
 from ionian.model_check.symbolic.values.containers import (
     iterated,
 )
-from ionian.model_check.symbolic.values.crowds import Crowd
 from ionian.model_check.symbolic.values.lists import (
     Content,
     Deque,
@@ -22,6 +21,7 @@ from ionian.model_check.symbolic.values.lists import (
     items_in,
     items_of,
 )
+from ionian.model_check.symbolic.values.per_node_containers import Crowd
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided

@@ -6,9 +6,9 @@ import re
 from typing import Any
 
 from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
+from ionian.model_check.shared.inputs.field_names import as_flag, as_integer, as_word, known_fields
 from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
-from ionian.model_check.shared.inputs.spelling import as_flag, as_integer, as_word, known_fields
 
 _PARTS = {
     "event": frozenset(("name", "nid", "state", "role", "log", "conf", "msg", "prop")),

@@ -1,6 +1,6 @@
 """Ionian's own trace format, one JSON object a line, checked against `any_raft.py`.
 
-`docs/traces.md` describes the format.
+`docs/how-to/validate-traces.md` describes the format.
 
 **One line for each atomic step, at its end, with the node's whole small state.** Others who
 validate traces have learned this. Lines at the end of a critical section agree with the steps of a
@@ -29,7 +29,7 @@ may show a lower commit index than the spec's.
 **Members** may change: a configuration entry is a step `change_members` of the spec. `members.py`
 translates it.
 
-**Disks** need not be empty when the trace begins (`given_disks.py`), but must fit each other and
+**Disks** need not be empty when the trace begins (`initial_disks.py`), but must fit each other and
 the messages from before (`before_the_trace.py`). After an invalid line, the check can go on
 (`after_mismatch.py`).
 
@@ -45,7 +45,7 @@ same state of the node, so later lines never reopen the choice.
 Also in this folder:
 
 - `lines.py`: the header and the fields of a line.
-- `commit_news.py`: commits that a node learns of without an AppendEntries that covers them.
+- `commit_propagation.py`: commits that a node learns of without an AppendEntries that covers them.
 - `roles.py`: the steps to a term and a role.
 - `pending_lines.py`: lines that wait for a disk write.
 - `reasons.py`, `messages.py`: why a line or a message is invalid.

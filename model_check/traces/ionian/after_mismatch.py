@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ionian.model_check.traces.ionian.given_disks import MOST_ENTRIES
+from ionian.model_check.traces.ionian.initial_disks import MOST_ENTRIES
 from ionian.model_check.traces.ionian.lines import Line, Message, Shown
 from ionian.model_check.traces.ionian.messages import MAKERS
 from ionian.model_check.traces.ionian.steps import Steps

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ionian.model_check.traces.ionian.given_disks import GivenDisk
+from ionian.model_check.traces.ionian.initial_disks import GivenDisk
 from ionian.model_check.traces.ionian.lines import Line, Message, Shown
 from ionian.model_check.traces.ionian.steps import Steps
 from ionian.model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_COMMITTED_ENTRY, ONE_LEADER

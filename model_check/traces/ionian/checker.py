@@ -18,8 +18,8 @@ from typing import Any
 
 from ionian.model_check.traces.ionian.after_mismatch import deliver, take_as_given
 from ionian.model_check.traces.ionian.before_the_trace import Past
-from ionian.model_check.traces.ionian.commit_news import VOTE_KINDS
-from ionian.model_check.traces.ionian.given_disks import GivenDisk, impossible
+from ionian.model_check.traces.ionian.commit_propagation import VOTE_KINDS
+from ionian.model_check.traces.ionian.initial_disks import GivenDisk, impossible
 from ionian.model_check.traces.ionian.late_messages import Leadership
 from ionian.model_check.traces.ionian.lines import Header, Line, Message
 from ionian.model_check.traces.ionian.messages import (

@@ -9,16 +9,16 @@ from operator import itemgetter
 from typing import Any
 
 from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
-from ionian.model_check.shared.inputs.file import InputFile
-from ionian.model_check.shared.inputs.input_lines import BadLine
-from ionian.model_check.shared.inputs.log_lines import Fields, Records
-from ionian.model_check.shared.inputs.spelling import (
+from ionian.model_check.shared.inputs.field_names import (
     as_flag,
     as_integer,
     as_word,
     known_fields,
     near_miss,
 )
+from ionian.model_check.shared.inputs.file import InputFile
+from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.traces.ionian import lines
 from ionian.model_check.traces.ionian.lines import (
     EVENTS,

@@ -14,8 +14,8 @@ from typing import Any
 
 from ionian.model_check.shared.explaining.refusal import false_helpers
 from ionian.model_check.shared.given_steps.run import Run
-from ionian.model_check.traces.ionian.commit_news import Commit, CommitNews
-from ionian.model_check.traces.ionian.given_disks import GivenDisk, common_length
+from ionian.model_check.traces.ionian.commit_propagation import Commit, CommitNews
+from ionian.model_check.traces.ionian.initial_disks import GivenDisk, common_length
 from ionian.model_check.traces.ionian.late_messages import Leadership
 from ionian.model_check.traces.ionian.lines import (
     LIMIT,

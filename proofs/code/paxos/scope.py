@@ -1,6 +1,6 @@
 """What the proof of `impl/paxos` covers, assumes and leaves out.
 
-The obligations, the verdict and `docs/evidence.md` come from this file. After a change
+The obligations, the verdict and `docs/explanation/evidence.md` come from this file. After a change
 here, run `python -m ionian.generate`.
 """
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.conformance.raft.mapping import ROLES
+from ionian.conformance.raft.refinement.mapping import ROLES
 from ionian.impl.raft import Config, Entries, MemoryStorage, Raft, Role, Snapshot
 from ionian.impl.raft.progress import Progress
 from ionian.model_check.symbolic.code import hooks

@@ -1,1 +1,1 @@
-"""Why Multi-Paxos is safe (`proof.py`), and chooses a value for each slot (`progress.py`)."""
+"""Why Multi-Paxos is safe (`proof.py`), and chooses a value for each slot (`liveness.py`)."""

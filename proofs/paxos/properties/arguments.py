@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.study.record import Claim, CodeNote, Moment, Property, Story
+from ionian.model_check.explain_proofs.record import Claim, CodeNote, Moment, Property, Story
 from ionian.spec.language import Scope
 from ionian.spec.rules import paxos as rules
 
@@ -39,7 +39,7 @@ UNASKED_VOTES = Story(
         Moment("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
         Moment("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
     ),
-    mistake="ionian.proofs.paxos.properties.mistake:Impatient",
+    mistake="ionian.proofs.paxos.properties.mutant:Impatient",
 )
 
 AGREEMENT = Property(

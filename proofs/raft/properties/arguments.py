@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ionian.model_check.study.record import Claim, CodeNote, Property
-from ionian.proofs.raft.properties import stories
+from ionian.model_check.explain_proofs.record import Claim, CodeNote, Property
+from ionian.proofs.raft.properties import counterexamples as stories
 from ionian.spec.rules import raft as rules
 
 ELECTION_SAFETY = Property(

@@ -38,7 +38,7 @@ class Require(Statement):
 
 
 class Within(Statement):
-    """The step leaves the scope unless a condition holds. Only `spec/language/edge` makes this.
+    """The step leaves the scope unless a condition holds. Only `spec/language/scope_bounds` makes this.
 
     `values` are those of the store that follows; CPython evaluates them even if they do not fit.
     With `of_history`, the step goes on instead, and is undefined if it comes to its end.
@@ -160,7 +160,7 @@ class Action:
     doc: str
     place: Place = field(compare=False)
     caption: str = field(default="", compare=False)
-    """What a counterexample says of a step (`captions.py`), empty for the call itself."""
+    """What a counterexample says of a step (`declarations/captions.py`), empty for the call itself."""
 
 
 @dataclass(frozen=True)
@@ -259,7 +259,7 @@ class ProtocolIR:
     switches: tuple[tuple[str, str], ...] = field(default=(), compare=False)
     """The name and the description of each switch.
 
-    Only the IR of a class reads them (`switches.py`).
+    Only the IR of a class reads them (`declarations/switches.py`).
     """
     counting_facts: tuple[Helper, ...] = field(default=(), compare=False)
     """For a proof: helpers that are true for all configurations and sets."""

@@ -408,7 +408,7 @@ class Concat(Expr):
 class Fits(Expr):
     """Whether the scope has an element, or the length of a sequence, before any capping.
 
-    Only `spec/language/edge` makes this node.
+    Only `spec/language/scope_bounds` makes this node.
     """
 
     of: Expr

@@ -13,8 +13,8 @@ import math
 from collections.abc import Iterator, Mapping
 from typing import Any, Generic, TypeVar, overload
 
-from ionian.spec.language.context import active
 from ionian.spec.language.errors import EmptyChannel
+from ionian.spec.language.values.context import active
 from ionian.spec.language.values.sorts import Ordered, Position, Sort, Undefined, elements
 
 T = TypeVar("T")

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from types import CellType, FunctionType, GeneratorType
 from typing import Any, TypeVar, cast, get_args
 
-from ionian.spec.language.context import active
 from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
 from ionian.spec.language.values.containers import sort_key
+from ionian.spec.language.values.context import active
 from ionian.spec.language.values.sorts import Ordered, Sort, elements
 
 T = TypeVar("T")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, ClassVar, Self, TypeVar
 
-from ionian.spec.language.context import active
+from ionian.spec.language.values.context import active
 
 S = TypeVar("S")
 

@@ -11,16 +11,16 @@ from rich.console import Console
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.repeat import Repetition, Step, renamed
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.ending import World
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.liveness import World
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.conformance.scenarios.play import Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.impl.raft import replication
 from ionian.impl.raft.messages import RequestVote
-from ionian.report.conformance import print_failure
-from tests.conformance.planted.mutants import named
+from ionian.report.implementations.conformance import print_failure
+from tests.conformance.mutants.catalogue import named
 
 
 def elected() -> RaftCluster:

@@ -15,12 +15,12 @@ import pytest
 from ionian.cli.main import run
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.conformance.counterexamples.reason import SENTENCES, reason_of
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.impl.raft.state import State
 from ionian.model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, NAMED, ONLY_CONFLICTS_GO
-from ionian.report.conformance import text
-from tests.conformance.planted.mutants import MUTANTS, catch
+from ionian.report.implementations.conformance import text
+from tests.conformance.mutants.catalogue import MUTANTS, catch
 
 ROOT = Path(__file__).parents[3]
 
@@ -343,7 +343,7 @@ def test_a_divergence_can_be_seen_as_a_page(
 
 def test_a_node_that_cannot_start_diverges(capsys):
     from ionian.cli.main import run
-    from tests.conformance.planted.planting import Replacement
+    from tests.conformance.mutants.injection import Replacement
 
     with Replacement("no start", "log.Log.__init__", lambda *_: 1 / 0).in_place():
         assert run(["refine", "impl", "raft", "--full"]) == 1

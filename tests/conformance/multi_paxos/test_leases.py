@@ -8,9 +8,9 @@ from ionian.cli.main import run
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS
 from ionian.conformance.multi_paxos.scenarios import RUNS
-from tests.conformance.planted.lease_mutants import LEASES
-from tests.conformance.planted.mutants import named
-from tests.conformance.planted.paxos_changes import late_replies
+from tests.conformance.mutants.catalogue import named
+from tests.conformance.mutants.lease_mutants import LEASES
+from tests.conformance.mutants.paxos_changes import late_replies
 
 
 def test_the_scripted_runs_conform_and_take_every_kind_of_step():

@@ -7,12 +7,12 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
-from ionian.conformance.judges.ending import Stuck, World
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.runs import runs_of
+from ionian.conformance.scenarios.random_runs.situations import pass_time
 from ionian.conformance.scenarios.runs import UNDECIDED
-from ionian.conformance.scenarios.situations import pass_time
 from ionian.model_check.shared.given_steps.run import Run
 from tests.conformance.own_raft.changed_rafts import (
     CORRECT,

@@ -8,15 +8,15 @@ import pytest
 
 from ionian import AsyncNode, IonianError, assert_conforms
 from ionian.cli.main import run
-from ionian.conformance.judges.ending import Stuck, World
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.applied import APPLIED
 from ionian.conformance.own_raft.loading import load, reference_to
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.own_raft.situations import votes_just_after_their_election
+from ionian.conformance.scenarios.random_runs.situations import pass_time
 from ionian.conformance.scenarios.runs import UNDECIDED
-from ionian.conformance.scenarios.situations import pass_time
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
 from tests.conformance.own_raft.changed_rafts import EXAMPLE

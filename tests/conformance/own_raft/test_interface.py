@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 
 from ionian.cli.main import run
-from ionian.conformance.judges.describe import describe_message
+from ionian.conformance.oracles.describe import describe_message
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.node import Disk
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import runs_of
 
 pytest.importorskip("pysyncobj", reason="needs pip install pysyncobj")

@@ -16,19 +16,18 @@ import pytest
 from ionian.conformance import multi_paxos, paxos
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.checker import Unreadable
-from ionian.conformance.judges.ending import Stuck
-from ionian.conformance.judges.violation import RefinementViolation
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
 from ionian.conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
+from ionian.conformance.oracles.checker import Unreadable
+from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS_RUNS
 from ionian.conformance.paxos.translation import Translation
-from ionian.conformance.scenarios.chaos import Chaos
+from ionian.conformance.scenarios.random_runs.single_events import Chaos
 from ionian.impl.multi_paxos.leadership import Leadership
 from ionian.impl.paxos import weighted
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
-from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
-from tests.conformance.planted.paxos_changes import (
+from tests.conformance.mutants.paxos_changes import (
     CORRECT_MULTI_PAXOS,
     CORRECT_PAXOS,
     WRONG_MULTI_PAXOS,
@@ -36,6 +35,7 @@ from tests.conformance.planted.paxos_changes import (
     newest_reply_first,
     proposals_made_at_the_event,
 )
+from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
 from tests.tiers import long_except
 
 

@@ -9,16 +9,16 @@ from dataclasses import replace
 import pytest
 
 from ionian.conformance.campaign import MIX
-from ionian.conformance.judges.violation import RefinementViolation
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
-from ionian.conformance.raft.mapping import RaftNode
+from ionian.conformance.raft.refinement.mapping import RaftNode
 from ionian.conformance.raft.scenarios import RUNS
-from ionian.conformance.scenarios.situations import round_trip
+from ionian.conformance.scenarios.random_runs.situations import round_trip
 from ionian.impl.raft import replication
 from ionian.impl.raft.messages import AppendReply
 from ionian.impl.raft.state import State
 from ionian.spec.raft import Node
-from tests.conformance.planted.planting import Replacement, keeping
+from tests.conformance.mutants.injection import Replacement, keeping
 
 
 def answers_with_its_commit_index(handle, node, m):

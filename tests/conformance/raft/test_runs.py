@@ -8,11 +8,11 @@ from random import Random
 import pytest
 
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges import ending
-from ionian.conformance.judges.ending import Stuck, World
-from ionian.conformance.raft import steps
-from ionian.conformance.raft.checker import Checker
+from ionian.conformance.oracles import liveness as ending
+from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.refinement import steps
+from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.scenarios import (
     RUNS,
     SCENARIOS,
@@ -23,16 +23,16 @@ from ionian.conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from ionian.conformance.scenarios.chaos import Chaos, Recorder
+from ionian.conformance.scenarios.random_runs.single_events import Chaos, Recorder
 from ionian.impl.raft import MessageError
 from ionian.impl.raft.messages import VoteReply
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.network import Link
 from ionian.impl.simulation.simulation import Simulation
-from ionian.report.conformance import text
+from ionian.report.implementations.conformance import text
 from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
-from tests.conformance.raft.full_comparison import all_differences
+from tests.conformance.raft.refinement.full_comparison import all_differences
 
 
 @pytest.mark.slow
@@ -268,6 +268,6 @@ def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
     monkeypatch.setattr(ending, "leader_of", eval(as_if_there))
     with pytest.raises(
         IonianError,
-        match=r"Raft has no attribute `chief`, which conformance/judges/ending.py:1 reads",
+        match=r"Raft has no attribute `chief`, which conformance/oracles/liveness.py:1 reads",
     ):
         RUNS.chaos(0, 3, count=10)

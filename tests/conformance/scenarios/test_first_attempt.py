@@ -4,12 +4,12 @@ import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.reason import reason_of
-from ionian.conformance.judges.ending import Stuck, World
+from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.report.conformance import text
-from tests.conformance.planted.planting import Replacement
-from tests.conformance.planted.timing_mutants import NEEDLESS
+from ionian.report.implementations.conformance import text
+from tests.conformance.mutants.injection import Replacement
+from tests.conformance.mutants.timing_mutants import NEEDLESS
 
 pytestmark = [pytest.mark.slow, pytest.mark.planted]
 

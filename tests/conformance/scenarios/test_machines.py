@@ -14,20 +14,20 @@ from hypothesis import HealthCheck, Phase, given, settings
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.judges.ending import Stuck, World
-from ionian.conformance.judges.violation import RefinementViolation
-from ionian.conformance.scenarios.actions import Player
-from ionian.conformance.scenarios.generator import Focus, draw_action, weights_of
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.random_runs.actions import Player
+from ionian.conformance.scenarios.random_runs.generator import Focus, draw_action, weights_of
 from ionian.impl.multi_paxos import Log
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 from ionian.impl.raft.state import State
-from ionian.report.conformance import text
+from ionian.report.implementations.conformance import text
 from ionian.strategies import cluster_runs
+from tests.conformance.mutants.injection import Replacement
 from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
-from tests.conformance.planted.planting import Replacement
-from tests.conformance.raft.full_comparison import all_differences
+from tests.conformance.raft.refinement.full_comparison import all_differences
 
 COMPARE = {"raft": all_differences, "paxos": compare_paxos, "multi_paxos": compare_multi_paxos}
 

@@ -15,7 +15,7 @@ from ionian.impl.raft import Config, Entries
 from ionian.impl.raft.messages import AppendEntries
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.disk.log import NAME, Log
-from tests.impl.runtime.test_disk import LogStorage
+from tests.impl.runtime.disk.test_disk import LogStorage
 
 IDS = (1, 2, 3)
 

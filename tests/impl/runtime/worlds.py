@@ -5,8 +5,8 @@ import functools
 import inspect
 
 from ionian import Client, Replica
-from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Nodes
+from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
 from tests.impl.runtime.clusters import Journal
 
 

@@ -275,7 +275,7 @@ def test_a_batch_system_s_stop_leaves_the_figures_so_far(
 AFTER_THE_SEARCH = """
 import os, signal, sys
 from ionian import __main__ as ionian
-from ionian.cli import files
+from ionian.cli.shared import files
 
 def pressed(*arguments, write=files.write_json):
     os.kill(os.getpid(), signal.SIGINT)
@@ -380,10 +380,13 @@ TRACE = str(ROOT / "tests" / "data" / "etcd" / "joint-1.ndjson.gz")
 @pytest.mark.parametrize(
     ("command", "place"),
     [
-        (["trace", "validate", TRACE, TRACE, TRACE], "ionian.cli.trace.check_trace"),
+        (
+            ["trace", "validate", TRACE, TRACE, TRACE],
+            "ionian.cli.implementations.trace.check_trace",
+        ),
         (
             ["run", "raft", "--runs", "3", "--seconds", "1"],
-            "ionian.cli.run_cluster.Simulation.settle",
+            "ionian.cli.implementations.run_cluster.Simulation.settle",
         ),
         (
             [
@@ -397,7 +400,7 @@ TRACE = str(ROOT / "tests" / "data" / "etcd" / "joint-1.ndjson.gz")
                 "--operations",
                 "10",
             ],
-            "ionian.cli.latency.run_study",
+            "ionian.cli.implementations.latency.run_study",
         ),
     ],
     ids=["trace validate", "run", "latency"],

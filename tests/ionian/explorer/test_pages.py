@@ -48,7 +48,7 @@ def test_only_its_own_name_is_answered(raft: str) -> None:
 
 @pytest.mark.slow
 def test_the_manuals_commands_serve_a_page(explore) -> None:
-    manual = Path("docs/explore-in-the-browser.md").read_text(encoding="utf-8")
+    manual = Path("docs/how-to/explore-in-the-browser.md").read_text(encoding="utf-8")
     commands = re.findall(r"^\.venv/bin/ionian (.*)$", manual, flags=re.MULTILINE)
     assert len(commands) == 3
     for command in commands:

@@ -18,7 +18,7 @@ from ionian.explorer.files import open_file, save_run
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.view import recorded_view
 from ionian.impl.raft.state import State
-from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.language import IonianError
 from ionian.spec.raft import Raft

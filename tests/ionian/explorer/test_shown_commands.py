@@ -1,4 +1,4 @@
-"""Each command of docs/explore-in-the-browser.md starts a server that shows its first page."""
+"""Each command of docs/how-to/explore-in-the-browser.md starts a server that shows its first page."""
 
 import re
 from urllib.request import ProxyHandler, build_opener
@@ -7,7 +7,7 @@ import pytest
 
 from tests.docs.pages import DOCS
 
-PAGE = (DOCS / "explore-in-the-browser.md").read_text(encoding="utf-8")
+PAGE = (DOCS / "how-to/explore-in-the-browser.md").read_text(encoding="utf-8")
 COMMANDS = re.findall(r"^\.venv/bin/ionian (.*)$", PAGE, flags=re.MULTILINE)
 
 

@@ -15,7 +15,7 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.steps import steps_from
 from ionian.explorer.view import view
-from ionian.model_check.shared.explaining.lanes import Lanes
+from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.raft import Raft

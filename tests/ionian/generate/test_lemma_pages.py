@@ -24,7 +24,7 @@ from ionian.generate.lemma_pages import (
     page_of,
     picture,
 )
-from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import anchor, formula

@@ -10,8 +10,8 @@ import z3
 from ionian.generate import second_solver
 from ionian.generate.lemma_pages import supports
 from ionian.generate.second_solver import STRATEGIES, ask, opinions, script
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.paxos.voting.proof import VotingProof
 from ionian.proofs.raft.proof import RaftProof

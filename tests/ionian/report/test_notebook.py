@@ -151,7 +151,9 @@ def test_the_trace_of_an_implementation(steps):
 
 def test_a_history(tmp_path):
     file, model = tmp_path / "history.ndjson", MODELS["register"]
-    file.write_text(re.findall(r"```json\n([^`]*)", (DOCS / "histories.md").read_text())[0])
+    file.write_text(
+        re.findall(r"```json\n([^`]*)", (DOCS / "how-to/check-linearizability.md").read_text())[0]
+    )
     result = check_history(read_history(str(file), None, model), model)
     for shown in (words(result), str(result)):
         assert "read() -> 1 (client 4, line 5) does not fit" in shown
@@ -168,7 +170,7 @@ def test_in_a_kernel_a_report_is_still_plain_text(monkeypatch):
 
 @pytest.mark.slow
 def test_the_cell_of_the_manual():
-    (cell,) = re.findall(r"```python\n([^`]*)", section("api.md", "In a notebook"))
+    (cell,) = re.findall(r"```python\n([^`]*)", section("reference/python-api.md", "In a notebook"))
     *lines, last = cell.splitlines()
     names = {}
     exec("\n".join(lines), names)

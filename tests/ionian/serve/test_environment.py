@@ -14,11 +14,11 @@ import trustme
 
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, until
 from ionian.cli.main import run
-from ionian.cli.serve import serve
+from ionian.cli.operations.serve import serve
 from ionian.serve.ports.certificates import ClientTLS, Handshakes
 from ionian.serve.ports.listening import StartError
 from ionian.serve.start import identity, variables
-from tests.impl.runtime.test_renewals import cut_off, install
+from tests.impl.runtime.network.test_renewals import cut_off, install
 from tests.ionian.serve.clients import Client, needs_etcd, refusal
 
 

@@ -8,7 +8,7 @@ from itertools import groupby
 
 import pytest
 
-from ionian.cli import run_real
+from ionian.cli.implementations import run_real
 from ionian.impl.runtime.testing import processes
 from ionian.impl.runtime.testing.real_run import Plan
 from tests.ionian.serve import leased_locks

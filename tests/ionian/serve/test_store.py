@@ -10,7 +10,8 @@ from msgspec import msgpack
 from ionian import LongWork, assert_replicates
 from ionian.impl.runtime.machine import parts
 from ionian.serve.api import messages as pb
-from ionian.serve.store import commands, piecemeal, ranges
+from ionian.serve.store import commands, ranges
+from ionian.serve.store import incremental as piecemeal
 from ionian.serve.store import keyspace as keyspaces
 from ionian.serve.store.keyspace import Keyspace
 from ionian.serve.store.store import Store

@@ -4,9 +4,9 @@ import pytest
 
 from ionian import prove
 from ionian.model_check.explore.interpreted.cross_check import small_scopes
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.provable import check_provable
+from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.result import replaced_members
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED, shipped_proof

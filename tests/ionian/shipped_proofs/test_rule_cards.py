@@ -9,7 +9,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.generate import rule_pages as pages
 from ionian.generate.lemma_pages import FOLDER
-from ionian.model_check.prove.needs import Needs
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.rules import runs

@@ -27,7 +27,7 @@ from pathlib import Path
 _TESTS = Path(__file__).resolve().parents[2]
 sys.path[:0] = [
     str(_TESTS / part)
-    for part in ("model_check", "model_check/prove", "model_check/explore/native")
+    for part in ("model_check", "model_check/prove/encoding", "model_check/explore/native")
 ]
 sys.path.insert(0, str(_TESTS.parent))
 

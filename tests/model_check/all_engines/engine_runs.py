@@ -20,8 +20,8 @@ from ionian.model_check.bounded.induction import induct
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.prove import proof
-from ionian.model_check.prove.obligations import INITIATION, Obligation
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.proof_obligations.obligations import INITIATION, Obligation
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running import itf
 
 _ALARMS = ("the audit finds", "cannot compile", "but CPython does", "outside the scope", "report")

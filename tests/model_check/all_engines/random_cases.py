@@ -19,9 +19,9 @@ from spec_families import family_of, text_of
 
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.context import Context, activate
-from ionian.spec.language.sizing import sort_option
+from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.values import ChannelSlot
+from ionian.spec.language.values.context import Context, activate
 from ionian.spec.quorums import majorities
 
 _FUTURE = "from __future__ import annotations\n"

@@ -21,12 +21,12 @@ import differential
 from agreement import agree_folded
 from structure_agreement import Agreement
 
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.switched_off import provable_part
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.model_check.tla.export import export
 from ionian.spec.language import Map, NotEnabled, Seq, Sort, SpecError, State, require
-from ionian.spec.language.edge.running import UNDEFINED
+from ionian.spec.language.scope_bounds.running import UNDEFINED
 from tests.spec_files import load
 
 HEAD = """

@@ -15,20 +15,20 @@ from unittest import mock
 
 sys.path.extend(
     str(Path(__file__).parent / folder)
-    for folder in ("..", "../bounded", "../explore/native", "../prove", "../../..")
+    for folder in ("..", "../bounded", "../explore/native", "../prove/encoding", "../../..")
 )
 import differential
 from agreement import agree_folded
 from random_agreement import false_claims, is_proved
 
 from ionian.model_check.explore.common.contract import NotCompilable, Options
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.spec.language import NotEnabled, SpecError, State
-from ionian.spec.language.edge.running import UNDEFINED
 from ionian.spec.language.errors import HistoryOverflow, LeavesScope
-from ionian.spec.language.states import Overgrown
+from ionian.spec.language.execution.states import Overgrown
+from ionian.spec.language.scope_bounds.running import UNDEFINED
 from tests.spec_files import load
 
 SPEC = """

@@ -16,7 +16,7 @@ from pathlib import Path
 
 sys.path.extend(
     str(Path(__file__).parent / folder)
-    for folder in (".", "..", "../explore/native", "../prove", "../../..")
+    for folder in (".", "..", "../explore/native", "../prove/encoding", "../../..")
 )
 from rewritings import ADDITIONS, REWRITINGS, protocols_in
 from spec_families import FAMILIES
@@ -27,11 +27,11 @@ from ionian.model_check.bounded.induction import induct
 from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
 from ionian.model_check.rule_removal.removals import Removals
 from ionian.model_check.shared.running.evaluation import guarded, successors
-from ionian.report.counterexample import print_trace
-from ionian.report.printing import console
+from ionian.report.counterexamples.counterexample import print_trace
+from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError, Scope, ir
+from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.errors import InternalError
-from ionian.spec.language.sizing import sort_option
 from tests.spec_files import load
 
 _FUTURE = "from __future__ import annotations\n"

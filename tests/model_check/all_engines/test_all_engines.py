@@ -24,10 +24,10 @@ from spec_families import IDIOMS_FROM, SWITCHES_FROM, TURNS
 
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.circuit import TRUE
-from ionian.model_check.prove.prover import Discharge
+from ionian.model_check.prove.solving.prover import Discharge
 from ionian.spec.language import SpecError, ir
-from ionian.spec.language.live.marks import KINDS
-from tests.spec.language.idiom_specs import IDIOMS, spec_with
+from ionian.spec.language.introspection.marks import KINDS
+from tests.spec.language.parsing.idiom_specs import IDIOMS, spec_with
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
@@ -77,7 +77,7 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     """A new kind of node fails here until random specs have it."""
     nodes = {kind for base in (ir.Expr, ir.Statement, ir.Domain) for kind in base.__subclasses__()}
     missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
-    missing -= {ir.Fits, ir.Within}  # engines get these from `spec/language/edge`
+    missing -= {ir.Fits, ir.Within}  # engines get these from `spec/language/scope_bounds`
     assert len(missing) > 50
     missing |= {*STYLES, *KINDS} - {"lane"}  # no engine reads a lane
     for seed in (*range(IDIOMS_FROM, IDIOMS_FROM + 5), *range(500)):
@@ -99,7 +99,7 @@ PLANTED = {
         lambda self, state: "",
     ),
     "native": (
-        "ionian.spec.language.operators.Operators._IfExp",
+        "ionian.spec.language.parsing.expressions.operators.Operators._IfExp",
         lambda self, node, type_: self.parse(node.orelse, type_),
     ),
     "bmc": (
@@ -107,7 +107,7 @@ PLANTED = {
         lambda self, prop: (TRUE, TRUE),
     ),
     "prove": (
-        "ionian.model_check.prove.prover.Prover.discharge",
+        "ionian.model_check.prove.solving.prover.Prover.discharge",
         lambda self, obligation: Discharge(obligation, "unsat"),
     ),
 }

@@ -17,11 +17,11 @@ from awkward_names import CLASSES, ONLY_VARIABLES, WORDS
 from ionian import Scope, SpecError, check
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
-from ionian.model_check.prove.obligations import Obligation
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.tla import export
-from ionian.report.check import print_result
+from ionian.report.model_checking.check import print_result
 
 SPEC = """
 import enum

@@ -7,8 +7,8 @@ import pytest
 from ionian import SpecError
 from ionian.spec.language.values import Undefined
 from tests.model_check.bounded.agreement import agree_folded
-from tests.spec.language.composed_idioms import random_body
-from tests.spec.language.idiom_specs import as_written, spec_with, variables
+from tests.spec.language.parsing.composed_idioms import random_body
+from tests.spec.language.parsing.idiom_specs import as_written, spec_with, variables
 
 
 def compare(module, chance):

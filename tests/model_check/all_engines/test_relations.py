@@ -31,8 +31,8 @@ def test_history_a_witness_a_local_and_an_idle_bound_change_no_verdict(command, 
 @pytest.mark.parametrize(
     "fault",
     [
-        ("ionian.model_check.shared.explaining.lanes.switched_off_values", lambda *_: {}),
-        ("ionian.spec.language.switches._Setter.empties", lambda *_: False),
+        ("ionian.model_check.shared.explaining.columns.switched_off_values", lambda *_: {}),
+        ("ionian.spec.language.declarations.switches._Setter.empties", lambda *_: False),
     ],
 )
 def test_a_planted_fault_is_found(fault, tmp_path, monkeypatch):

@@ -25,7 +25,7 @@ from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.bounded.values import MASK_LIMIT
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.states import within_scope
+from ionian.spec.language.execution.states import within_scope
 from tests.spec_files import load
 
 UNDEFINED = "undefined"

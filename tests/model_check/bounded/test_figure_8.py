@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.prove.finite_models import SmallClusters
-from ionian.model_check.prove.obligations import Obligation
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.finite_models import SmallClusters
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.proofs.raft.proof import RaftProof
@@ -55,7 +55,7 @@ def test_the_page_begins_at_these_steps() -> None:
 
 @pytest.mark.slow
 def test_with_the_rule_nothing_is_violated_from_there() -> None:
-    """Without it, leader completeness is, after 6 steps: `docs/check.md` shows them, and its test
+    """Without it, leader completeness is, after 6 steps: `docs/how-to/check-a-spec.md` shows them, and its test
     runs the command.
     """
     protocol = Raft(SCOPE)

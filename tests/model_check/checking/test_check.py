@@ -21,9 +21,9 @@ from ionian.model_check.shared.explaining.explain import explain
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import replay_path
 from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
-from ionian.report.check import print_result
-from ionian.report.printing import console
-from ionian.report.search_progress import progress_line
+from ionian.report.model_checking.check import print_result
+from ionian.report.model_checking.search_progress import progress_line
+from ionian.report.shared.printing import console
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.language import (
     IonianError,

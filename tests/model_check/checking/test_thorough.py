@@ -7,7 +7,7 @@ import pytest
 from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.checking.thorough import climb
-from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.model_check.rule_removal.experiments import experiments_for, with_covering
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos

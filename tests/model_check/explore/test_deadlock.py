@@ -12,8 +12,8 @@ import pytest
 from ionian import check
 from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
 from ionian.model_check.tla import export
-from ionian.report.check import print_result
-from ionian.report.printing import console
+from ionian.report.model_checking.check import print_result
+from ionian.report.shared.printing import console
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.language import (

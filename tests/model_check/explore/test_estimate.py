@@ -9,7 +9,7 @@ from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options, Progress
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.search import interpreter
-from ionian.report.search_progress import progress_line
+from ionian.report.model_checking.search_progress import progress_line
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos

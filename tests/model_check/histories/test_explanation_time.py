@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 
-from ionian.cli import linearize as command
+from ionian.cli.implementations import linearize as command
 from ionian.cli.main import run
 from ionian.model_check.histories import KeyValue, checker
 from ionian.model_check.histories.search import Search, Stuck, Timeout

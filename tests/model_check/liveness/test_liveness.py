@@ -24,11 +24,11 @@ from ionian.model_check.liveness.lasso import unfair
 from ionian.model_check.liveness.search import Path as Lasso
 from ionian.model_check.liveness.search import Search
 from ionian.model_check.shared.running import itf
-from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.lassos import instances
 from ionian.model_check.tla import export
-from ionian.report.check import print_result
-from ionian.report.printing import console
+from ionian.report.model_checking.check import print_result
+from ionian.report.shared.printing import console
 from ionian.spec.language import (
     IonianError,
     Ordered,

@@ -15,9 +15,9 @@ import z3
 from ionian import check
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
-from ionian.model_check.prove.obligations import obligations_of
-from ionian.model_check.prove.provable import check_provable
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.obligations import obligations_of
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import Protocol, SpecError
 
 Load = Callable[[str], ModuleType]

@@ -18,20 +18,21 @@ from ionian.model_check.bounded.circuit import FALSE, TRUE
 from ionian.model_check.bounded.induction import induct
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.explore.interpreted.cross_check import Claim, CrossCheck, cross_check
-from ionian.model_check.infer.inference import infer
-from ionian.model_check.prove import formulas, proof
-from ionian.model_check.prove.environment import Naming
+from ionian.model_check.infer_lemmas.inference import infer
+from ionian.model_check.prove import proof
+from ionian.model_check.prove.encoding import formulas
+from ionian.model_check.prove.encoding.environment import Naming
+from ionian.model_check.prove.encoding.sorts import le, lt
 from ionian.model_check.prove.houdini import suggest
-from ionian.model_check.prove.obligations import Encoding
-from ionian.model_check.prove.prover import Limits, Prover
-from ionian.model_check.prove.selection import Selection
-from ionian.model_check.prove.sorts import le, lt
+from ionian.model_check.prove.proof_obligations.obligations import Encoding
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.trace import first_wrong_step
 from ionian.model_check.tla.module import Module
-from ionian.report.bounded import print_bmc, print_induction
-from ionian.report.inference import print_inference
-from ionian.report.printing import console
-from ionian.report.proof import print_proof
+from ionian.report.model_checking.bounded import print_bmc, print_induction
+from ionian.report.proofs.inference import print_inference
+from ionian.report.proofs.proof import print_proof
+from ionian.report.shared.printing import console
 from ionian.spec.language import Scope, SpecError, ir
 
 HEAD = """

@@ -7,7 +7,7 @@ from __future__ import annotations
 import random
 from dataclasses import replace
 
-from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import (
     Channels,

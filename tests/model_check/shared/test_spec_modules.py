@@ -12,9 +12,9 @@ from pathlib import Path
 import pytest
 
 from ionian import SpecError, check, refine
-from ionian.cli.watch import _texts
+from ionian.cli.shared.watch import _texts
 from ionian.model_check.checking.refine import mapping_to
-from ionian.model_check.infer.candidates.sifting import with_templates
+from ionian.model_check.infer_lemmas.candidates.filtering import with_templates
 from ionian.model_check.shared.loading import spec_modules
 from ionian.model_check.shared.loading.specs import file_of, find_protocol
 from ionian.spec.language.source import tree_of_text

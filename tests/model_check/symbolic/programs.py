@@ -12,7 +12,7 @@ from dataclasses import dataclass
 
 from ionian.model_check.symbolic import shapes
 from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.code.live import Program
+from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.inputs import solve
 from ionian.model_check.symbolic.paths.path import Search
 from ionian.model_check.symbolic.proving.replays import plain_form

@@ -9,8 +9,8 @@ import pytest
 
 from ionian.model_check.symbolic import shapes
 from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.code.live import Program
-from ionian.model_check.symbolic.paths.lasts import last_where
+from ionian.model_check.symbolic.code.loaded_code import Program
+from ionian.model_check.symbolic.paths.last_index import last_where
 from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.paths.path import Search
 from ionian.model_check.symbolic.paths.replay import Replay

@@ -13,8 +13,8 @@ import tla
 from click.testing import CliRunner
 
 from ionian import Result, check
-from ionian.cli.export import export as export_command
 from ionian.cli.main import run
+from ionian.cli.model_checking.export import export as export_command
 from ionian.model_check.checking.check import explorer_of
 from ionian.model_check.checking.refine import mapping_to, refine
 from ionian.model_check.explore.common.contract import Options
@@ -215,7 +215,9 @@ def test_tlc_itself(entry):
 
 def test_the_guide_shows_what_is_exported():
     """Two actions, with their words and the order of their statements."""
-    guide = (Path(__file__).parents[3] / "docs" / "for-tla-users.md").read_text(encoding="utf-8")
+    guide = (Path(__file__).parents[3] / "docs" / "explanation" / "for-tla-users.md").read_text(
+        encoding="utf-8"
+    )
     simple, sequential = re.findall(r"```tla\n(.*?)```", guide, re.DOTALL)
     assert f"\n{simple}\n" in export(Paxos())[0]
     assert f"\n{sequential}\n" in export(Raft())[0]

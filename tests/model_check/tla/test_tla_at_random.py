@@ -40,7 +40,7 @@ DEPTH = 6
 """Protocols with longer behaviours are left out."""
 UNNOTICED = ("no element before", "no window", "+ 1")
 """Parts of messages about expressions without a value that TLC may not notice
-(docs/for-tla-users.md).
+(docs/explanation/for-tla-users.md).
 """
 
 pytestmark = pytest.mark.skipif(

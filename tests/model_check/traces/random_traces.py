@@ -16,7 +16,7 @@ from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.traces.etcd import checker as etcd
 from ionian.model_check.traces.etcd.lines import read_etcd_events
 from ionian.model_check.traces.ionian.checker import TraceChecker
-from ionian.model_check.traces.ionian.given_disks import given_disks
+from ionian.model_check.traces.ionian.initial_disks import given_disks
 from ionian.model_check.traces.ionian.lines import ROLES, read_header, read_lines
 from ionian.model_check.traces.monitor.etcd_lines import monitor_events
 from ionian.model_check.traces.monitor.ionian_lines import LineMonitor

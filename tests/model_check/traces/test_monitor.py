@@ -11,7 +11,7 @@ from ionian.model_check.traces.ionian.checker import TraceChecker
 from ionian.model_check.traces.ionian.merge import merge
 from ionian.model_check.traces.monitor.rules import PROPERTIES
 from ionian.model_check.traces.validate import check_trace
-from ionian.report.traces import recording_of
+from ionian.report.implementations.traces import recording_of
 from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines
 from tests.model_check.traces.ionian.ionian_traces import (
     HEADER,

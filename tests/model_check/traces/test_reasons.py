@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from ionian.cli import trace
+from ionian.cli.implementations import trace
 from ionian.cli.main import run
 from ionian.model_check.rule_removal.experiments import experiments_for
 from ionian.model_check.traces.raft_rules import NAMED

@@ -9,8 +9,8 @@ import pytest
 from ionian.conformance.code_proofs import reproduction
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
-from tests.proofs.code.test_mistakes import BEYOND_THE_MODELS, MISTAKES
-from tests.proofs.code.test_planted import CASES, PLANTED
+from tests.proofs.code.test_injected_bugs import BEYOND_THE_MODELS, MISTAKES
+from tests.proofs.code.test_mutants import CASES, PLANTED
 
 pytestmark = pytest.mark.slow
 MAJORITY = "len(voters) // 2 + 1"

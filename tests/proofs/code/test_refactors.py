@@ -18,8 +18,9 @@ from ionian.model_check.symbolic.values.signals import Claim
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.paxos import invariant as of_paxos
 from ionian.proofs.code.raft import invariant as of_raft
-from ionian.proofs.code.raft import judge, reads, writes
-from ionian.report.code_proof import CodeProofResult
+from ionian.proofs.code.raft import reads, writes
+from ionian.proofs.code.raft import refinement as judge
+from ionian.report.implementations.code_proof import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 ROOT = Path(__file__).parents[3]

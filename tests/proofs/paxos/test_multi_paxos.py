@@ -12,9 +12,9 @@ from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.conformance.multi_paxos.scenarios import RUNS
 from ionian.generate.second_solver import opinions
-from ionian.model_check.prove.ledger import read_ledger, redundant, users_of
-from ionian.model_check.prove.obligations import Obligation, Query, obligations_of
-from ionian.model_check.prove.prover import Limits, Prover
+from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant, users_of
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query, obligations_of
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 

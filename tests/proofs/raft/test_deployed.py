@@ -9,12 +9,16 @@ import pytest
 import z3
 
 from ionian.model_check.explore.interpreted.cross_check import Claim, cross_check
-from ionian.model_check.prove.arithmetic import arithmetic_of
-from ionian.model_check.prove.ledger import read_ledger
-from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched
+from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.preparation.switched_off import left_off, provable_part
 from ionian.model_check.prove.proof import prove
-from ionian.model_check.prove.prover import Limits, Prover
-from ionian.model_check.prove.switched_off import left_off, provable_part
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.obligations import (
+    Obligation,
+    obligations_of,
+    untouched,
+)
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs import find_proof
 from ionian.proofs.raft.any_raft.proof import AnyRaftProof
 from ionian.proofs.raft.deployed.drift import lease_ends_first

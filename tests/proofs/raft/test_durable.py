@@ -6,11 +6,15 @@ from types import FunctionType
 import pytest
 import z3
 
-from ionian.model_check.prove.ledger import read_ledger, redundant
-from ionian.model_check.prove.obligations import Obligation, obligations_of, untouched
+from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant
 from ionian.model_check.prove.proof import prove
-from ionian.model_check.prove.prover import Limits, Prover
-from ionian.model_check.prove.selection import Selection
+from ionian.model_check.prove.proof_obligations.obligations import (
+    Obligation,
+    obligations_of,
+    untouched,
+)
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs import find_proof
 from ionian.proofs.raft.deployed.drift import timers_keep_their_bounds
 from ionian.proofs.raft.durable.proof import DurableRaftProof

@@ -11,7 +11,7 @@ import pytest
 from ionian.spec.abstract.consensus import Consensus, Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import NotEnabled, Protocol, Scope, ScopeError, SpecError, Step, ir
-from ionian.spec.language.sizing import sort_option
+from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.values import Undefined
 from ionian.spec.paxos import Paxos, Proposal
 from ionian.spec.quorums import explicit

@@ -26,10 +26,10 @@ from ionian.spec.language import (
     record,
     require,
 )
-from ionian.spec.language.context import Context, activate
-from ionian.spec.language.edge.running import misfit
 from ionian.spec.language.errors import NotEnabled
+from ionian.spec.language.scope_bounds.running import misfit
 from ionian.spec.language.values import Undefined, elements, in_force, rule_id, show, sort_key
+from ionian.spec.language.values.context import Context, activate
 from ionian.spec.quorums import majorities
 
 LENGTH = 4

@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ionian import check
-from ionian.model_check.explore.common.ladder import Ladder
+from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.spec.abstract.consensus_log import ConsensusLog
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.paxos import Paxos

@@ -4,7 +4,7 @@ import pytest
 
 from ionian.model_check.checking.check import check
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
-from ionian.model_check.shared.explaining.lanes import diagram
+from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
 from ionian.spec.abstract.replicated_log import Value
 from ionian.spec.language import Scope, Set

@@ -8,9 +8,9 @@ from itertools import product
 from random import Random
 
 from ionian.impl.runtime.errors import DiskError, Diverged, Outdated
-from ionian.impl.runtime.testing.virtual.life import World
 from ionian.impl.runtime.testing.virtual.network import FAST
 from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.process import World
 
 AT_ONCE = ("crash", "pause", "partition", "hung-disk")
 """They make a node useless from their first moment on."""

@@ -10,8 +10,8 @@ from random import Random
 
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError
-from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
+from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
 from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.machines import Value
 from ionian.impl.simulation.workload import READS, Requests, Workload

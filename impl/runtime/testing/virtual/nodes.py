@@ -11,7 +11,7 @@ from typing import TypeVar
 from ionian.impl.runtime.errors import ReplicaError, described
 from ionian.impl.runtime.replica.replica import Replica
 from ionian.impl.runtime.replica.settings import Options
-from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 T = TypeVar("T")

@@ -13,20 +13,20 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from ionian.impl.progress_judge import judge
+from ionian.impl.liveness_oracle import oracle as judge
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
 from ionian.impl.runtime.replica.replica import Replica
 from ionian.impl.runtime.replica.settings import Options
 from ionian.impl.runtime.roster import Lease
 from ionian.impl.runtime.testing.real_run import Outcome
-from ionian.impl.runtime.testing.virtual import lasting
+from ionian.impl.runtime.testing.virtual import permanent_faults as lasting
+from ionian.impl.runtime.testing.virtual.availability import BOUND, Service
 from ionian.impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
-from ionian.impl.runtime.testing.virtual.life import World
 from ionian.impl.runtime.testing.virtual.load import Load
 from ionian.impl.runtime.testing.virtual.loop import Stuck
 from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
 from ionian.impl.runtime.testing.virtual.objects import episodes
-from ionian.impl.runtime.testing.virtual.service import BOUND, Service
+from ionian.impl.runtime.testing.virtual.process import World
 from ionian.impl.runtime.testing.virtual.store import Passenger, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")

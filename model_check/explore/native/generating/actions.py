@@ -13,9 +13,9 @@ from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.shared.running.fairness import Declaration, Fairness
 from ionian.spec.language import ir
-from ionian.spec.language.edge.flow import sort_of_sum
-from ionian.spec.language.edge.steps import explicit, history_checks
 from ionian.spec.language.errors import short_path
+from ionian.spec.language.scope_bounds.flow import sort_of_sum
+from ionian.spec.language.scope_bounds.steps import explicit, history_checks
 from ionian.spec.language.types import BOOL, INT, MapType, SetType, Type
 
 BEFORE = Row("S", "o", "n")

@@ -31,11 +31,11 @@ from typing import Any, cast
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.spec.language import Protocol, ScopeError, Seq, State, Window, ir
-from ionian.spec.language.edge.flow import sort_of_sum
-from ionian.spec.language.edge.room import sizes_with_room, too_much_room
-from ionian.spec.language.edge.steps import explicit
 from ionian.spec.language.errors import short_path
 from ionian.spec.language.ir import Variable
+from ionian.spec.language.scope_bounds.flow import sort_of_sum
+from ionian.spec.language.scope_bounds.headroom import sizes_with_room, too_much_room
+from ionian.spec.language.scope_bounds.steps import explicit
 from ionian.spec.language.types import (
     BoolType,
     EnumType,
@@ -100,7 +100,7 @@ class Layout:
     slots: dict[str, Slot] = field(default_factory=dict)
     fixed_words: int = 0
     coded: dict[type, int] = field(default_factory=dict)
-    """The sizes of the sorts with their room (`spec/language/edge`). Codes are made for these."""
+    """The sizes of the sorts with their room (`spec/language/scope_bounds`). Codes are made for these."""
     most_bits: int = 0
     """A set with so many possible members is a mask, even beyond `BITSET_LIMIT`."""
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ionian.spec.language import ir
-from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
 

@@ -25,8 +25,8 @@ from ionian.model_check.explore.native.generating.emitter import (
 from ionian.model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.rewrites import has_member
 from ionian.spec.language import ir
-from ionian.spec.language.edge.conditions import in_numbers
 from ionian.spec.language.errors import short_path
+from ionian.spec.language.scope_bounds.conditions import in_numbers
 from ionian.spec.language.types import (
     BOOL,
     IntType,

@@ -9,8 +9,8 @@ from typing import Any
 
 from ionian.model_check.explore.common.ir_copies import Copier, is_total
 from ionian.spec.language import ir
-from ionian.spec.language.edge.conditions import negated
-from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.scope_bounds.conditions import negated
+from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 
 _MOST_IN_A_WORD = 60

@@ -11,7 +11,7 @@ from ionian.model_check.explore.common.ir_copies import ReadBefore, is_total, us
 from ionian.model_check.explore.prepare.normal_form.sets import Sets, Source, joined
 from ionian.model_check.shared.running.history import without_history
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, INT, SetType
 
 Body = tuple[ir.Statement, ...]

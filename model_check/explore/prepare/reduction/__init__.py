@@ -35,7 +35,7 @@ one differs only by having more messages. It also accepts guards that ask for me
 (`cached_tables.py`). `earlier_guards.py` serves the saved searches of version 0.4.
 
 **Properties over messages** keep all this if more messages cannot mend a violation (`findings.py`).
-Further tables keep a message alive while a property may need it (`watching.py`). `message_sets.py`
+Further tables keep a message alive while a property may need it (`observed_messages.py`). `message_sets.py`
 names the lines that cost a set its reductions.
 `../decided_properties.py` tries to decide such properties.
 

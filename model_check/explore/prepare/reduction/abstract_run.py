@@ -25,8 +25,8 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import (
     values,
 )
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.edge.flow import given, kept
-from ionian.spec.language.edge.steps import explicit
+from ionian.spec.language.scope_bounds.flow import given, kept
+from ionian.spec.language.scope_bounds.steps import explicit
 from ionian.spec.language.types import (
     RecordType,
     number_of_elements,

@@ -25,7 +25,7 @@ from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilit
 from ionian.model_check.explore.prepare.reduction.abstract_values import Cell, Free, values
 from ionian.model_check.explore.prepare.reduction.monotone import as_receipt
 from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.live.reading import until_read_again
+from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
 
 MOST_CONTENTS, MOST_MESSAGES = 1024, 4096

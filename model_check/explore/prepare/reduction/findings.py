@@ -4,7 +4,7 @@ A set of messages keeps its reductions if more messages can never undo a finding
 the findings of all states that it covers. Such a set is *watched*.
 
 A finding rests on some messages. Its `Case`s say what is true of any two of them, and so tell
-`watching.py` which messages must not be dropped yet. A case may say too little, but never too much.
+`observed_messages.py` which messages must not be dropped yet. A case may say too little, but never too much.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from typing import Any
 from ionian.model_check.explore.common.ir_copies import Copier, is_total
 from ionian.model_check.explore.prepare.normal_form.sets import TRUE
 from ionian.spec.language import ir
-from ionian.spec.language.edge.conditions import negated
-from ionian.spec.language.edge.inlining import with_parts
+from ionian.spec.language.scope_bounds.conditions import negated
+from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
 _MOST_CASES = 64

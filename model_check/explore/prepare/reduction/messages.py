@@ -39,7 +39,7 @@ from ionian.model_check.explore.prepare.reduction.dead_messages import (
 )
 from ionian.model_check.explore.prepare.reduction.message_sets import evaluated, hindrances
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
-from ionian.model_check.explore.prepare.reduction.watching import Watching, watches
+from ionian.model_check.explore.prepare.reduction.observed_messages import Watching, watches
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import EnumType, OptionType, RecordType, SetType, SortType, Type
 from ionian.spec.language.values import sort_key

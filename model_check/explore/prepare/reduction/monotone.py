@@ -13,8 +13,8 @@ from typing import Any
 from ionian.model_check.explore.prepare.reduction.earlier_guards import unless_rising
 from ionian.model_check.explore.prepare.reduction.findings import against, inlined
 from ionian.spec.language import ir
-from ionian.spec.language.edge.inlining import with_parts
 from ionian.spec.language.ir import reads
+from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import SetType, SortType
 
 

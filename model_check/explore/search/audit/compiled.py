@@ -12,8 +12,8 @@ from ionian.model_check.explore.interpreted.permutations import Permutation, per
 from ionian.model_check.explore.prepare.reduction.messages import only_sends
 from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
-from ionian.model_check.shared.running.endless import instances
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import IonianError, State, Step
 
 _MOST_PERMUTATIONS = 1500

@@ -9,7 +9,7 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
-**The premise** follows from the IR (`prepare/reduction/locality.py`, `premise.py`). Each action
+**The premise** follows from the IR (`prepare/reduction/locality.py`, `applicability.py`). Each action
 changes at most one node, and reads messages or other nodes, but not both. The messages are those of
 covering (`prepare/reduction/covering.py`): a state with more of them can do all that a state with
 fewer can, and violates as much. A property that reads messages gets all those of the box.
@@ -51,11 +51,11 @@ or an action counts as reached only in an exact box, and a violation needs a run
 on its rows alone, and results are summed up in a fixed order. So threads, machines and a resumed
 search all give the same figures and the same counterexample.
 
-- `search.py`: chooses the sweeps, and makes the outcome. `pilot.py` chooses what is loose.
+- `search.py`: chooses the sweeps, and makes the outcome. `abstraction_choice.py` chooses what is loose.
 - `sweep.py`: the rounds of tasks.
-- `crew.py`, `worker.py`, `journal.py`: deal tasks, do them, and save their results.
-- `scout.py`, `runs.py`: find an exact box with a flag, and a run to it.
+- `worker_pool.py`, `worker.py`, `journal.py`: deal tasks, do them, and save their results.
+- `path_confirmation.py`, `runs.py`: find an exact box with a flag, and a run to it.
 - `certificate.py`, `sample.py`: what the checker and the audit get from a finished search.
 - `store.py`, `kernel/`: a worker's memory, and the compiled loops.
-- `program.py`, `fates.py`: write the program of the spec.
+- `program.py`, `message_classes.py`: write the program of the spec.
 """

@@ -9,9 +9,9 @@ import numpy as np
 
 from ionian.model_check.explore.common.certificate import BoxEntry, Certificate
 from ionian.model_check.explore.common.contract import Stopped
-from ionian.model_check.explore.search.boxes.fates import answer_words
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Link, Long
+from ionian.model_check.explore.search.boxes.message_classes import answer_words
 from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.store import Heap, Rows

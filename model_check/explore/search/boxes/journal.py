@@ -23,7 +23,7 @@ from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.search.boxes.kernel.records import Box
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import Done, Looseness, Page, Task
-from ionian.model_check.explore.search.breadth_first.late import digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.breadth_first.on_disk import asked_for
 from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, opening
 from ionian.model_check.explore.search.storing.table import Words

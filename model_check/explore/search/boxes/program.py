@@ -16,15 +16,15 @@ from ionian.model_check.explore.native.generating.properties import call_of
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
 from ionian.model_check.explore.prepare.reduction.locality import Owned, Reach, Term
-from ionian.model_check.explore.search.boxes.fates import (
+from ionian.model_check.explore.search.boxes.applicability import locality_of
+from ionian.model_check.explore.search.boxes.kernel import answers
+from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
+from ionian.model_check.explore.search.boxes.message_classes import (
     fate_tables,
     kinds_of,
     write_fates,
     write_kinds,
 )
-from ionian.model_check.explore.search.boxes.kernel import answers
-from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
-from ionian.model_check.explore.search.boxes.premise import locality_of
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import ir

@@ -26,7 +26,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Short,
     Test,
 )
-from ionian.model_check.explore.search.boxes.scout import Visit, box_behind
+from ionian.model_check.explore.search.boxes.path_confirmation import Visit, box_behind
 from ionian.model_check.explore.search.boxes.store import Heap, numbers_in
 from ionian.model_check.shared.running.evaluation import outcome, successors
 from ionian.model_check.shared.verdicts.verdict import EngineError

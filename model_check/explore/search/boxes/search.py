@@ -22,20 +22,20 @@ from ionian.model_check.explore.common.contract import (
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
-from ionian.model_check.explore.search.boxes.crew import Crew, Hire
-from ionian.model_check.explore.search.boxes.journal import Journal
-from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION
-from ionian.model_check.explore.search.boxes.pilot import (
+from ionian.model_check.explore.search.boxes.abstraction_choice import (
     choose_loose,
     loose_choices,
     looseness_of,
     pilot_of,
 )
+from ionian.model_check.explore.search.boxes.journal import Journal
+from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION
+from ionian.model_check.explore.search.boxes.path_confirmation import Scout, Visit
 from ionian.model_check.explore.search.boxes.runs import Unfolding
-from ionian.model_check.explore.search.boxes.scout import Scout, Visit
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.sweep import Sighting, Sweep
 from ionian.model_check.explore.search.boxes.worker import EXACT, Looseness
+from ionian.model_check.explore.search.boxes.worker_pool import Crew, Hire
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol

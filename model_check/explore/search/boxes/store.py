@@ -29,7 +29,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Vector,
 )
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
-from ionian.model_check.explore.search.breadth_first.late import digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded

@@ -10,10 +10,10 @@ from dataclasses import dataclass
 import numpy as np
 
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
-from ionian.model_check.explore.search.boxes.crew import Crew
 from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION, Box
 from ionian.model_check.explore.search.boxes.store import Rows
 from ionian.model_check.explore.search.boxes.worker import Done, Looseness, Task
+from ionian.model_check.explore.search.boxes.worker_pool import Crew
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
 """A task costs as much as about so many states. If many tasks have fewer, boxes gain nothing."""

@@ -38,7 +38,7 @@ need, and ends as INCONCLUSIVE if that is too much.
 Also in this folder:
 
 - `buffers.py`: the memory of one worker.
-- `late.py`: what the searches on disk and on many machines share.
+- `delayed_duplicates.py`: what the searches on disk and on many machines share.
 - `probe.py`: asks the machine code about the states that CPython audits.
 - `reachability.py`: asks whether a given state is reachable.
 """

@@ -31,12 +31,12 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.breadth_first.buffers import RECENT, Buffers
 from ionian.model_check.explore.search.breadth_first.probe import Probe, Searched
-from ionian.model_check.explore.search.program.doubtful_ends import doubtful_ends
 from ionian.model_check.explore.search.program.engine import (
     PROGRESS_SECONDS,
     BatchLimit,
     Engine,
 )
+from ionian.model_check.explore.search.program.possible_deadlocks import doubtful_ends
 from ionian.model_check.explore.search.storing.chunks import (
     SLICE,
     Chunk,

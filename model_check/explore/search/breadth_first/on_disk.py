@@ -21,7 +21,7 @@ import numpy as np
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Save, ending_in_order
 from ionian.model_check.explore.common.spec_digest import spec_digest
-from ionian.model_check.explore.search.breadth_first.late import LateExplorer, digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import LateExplorer, digest
 from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
 from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, File, opening
 from ionian.model_check.explore.search.storing.upgrade import OtherSpec, Upgrade, asked_formerly

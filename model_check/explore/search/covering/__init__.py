@@ -16,10 +16,10 @@ Covering could be a case of boxes, with one local state for each node. But boxes
 each shared value, and most states of `durable-raft` differ in that. There, boxes are slower.
 
 - `search.py`: the rounds, limits and figures.
-- `waiting.py`: the order of the states.
+- `frontier.py`: the order of the states.
 - `certificate.py`, `export.py`: turn the finished search into a certificate.
 - `store.py`: the memory of rows, successors and workers.
 - `loops.py`: the two phases, which the program compiles.
 - `program.py`, `steps.py`, `comparison.py`: write the program, its actions, and the test "covers".
-- `shadows.py`: finds the dead messages of a state as bit masks.
+- `message_masks.py`: finds the dead messages of a state as bit masks.
 """

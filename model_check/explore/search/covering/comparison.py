@@ -8,7 +8,7 @@ from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
-from ionian.model_check.explore.search.covering.shadows import Shadows
+from ionian.model_check.explore.search.covering.message_masks import Shadows
 
 _PAIR = "C, c, m, S, o, n"
 

@@ -1,6 +1,6 @@
 """The two phases of a round. The program has the text of these functions, and compiles them.
 
-`kept` has the rows of all states. Before each row stand its shadows (`shadows.py`), and:
+`kept` has the rows of all states. Before each row stand its shadows (`message_masks.py`), and:
 
 - its *link*: the offset of its parent << 16 | the position of the step. Initial state i has the
   parent ~i.

@@ -9,7 +9,7 @@ from ionian.model_check.explore.native.generating.actions import BEFORE, define,
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.search.covering import export, loops
 from ionian.model_check.explore.search.covering.comparison import Comparison
-from ionian.model_check.explore.search.covering.shadows import Shadows
+from ionian.model_check.explore.search.covering.message_masks import Shadows
 from ionian.model_check.explore.search.covering.steps import CoveringAction, write_saturation
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.dead_messages import (

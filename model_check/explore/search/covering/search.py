@@ -23,9 +23,9 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.prepare.reduction.covering import Link, replay
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.covering import loops
+from ionian.model_check.explore.search.covering.frontier import Waiting
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
-from ionian.model_check.explore.search.covering.waiting import Waiting
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, Engine
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded

@@ -15,7 +15,7 @@ from ionian.model_check.explore.native.generating.actions import (
 )
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
-from ionian.model_check.explore.search.covering.shadows import Shadows
+from ionian.model_check.explore.search.covering.message_masks import Shadows
 from ionian.model_check.shared.running.fairness import Declaration
 from ionian.spec.language import ir
 

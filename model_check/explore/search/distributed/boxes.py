@@ -1,4 +1,4 @@
-"""Lets the workers of a fleet do the tasks of a search over boxes (`../boxes/crew.py`)."""
+"""Lets the workers of a fleet do the tasks of a search over boxes (`../boxes/worker_pool.py`)."""
 
 from __future__ import annotations
 
@@ -12,11 +12,11 @@ from typing import Any
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, auditing
 from ionian.model_check.explore.search.audit.search import audit_sample
-from ionian.model_check.explore.search.boxes.crew import Work
 from ionian.model_check.explore.search.boxes.sample import sample_of
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import BoxWorker, Page, Report, Task
+from ionian.model_check.explore.search.boxes.worker_pool import Work
 from ionian.model_check.explore.search.distributed import search
 from ionian.model_check.explore.search.distributed.part import demand_versions, versions
 from ionian.model_check.explore.search.storing.table import Words

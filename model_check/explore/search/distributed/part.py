@@ -15,7 +15,7 @@ import numpy.typing as npt
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.search.boxes.store import BoxEngine
-from ionian.model_check.explore.search.breadth_first.late import LateExplorer, digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import LateExplorer, digest
 from ionian.model_check.explore.search.storing.chunks import (
     FINGERPRINT,
     Chunk,

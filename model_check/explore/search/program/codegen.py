@@ -23,10 +23,10 @@ from ionian.model_check.explore.native.generating.symmetry import print_function
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search.program import search_kernel, walk_kernel, wide_kernel
 from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
-from ionian.model_check.explore.search.program.doubtful_ends import MARK_DOUBTFUL_END
-from ionian.model_check.shared.running.edge import guard_follows_store
+from ionian.model_check.explore.search.program.possible_deadlocks import MARK_DOUBTFUL_END
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.scope_bounds import guard_follows_store
 from ionian.spec.language import ir
 
 

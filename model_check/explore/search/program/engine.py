@@ -21,7 +21,7 @@ from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.program.codegen import Program
-from ionian.model_check.explore.search.program.doubtful_ends import MARK_WORDS
+from ionian.model_check.explore.search.program.possible_deadlocks import MARK_WORDS
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.running.evaluation import well_typed

@@ -10,18 +10,14 @@ from ionian import check
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.prepare import stage
-from ionian.model_check.explore.prepare.reduction import (
-    dead_messages,
-    findings,
-    message_sets,
-    watching,
-)
+from ionian.model_check.explore.prepare.reduction import dead_messages, findings, message_sets
+from ionian.model_check.explore.prepare.reduction import observed_messages as watching
 from ionian.model_check.explore.prepare.reduction.locality import Locality
-from ionian.model_check.explore.search.boxes import fates
+from ionian.model_check.explore.search.boxes import message_classes as fates
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from tests.model_check.explore.prepare.reduction.test_generated_invariants import WITH_WINNERS
-from tests.model_check.explore.prepare.reduction.test_watching import INVARIANTS, STEPS
+from tests.model_check.explore.prepare.reduction.test_observed_messages import INVARIANTS, STEPS
 from tests.model_check.explore.search.boxes.random_clusters import (
     Truth,
     action,
@@ -30,9 +26,9 @@ from tests.model_check.explore.search.boxes.random_clusters import (
     cores_in_boxes,
 )
 from tests.model_check.explore.search.boxes.small_clusters import CASES, HEAR, SWITCH, TICK, safe
-from tests.model_check.explore.search.boxes.test_box_mistakes import LOSING, mutate
+from tests.model_check.explore.search.boxes.test_box_mutants import LOSING, mutate
 from tests.model_check.explore.search.covering.covering_specs import kept_offsets
-from tests.model_check.explore.search.covering.test_covering_mistakes import IN_THE_PROGRAM, plant
+from tests.model_check.explore.search.covering.test_covering_mutants import IN_THE_PROGRAM, plant
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]
 

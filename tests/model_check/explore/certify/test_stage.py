@@ -15,10 +15,10 @@ from ionian.model_check.explore.search.covering import certificate
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.raft import Raft
 from tests.model_check.explore.prepare.reduction import test_generated_invariants as generated
-from tests.model_check.explore.prepare.reduction.test_watching import PAIRS, STEPS
+from tests.model_check.explore.prepare.reduction.test_observed_messages import PAIRS, STEPS
 from tests.model_check.explore.search.boxes.random_clusters import Truth, action, claim, cluster
 from tests.model_check.explore.search.boxes.small_clusters import CASES, SWITCH, TICK, safe
-from tests.model_check.explore.search.boxes.test_box_mistakes import mutate
+from tests.model_check.explore.search.boxes.test_box_mutants import mutate
 
 
 @pytest.fixture

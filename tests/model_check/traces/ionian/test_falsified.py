@@ -15,7 +15,7 @@ import pytest
 
 from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.traces.ionian.checker import TraceChecker
-from ionian.model_check.traces.ionian.given_disks import given_disks
+from ionian.model_check.traces.ionian.initial_disks import given_disks
 from ionian.model_check.traces.ionian.lines import (
     EVENTS,
     MESSAGES,

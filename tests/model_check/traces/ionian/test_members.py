@@ -11,8 +11,8 @@ import pytest
 
 from ionian.model_check.shared.inputs.input_lines import InputError
 from ionian.model_check.traces.validate import check_trace
-from ionian.report.page import write_recording
-from ionian.report.traces import recording_of
+from ionian.report.counterexamples.page import write_recording
+from ionian.report.implementations.traces import recording_of
 from tests.model_check.traces.ionian.ionian_traces import (
     HEADER,
     LEADS,

@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.conformance.planted.mutants import MUTANTS, REPOSITORY, planted
+from tests.conformance.mutants.catalogue import MUTANTS, REPOSITORY, planted
 
 
 @dataclass(frozen=True)

@@ -14,13 +14,13 @@ from ionian.impl.runtime.objects.access import Home
 from ionian.impl.runtime.objects.handles import Dict, Queue
 from ionian.impl.runtime.replica.settings import Options
 from ionian.impl.runtime.testing.real_run import Outcome
-from ionian.impl.runtime.testing.virtual.life import Computer, Life, World
 from ionian.impl.runtime.testing.virtual.loop import Stuck
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
-from ionian.impl.runtime.testing.virtual.objects.judge import Judge
-from ionian.impl.runtime.testing.virtual.objects.shop import Shop, order_class
+from ionian.impl.runtime.testing.virtual.objects.oracle import Judge
+from ionian.impl.runtime.testing.virtual.objects.sample_application import Shop, order_class
 from ionian.impl.runtime.testing.virtual.objects.upgrades import Rollout
 from ionian.impl.runtime.testing.virtual.objects.workers import Place, Workers
+from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 _OF_UPGRADES = ("defaults", "canary")

@@ -13,8 +13,8 @@ from typing import Any, cast
 
 from ionian.impl.runtime.errors import NotApplied, Outdated, ReplicaError, described
 from ionian.impl.runtime.replica.settings import Options
-from ionian.impl.runtime.testing.virtual.life import World
 from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.process import World
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 _STEPS = 8

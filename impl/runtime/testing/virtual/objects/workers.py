@@ -13,9 +13,9 @@ from typing import TypeVar
 from ionian.impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown
 from ionian.impl.runtime.objects.access import Home
 from ionian.impl.runtime.objects.handles import Lock, Queue
-from ionian.impl.runtime.testing.virtual.life import Life
-from ionian.impl.runtime.testing.virtual.objects.judge import NAME, Judge
-from ionian.impl.runtime.testing.virtual.objects.shop import draw_order
+from ionian.impl.runtime.testing.virtual.objects.oracle import NAME, Judge
+from ionian.impl.runtime.testing.virtual.objects.sample_application import draw_order
+from ionian.impl.runtime.testing.virtual.process import Life
 
 T = TypeVar("T")
 

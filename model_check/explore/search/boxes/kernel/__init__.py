@@ -14,7 +14,7 @@ Each module uses only those before it:
 - `heap.py`: memory, lists, and tables that keep each value once.
 - `values.py`: local states, shared values, messages and sets, and their renamings.
 - `steps.py`: the steps of one local state. `quorum_steps.py` has those that need several messages.
-- `shadows.py`: the messages that a box has, or does not need.
+- `message_masks.py`: the messages that a box has, or does not need.
 - `closure.py`: closes the sets of a box under silent steps.
 - `properties.py`: checks all states and steps of a box.
 - `joint.py`: the steps that read other nodes.

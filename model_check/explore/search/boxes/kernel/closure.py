@@ -18,6 +18,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
     sort_by_hash,
 )
+from ionian.model_check.explore.search.boxes.kernel.message_masks import fates_of, shade, shadow_of
 from ionian.model_check.explore.search.boxes.kernel.quorum_steps import quorum_steps_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     MOST_ITEMS,
@@ -38,7 +39,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Trouble,
     Vector,
 )
-from ionian.model_check.explore.search.boxes.kernel.shadows import fates_of, shade, shadow_of
 from ionian.model_check.explore.search.boxes.kernel.steps import steps_of
 from ionian.model_check.explore.search.boxes.kernel.values import (
     are_marked,

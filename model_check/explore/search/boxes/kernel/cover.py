@@ -21,6 +21,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     has_bit,
     push,
 )
+from ionian.model_check.explore.search.boxes.kernel.message_masks import shade, shadow_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     MOST_NODES,
     Arena,
@@ -32,7 +33,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Short,
     Vector,
 )
-from ionian.model_check.explore.search.boxes.kernel.shadows import shade, shadow_of
 from ionian.model_check.explore.search.boxes.kernel.steps import renew
 from ionian.model_check.explore.search.boxes.kernel.values import (
     is_subset,

@@ -15,6 +15,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     memo_of,
     new_list,
 )
+from ionian.model_check.explore.search.boxes.kernel.message_masks import fates_of_view
 from ionian.model_check.explore.search.boxes.kernel.records import (
     FATE_VIEW,
     Arena,
@@ -27,7 +28,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Table,
     Vector,
 )
-from ionian.model_check.explore.search.boxes.kernel.shadows import fates_of_view
 from ionian.model_check.explore.search.boxes.kernel.values import view_of
 
 

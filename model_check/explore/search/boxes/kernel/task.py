@@ -25,6 +25,7 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
 )
 from ionian.model_check.explore.search.boxes.kernel.joint import list_joint_steps
+from ionian.model_check.explore.search.boxes.kernel.message_masks import shade
 from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     DOUBT,
@@ -42,7 +43,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Table,
     Vector,
 )
-from ionian.model_check.explore.search.boxes.kernel.shadows import shade
 from ionian.model_check.explore.search.boxes.kernel.steps import turn_to
 from ionian.model_check.explore.search.boxes.kernel.values import orders_of
 

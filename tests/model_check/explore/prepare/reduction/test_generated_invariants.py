@@ -11,7 +11,7 @@ from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.normal_form.steps import respelled
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.spec.language import State
-from tests.model_check.explore.prepare.reduction.test_watching import STEPS
+from tests.model_check.explore.prepare.reduction.test_observed_messages import STEPS
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
 
 EAGER = Options(eager=True)

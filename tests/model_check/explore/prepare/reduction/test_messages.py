@@ -11,8 +11,8 @@ import numpy as np
 import pytest
 
 from ionian import check
-from ionian.cli.common import settings_of
 from ionian.cli.main import run
+from ionian.cli.shared.search_options import settings_of
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.native.compiling.compiler import Entry

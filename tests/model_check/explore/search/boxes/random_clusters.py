@@ -17,10 +17,10 @@ from ionian.model_check.explore.certify.checker.claim import Claim
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.permutations import permutations, permute
+from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import Box, Short
-from ionian.model_check.explore.search.boxes.pilot import loose_choices
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.worker import EXACT
 from ionian.model_check.shared.verdicts.verdict import confirm

@@ -13,7 +13,7 @@ from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.boxes import search, sweep
-from ionian.model_check.explore.search.boxes.pilot import loose_choices
+from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.raft import Raft

@@ -12,7 +12,8 @@ import pytest
 from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import Options, Save, WorkerLost
-from ionian.model_check.explore.search.boxes import crew, journal, search, worker
+from ionian.model_check.explore.search.boxes import journal, search, worker
+from ionian.model_check.explore.search.boxes import worker_pool as crew
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.spec.language import IonianError, Scope

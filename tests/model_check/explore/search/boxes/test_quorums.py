@@ -8,8 +8,8 @@ from ionian.model_check.explore.certify.checker.monotonicity import demand_monot
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.explore.search.boxes.pilot import loose_choices
-from ionian.model_check.explore.search.boxes.premise import locality_of
+from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
+from ionian.model_check.explore.search.boxes.applicability import locality_of
 from tests.model_check.explore.search.boxes.random_clusters import Truth, box_search, mismatch
 
 SPEC = """

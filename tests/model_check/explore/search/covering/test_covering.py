@@ -14,7 +14,8 @@ from ionian.model_check.explore.native.generating import layout
 from ionian.model_check.explore.prepare.reduction import cached_tables
 from ionian.model_check.explore.prepare.reduction.messages import message_sets, only_sends
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
-from ionian.model_check.explore.search.covering import loops, search, shadows, store
+from ionian.model_check.explore.search.covering import loops, search, store
+from ionian.model_check.explore.search.covering import message_masks as shadows
 from ionian.model_check.explore.search.program import engine
 from ionian.model_check.shared.running.trace import first_wrong_step
 from ionian.spec.abstract.replicated_log import ReplicatedLog

@@ -10,7 +10,7 @@ from ionian.model_check.explore.common.contract import AuditError, Options, Save
 from ionian.model_check.explore.search.boxes import search as boxes
 from ionian.model_check.explore.search.breadth_first import explorer
 from ionian.model_check.explore.search.covering import search as covering
-from ionian.model_check.explore.search.diagrams import search as diagrams
+from ionian.model_check.explore.search.decision_diagrams import search as diagrams
 from ionian.model_check.explore.search.walks import beside_search, time_share
 from ionian.model_check.explore.search.walks.corpus import CorpusEngine, CorpusWalker
 from ionian.spec.raft import Raft

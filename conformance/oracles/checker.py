@@ -1,0 +1,191 @@
+"""The checker that all protocols share.
+
+It compares the spec's state with that of an implementation, and describes what differs.
+"""
+
+from __future__ import annotations
+
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Collection, Mapping, Sequence
+from importlib import import_module
+from typing import Any, TypeAlias
+
+from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.search import StepSearch
+from ionian.conformance.oracles.violation import (
+    NO_MESSAGE,
+    NOT_SENT,
+    Difference,
+    RefinementViolation,
+)
+from ionian.folders import path_of
+from ionian.impl.host import events
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.shared.running.effects import place_of_change
+from ionian.spec.language import Step
+from ionian.spec.language.errors import IonianError
+from ionian.spec.language.values import show
+
+HUGE = 1 << 40
+"""A scope that no run exceeds.
+A run enumerates no terms, ballots, indices or values, so a large scope costs nothing.
+"""
+CHECK_OFF = "a check is off: "
+"""Counted in `Outcome.covered`, with the words for that check after it."""
+
+Cells: TypeAlias = Mapping[tuple[str, tuple[Any, ...]], object]
+"""Values by variable and keys."""
+Sent: TypeAlias = Collection[tuple[str, Any]]
+"""Messages in the words of the spec, each with the variable that holds it."""
+
+
+class Unreadable(IonianError):
+    """A node lacks an attribute that the checker reads.
+
+    This says nothing about whether the node follows the spec.
+
+    Args:
+        error: names the attribute.
+        contract: the class that lists what the checker reads.
+    """
+
+    def __init__(self, error: AttributeError, contract: type) -> None:
+        super().__init__(
+            f"{type(error.obj).__name__} has no attribute `{error.name}`, which the checker reads. "
+            "Restore it, or add a property of this name. "
+            f"{contract.__name__} in {path_of(contract.__module__)}.py lists all that the "
+            "checker reads"
+        )
+
+
+class WrongEvent(Exception):
+    """The present event is wrong, and no variable of the spec shows it.
+
+    The checker turns the message into a RefinementViolation.
+    """
+
+    def __init__(self, wrong: str = "", rule: str = "") -> None:
+        super().__init__(wrong)
+        self.rule = rule
+
+
+class RefinementChecker(ABC):
+    """Follows the events of an implementation with steps of its spec.
+
+    It is an observer (`ionian.impl.host.events`): call it with each event, right after the event.
+
+    Args:
+        search: takes the steps.
+        legend: gives what the values of the spec stand for in the implementation.
+    """
+
+    def __init__(self, search: StepSearch, legend: Callable[[], Mapping[str, str]]) -> None:
+        self.search, self.run, self.legend = search, search.run, legend
+        self.events = 0
+        """How many events have happened."""
+
+    @abstractmethod
+    def __call__(self, event: events.Event) -> None:
+        """Check the state after an event.
+
+        RefinementViolation if no steps of the spec lead there.
+        """
+
+    @classmethod  # noqa: B027  # optional
+    def prepare(cls) -> None:
+        """Load what all runs need, without calling the implementation."""
+
+    def covered(self) -> Collection[str]:
+        """The optional checks that this run has had."""
+        return ()
+
+    def abstract_state(self) -> object:
+        """A hashable summary of the spec's state, for programs of earlier releases."""
+        return import_module("ionian.former.checkers").abstract_state(self)
+
+    def undo(self, mark: int) -> list[Step]:
+        """Take the run back to a mark; the steps taken since."""
+        steps = self.run.steps_since(mark)
+        self.run.back(mark)
+        return steps
+
+    def describe_violation(
+        self,
+        event: events.Event,
+        steps: Sequence[Step],
+        differences: Sequence[Difference],
+        note: str,
+    ) -> RefinementViolation:
+        """Describe an event that the spec does not allow.
+
+        The checker of a protocol adds what else it knows.
+
+        Args:
+            event: the event.
+            steps: the steps that were tried for it.
+            differences: what differs after them.
+            note: what is wrong, where the variables of the spec do not show it.
+        """
+        return RefinementViolation(
+            self.events,
+            describe_event(event),
+            steps=[str(step) for step in steps],
+            refusals=list(self.search.refusals),
+            differences=differences,
+            note=note,
+            words=self.legend(),
+            place=place_of_change(self.run.protocol.ir, steps, differences[0].variable)
+            if differences
+            else "",
+        )
+
+
+def different_cells(run: Run, mapped: Cells) -> list[Difference]:
+    """The cells that have another value in the implementation than in the spec."""
+    return [
+        Difference(name, key_of(keys), run.value(name, *keys), value)
+        for (name, keys), value in mapped.items()
+        if run.peek(name, *keys) != value
+    ]
+
+
+def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
+    """The messages that a node has sent and the spec has not.
+
+    If there are any, also those that the spec sent instead since a mark.
+
+    A message that only the spec sends is no difference: the network could have lost it.
+    """
+    unknown = [
+        Difference(variable, "", NO_MESSAGE, m)
+        for variable, m in sent
+        if m not in run.peek(variable)
+    ]
+    if not unknown:
+        return []
+    expected = [
+        (variable, m)
+        for variable, keys, m in run.added(mark)
+        if not keys and run.protocol.ir.variable(variable).kind != "history"
+    ]
+    return unknown + [
+        Difference(variable, "", m, NOT_SENT)
+        for variable, m in expected
+        if (variable, m) not in sent
+    ]
+
+
+def changed_cells(run: Run, mapped: Cells) -> list[str]:
+    """The cells that an event changed.
+
+    Each line shows the spec's value before the event, and the implementation's value after it.
+    """
+    return [
+        f"{d.variable}[{d.key}]: {show(d.spec)} -> {show(d.implementation)}"
+        for d in different_cells(run, mapped)
+    ]
+
+
+def key_of(keys: tuple[Any, ...]) -> str:
+    """The keys of a cell, as text."""
+    return ", ".join(map(repr, keys))

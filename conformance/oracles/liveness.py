@@ -1,0 +1,213 @@
+"""What is demanded at the end of a run, and under which faults.
+
+`impl/liveness_oracle` says what is promised, and judges it. The specs of the runs have no liveness
+properties, so that judge stands in for them. Each run leaves it another state and another `World`.
+
+Single-Decree Paxos has no leader. There, each node that is asked learns the chosen value.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import replace
+from random import Random
+from typing import Protocol
+
+from ionian.conformance.oracles.cluster_interface import DrivenCluster
+from ionian.conformance.oracles.liveness_adapter import RunSubject, leader_of, leadership
+from ionian.conformance.oracles.permanent_faults import World
+from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_promise
+from ionian.impl.liveness_oracle.membership_changes import Operator
+from ionian.impl.liveness_oracle.oracle import Judge, Stuck
+from ionian.impl.paxos import Phase
+
+__all__ = [
+    "PATIENCE",
+    "Stuck",
+    "World",
+    "bare_majority",
+    "demand_progress",
+    "draw_strain",
+    "draw_world",
+    "leader_of",
+    "leadership",
+]
+
+PATIENCE = 1_000
+"""A client that waits for more ticks than this waits for ever.
+In a correct cluster, it waits for at most a fifth.
+"""
+_CHANGES_IN_A_ROW = 3
+
+
+class JudgedCluster(DrivenCluster, Protocol):
+    """A cluster that can show itself to the judge."""
+
+    def subject(self) -> RunSubject:
+        """The cluster as the judge sees it."""
+
+
+# --- Worlds
+
+
+def draw_strain(random: Random, cluster: JudgedCluster) -> World:
+    """A random world whose faults never end, often with steady writes."""
+    s = cluster.subject()
+    outage = draw_outage(random, s.nodes, leader_of(cluster), s.is_quorum)
+    outage = within_promise(outage, s.promise, s.nodes, s.is_quorum)
+    return World(
+        down=tuple(sorted(outage.down)),
+        cuts=tuple(sorted(outage.cuts)),
+        in_flight_lost=random.random() < 0.5,
+        busy=random.random() < 0.3,
+        lasting=True,
+    )
+
+
+def draw_world(random: Random, cluster: JudgedCluster) -> World:
+    """A random world with slow parts, whose faults change later."""
+    world = replace(draw_strain(random, cluster), busy=False, lasting=False)
+    up = [n for n in cluster.hosts if n not in world.down]
+    if world.outage != Outage() and random.random() < 0.5:
+        world = replace(world, late=True)
+    if len(up) > 1 and random.random() < 0.3:
+        sender, receiver = random.sample(up, 2)
+        world = replace(world, bad_link=(sender, receiver))
+    if random.random() < 0.4:
+        world = replace(world, slow_disk=random.choice(up))
+    if cluster.subject().margin > 0 and random.random() < 0.3:
+        world = replace(world, slow_clock=random.choice(up))
+    return world
+
+
+def bare_majority(random: Random, cluster: DrivenCluster) -> World:
+    """A brief world in which as many nodes as possible are down.
+
+    Each of the others is then needed.
+    """
+    ids = sorted(
+        cluster.hosts,
+        key=lambda n: (cluster.hosts[n].node is not None, n != leader_of(cluster), random.random()),
+    )
+    return World(down=tuple(sorted(ids[: (len(ids) - 1) // 2])), in_flight_lost=True, brief=True)
+
+
+# --- Demands
+
+
+def demand_progress(cluster: JudgedCluster, world: World, seed: int = 0) -> None:
+    """Let clients use the cluster in a world. Raises Stuck if they wait for ever.
+
+    Unless the world is brief or lasting, other nodes are then down instead, and at last none.
+    """
+    # The judge is a coroutine for the sake of `Replica`. Here it never has to wait for anything.
+    with suppress(StopIteration):
+        Clients(cluster, seed).use_all(world).send(None)
+        raise AssertionError("the judge has stopped before its end")
+
+
+class Clients:
+    """The clients and the operator of a cluster."""
+
+    def __init__(self, cluster: JudgedCluster, seed: int = 0) -> None:
+        self._cluster = cluster
+        self._subject = cluster.subject()
+        self._judge = Judge(self._subject)
+        self._random = Random(f"operator of {seed}")
+        self._operator = Operator(self._judge, self._random)
+
+    async def use_all(self, world: World) -> None:
+        """Use the cluster in a world, and in those that follow it."""
+        await self._use(world)
+        if self._subject.promise.changes:
+            await self._change_members(world)
+        if world.brief or world.lasting:
+            return
+        if world.outage != Outage():
+            await self._use(World(down=self._spare_nodes(), in_flight_lost=True))
+        if world != World():
+            await self._use(World())
+
+    async def _use(self, world: World) -> None:
+        judge = self._judge
+        self._subject.enter(world)
+        if other_faults := str(replace(world, down=(), cut=None, cuts=())):
+            judge.since.append(other_faults)
+        await self._impose(Outage() if world.late else world.outage)
+        if not self._cluster.has_roles:
+            await self._use_paxos()
+        elif world.brief:
+            await judge.demand_commands()
+        else:
+            await judge.demand_first_service()
+            if world.late:
+                await self._impose(world.outage)
+            if world.lasting or judge.outage.cuts:
+                await judge.demand_lasting_leader()
+            await judge.demand_service()
+            self._compare()
+
+    async def _impose(self, outage: Outage) -> None:
+        await self._judge.impose(outage)
+        if self._subject.promise.changes:
+            await self._operator.demand_end()
+
+    async def _change_members(self, world: World) -> None:
+        """Change the members while the faults last. Then those who have missed it come back."""
+        judge, operator = self._judge, self._operator
+        if world.same_members:
+            await self._impose(Outage())
+            return
+        for _ in range(1 if world.brief else _CHANGES_IN_A_ROW):
+            await operator.demand_any_change()
+        await operator.demand_notice_of_removal()
+        self._subject.enter(World())
+        await self._impose(Outage())
+        await judge.demand_at_each_member()
+        if len(judge.served()) < len(self._subject.nodes):
+            await judge.demand_lasting_leader()
+            await operator.demand_notice_of_removal()
+        await judge.impose(Outage(frozenset(self._spare_nodes())))
+        await judge.demand_commands()
+
+    def _spare_nodes(self) -> tuple[int, ...]:
+        """As many nodes as a quorum can do without: the leader, and those that were well."""
+        s, leader, well = self._subject, leader_of(self._cluster), self._judge.quorum()
+        quorum = frozenset(s.nodes)
+        for n in sorted(s.nodes, key=lambda n: (n != leader, n not in well, self._random.random())):
+            if s.is_quorum(quorum - {n}):
+                quorum -= {n}
+        return tuple(n for n in s.nodes if n not in quorum)
+
+    def _compare(self) -> None:
+        """Nodes may lag behind, but must have applied the same commands."""
+        s = self._subject
+        up = [n for n in s.nodes if n not in s.outage.down]
+        first = max(up, key=lambda n: len(s.applied(n)))
+        for n in up:
+            for number, (a, b) in enumerate(zip(s.applied(first), s.applied(n), strict=False), 1):
+                if a != b:
+                    differ = f"n{first} and n{n} have applied different commands"
+                    raise self._judge.stuck(f"{differ}, from number {number:,} on")
+
+    async def _use_paxos(self) -> None:
+        """Wait for the proposals of the run, and then ask each node."""
+        s, hosts = self._subject, self._cluster.hosts
+        served = [n for n in s.nodes if s.is_quorum(s.outage.partners(n, s.nodes))]
+        for n in served:
+            if hosts[n].node.proposer.phase is not Phase.IDLE:
+                lack = "it still does not know the chosen value"
+                await self._wait_at(n, "command", lack, lambda m: hosts[m].node.chosen is not None)
+        for n in served:
+            for what, request in (("command", s.commands(1)), ("read", s.read())):
+                request.ask(n)
+                await self._wait_at(n, what, "has still not answered it", request.has_ended)
+
+    async def _wait_at(self, n: int, what: str, lack: str, is_done: Callable[[int], bool]) -> None:
+        patience = self._subject.promise.patience
+        for _ in range(patience):
+            await self._judge.tick()
+            if is_done(n):
+                return
+        raise self._judge.stuck(f"n{n} accepted a {what} {patience:,} ticks ago, but {lack}")

@@ -1,0 +1,93 @@
+"""Checks that reads are linearizable.
+
+The index at which a read is answered must cover everything that was committed when the read arrived
+(Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi_paxos/reads.py`).
+
+A stale answer needs a rare run: other nodes must commit at just the right time. So the checker also
+refuses an answer that is right by luck. Since the read arrived, the node must have heard from a
+member of each quorum, directly or through others. Otherwise this quorum could have committed more,
+and the node would give the same answer. Vector clocks tell whom a node has heard from.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterable
+from typing import Any
+
+from ionian.conformance.oracles.describe import node_names
+from ionian.impl import multi_paxos, raft
+from ionian.impl.host import events
+from ionian.model_check.shared.words.wording import counted
+
+
+class Reads:
+    """The reads of a run with the nodes 1, 2 and so on.
+
+    Its time is the number of reads that have arrived.
+    """
+
+    def __init__(self, nodes: Collection[int], is_quorum: Callable[[frozenset[int]], bool]) -> None:
+        self._is_quorum = is_quorum
+        self._asked: dict[bytes, tuple[int, int]] = {}
+        self._asked_at: defaultdict[bytes, set[int]] = defaultdict(set)
+        """The nodes at which a client waits for each read."""
+        self._heard = {n: [0] * len(nodes) for n in nodes}
+        """For each node: the time of its latest news from each other node."""
+        self._sent: dict[int, tuple[Any, list[int]]] = {}
+        """Each message by its identity, with what its sender had heard."""
+
+    def asked(self, context: bytes, committed: int, n: int | None = None) -> None:
+        """Remember how many entries were committed when a read arrived at node `n`.
+
+        If a client repeats the read, its first arrival counts.
+        """
+        self._asked_at[context].update(self._heard if n is None else [n])
+        self._asked.setdefault(context, (len(self._asked) + 1, committed))
+
+    def observe(self, event: events.Event) -> None:
+        """Follow the messages of an event."""
+        n = event.host
+        if type(event) is events.Deliver:
+            if (sent := self._sent.get(id(event.message))) and sent[1] != self._heard[n]:
+                self._heard[n] = [*map(max, self._heard[n], sent[1])]
+        elif self._asked and (messages := getattr(event, "messages", None)):
+            self._heard[n][n - 1] = len(self._asked)
+            for m in messages:
+                self._sent[id(m)] = m, self._heard[n][:]
+
+    def _unheard(self, n: int, context: bytes) -> list[int]:
+        """The nodes from which a node has had no news since a read arrived."""
+        time, _ = self._asked.get(context, (0, 0))
+        return [m for m, heard in enumerate(self._heard[n], 1) if heard < time and m != n]
+
+    def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
+        """Whether some nodes could commit by themselves while a read waited."""
+        return self._is_quorum(nodes)
+
+    def misdirected(self, n: int, context: bytes, receiver: int) -> str:
+        """What is wrong if a node's answer goes to another node than the client's; else empty."""
+        askers = self._asked_at.get(context)
+        if not askers or receiver in askers:
+            return ""
+        where = "its own caller" if receiver == n else f"n{receiver}"
+        return f"n{n} answers {context!r} to {where}, but the client waits at {node_names(askers)}"
+
+    def wrong(self, n: int, answers: Iterable[raft.ReadState | multi_paxos.ReadState]) -> str:
+        """What is wrong with the first wrong answer of a node; empty if there is none."""
+        for answer in answers:
+            _, committed = self._asked.get(answer.context, (0, 0))
+            if answer.read_index < committed:
+                return (
+                    f"stale read: {answer.context!r} may be answered at index {answer.read_index}, "
+                    f"but {counted(committed, 'entry was', 'entries were')} committed "
+                    "when it arrived"
+                )
+            unheard = self._unheard(n, answer.context)
+            if self._could_commit(answer.context, frozenset(unheard)):
+                return (
+                    f"a stale read is possible: n{n} answers {answer.context!r}, but its news from "
+                    f"{node_names(unheard)} is older than this read. "
+                    "That quorum could have committed more"
+                )
+        return ""

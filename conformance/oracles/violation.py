@@ -1,0 +1,191 @@
+"""How an implementation violates its spec."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Any
+
+from ionian.conformance.oracles.search import CloseStep
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.traces.reasons import Reason, wrong_fields
+from ionian.spec.abstract.voting import Ballot
+from ionian.spec.language.values import show
+
+NO_MESSAGE = "no such message"
+"""Stands for a message that the spec has not sent."""
+NOT_SENT = "did not send it"
+"""Stands for a message that only the spec has sent."""
+
+
+@dataclass(frozen=True)
+class Difference:
+    """A variable, or one entry of it, whose value the spec does not allow."""
+
+    variable: str
+    key: str
+    spec: object
+    implementation: object
+    position: int = 0
+    """The first index at which two logs differ."""
+
+    def sentence(self, words: Mapping[str, str]) -> str:
+        """What the implementation did wrong. `words` translates the ballots of the spec."""
+        if self.spec == NO_MESSAGE:
+            return (
+                f"the implementation sent {_shown(self.implementation)}; "
+                "the spec does not send it here"
+            )
+        if self.implementation == NOT_SENT:
+            return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
+        verb = (
+            "has"
+            if isinstance(self.implementation, str)
+            else "on disk is"
+            if self.variable in ("max_bal", "max_vote", "log")
+            else "is"
+        )
+        found, wanted = (
+            words.get(f"ballot={value}", show(value))
+            if isinstance(value, Ballot)
+            else _shown(value)
+            for value in (self.implementation, self.spec)
+        )
+        return f"after the last event, {self._label} {verb} {found}; the spec requires {wanted}"
+
+    def columns(self) -> tuple[str, str, str]:
+        """The variable, its value in the spec, and its value in the implementation."""
+        return self._label, _shown(self.spec), _shown(self.implementation)
+
+    @property
+    def _label(self) -> str:
+        return f"{self.variable}[{self.key}]" if self.key else self.variable
+
+    def __str__(self) -> str:
+        if self.spec == NO_MESSAGE:
+            return (
+                f"{self.variable}: the implementation sent {_shown(self.implementation)}, "
+                "the spec did not"
+            )
+        if self.implementation == NOT_SENT:
+            return f"{self.variable}: the spec sent {_shown(self.spec)}, the implementation did not"
+        return (
+            f"{self._label}: the spec has {_shown(self.spec)}, the implementation "
+            f"{_shown(self.implementation)}"
+        )
+
+
+def wrong_message(name: str, differences: Sequence[Difference]) -> str:
+    """The wrong fields of a node's message.
+
+    The text is empty unless the spec sends a message of the same kind.
+    """
+    for sent in differences:
+        wanted = next(
+            (
+                d.spec
+                for d in differences
+                if d.variable == sent.variable and d.implementation == NOT_SENT
+            ),
+            None,
+        )
+        if sent.spec == NO_MESSAGE and wanted is not None:
+            pairs = [
+                (f.name, getattr(wanted, f.name), getattr(sent.implementation, f.name))
+                for f in fields(wanted)  # type: ignore[arg-type]  # a record
+            ]
+            return wrong_fields(
+                f"{name}'s {type(wanted).__name__}",
+                [(name, show(a), show(b)) for name, a, b in pairs if a != b],
+            )
+    return ""
+
+
+def sent_before_written(messages: Sequence[Any]) -> str:
+    """What is wrong with messages that leave too early; empty if there are none."""
+    return (
+        f"n{messages[0].sender} sent {type(messages[0]).__name__} before its disk write "
+        "had finished"
+        if messages
+        else ""
+    )
+
+
+@dataclass(eq=False)
+class RefinementViolation(Exception):
+    """The first event that no steps of the spec explain.
+
+    Attributes:
+        number: The number of the event in the run, from 1 on.
+        event: What happened, in words.
+        changes: The state of the spec before the event and the node's state after it, a line for
+            each variable that differs.
+        steps: The steps of the spec that come closest.
+        refusals: The steps that are missing, each with the guard that forbids it.
+        differences: What differs after those steps.
+        close: Other steps that change the variables that differ.
+        note: What is wrong, where the variables of the spec do not show it.
+        words: What the values of the spec stand for in the implementation.
+        reason: What is wrong and which rule forbids it, where that is known.
+        place: Where the spec changes the first variable that differs; empty if no step changes it.
+        since: Earlier events at the node that the same disk write makes visible; oldest first.
+        false_helpers: Why the last step did not have a greater effect.
+    """
+
+    number: int
+    event: str = ""
+    changes: list[str] = field(default_factory=list)
+    steps: list[str] = field(default_factory=list)
+    refusals: list[Refusal] = field(default_factory=list)
+    differences: Sequence[Difference] = ()
+    close: list[CloseStep] = field(default_factory=list)
+    note: str = ""
+    words: Mapping[str, str] = field(default_factory=dict)
+    reason: Reason | None = None
+    place: str = ""
+    since: list[str] = field(default_factory=list)
+    false_helpers: list[Refusal] = field(default_factory=list)
+
+    def __str__(self) -> str:
+        return f"event {self.number}, {self.event}: {self.note or 'no step of the spec matches it'}"
+
+    def to_json(self) -> dict[str, object]:
+        """The violation as text."""
+        return {
+            "number": self.number,
+            "event": self.event,
+            "since": self.since,
+            "note": self.note,
+            "rule": self.reason.rule if self.reason is not None else "",
+            "place": self.place,
+            "changes": self.changes,
+            "steps": self.steps,
+            "false_helpers": list(map(_refusal, self.false_helpers)),
+            "refusals": list(map(_refusal, self.refusals)),
+            "differences": [str(d) for d in self.differences],
+        }
+
+
+class BrokenDuty(RefinementViolation):
+    """A node has not done what a scripted run demands (`duties.py`).
+
+    All events are still steps of the spec.
+    """
+
+
+def _refusal(r: Refusal) -> dict[str, object]:
+    return {
+        "step": str(r.step),
+        "conjunct": r.conjunct,
+        "rule": r.rule,
+        "place": r.place,
+        "values": dict(r.values),
+    }
+
+
+def _shown(value: object) -> str:
+    if isinstance(value, str):
+        return value
+    if isinstance(value, tuple):
+        return "[" + ", ".join(map(show, value)) + "]" if value else "nothing"
+    return show(value)

@@ -1,0 +1,1 @@
+"""The actions of random runs that only Raft has."""

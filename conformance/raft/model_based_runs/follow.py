@@ -1,0 +1,159 @@
+"""Turns the steps of a route into the events of a cluster.
+
+The code does more than the spec: a leader opens its term with an entry, and probes its followers.
+So a step names its message only by kind, sender and term.
+
+A cluster may have more nodes than the route. Each further node doubles one node of the route, and
+receives the same requests. Or it votes in all elections, and receives no entries.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from pathlib import Path
+from random import Random
+from typing import NamedTuple
+
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.random_runs.situations import propose_many, reboot
+from ionian.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
+
+FILE = Path(__file__).with_name("routes.json")
+_LEASE = 20
+"""Ticks. It outlasts the elections of a route."""
+_PROBES = 6
+"""After so many round trips, a leader has found where a follower's short log agrees."""
+
+
+class Cue(NamedTuple):
+    """A step of the spec."""
+
+    action: str
+    node: int
+    peer: int = 0
+    """The sender of the step's message."""
+    term: int = 0
+    """The term of this message."""
+    last_term: int = 0
+    """The term of its last entry; 0 if it has none."""
+    voters: tuple[int, ...] = ()
+    """Those of a new configuration."""
+
+
+class Route(NamedTuple):
+    """A behaviour of the spec."""
+
+    nodes: int
+    cues: tuple[Cue, ...]
+    members: bool = False
+    leases: bool = False
+
+    @property
+    def settings(self) -> Mapping[str, object]:
+        """Nodes vote, lead and accept commands as freely as in the spec."""
+        return {
+            "pre_vote": False,
+            "check_quorum": False,
+            "heartbeat_ticks": 1,
+            "max_uncommitted_bytes": 1 << 28,
+            **({"spares": 0} if self.members else {}),
+            **({"lease_ticks": _LEASE} if self.leases else {}),
+        }
+
+    def follow(self, cluster: RaftCluster, random: Random) -> None:
+        """Cause the events that the steps stand for, as far as the nodes go along."""
+        driver = _Driver(cluster, self.nodes, random)
+        driver.slow_disks = {cue.node for cue in self.cues if cue.action == "lose_unwritten"}
+        for cue in self.cues:
+            driver.take(cue)
+
+
+def stored_routes() -> dict[str, Route]:
+    """The routes that the explorer has found, by their names."""
+    routes = {}
+    for name, (nodes, rows, *switches) in json.loads(FILE.read_text(encoding="utf-8")).items():
+        cues = [Cue(*row) for row in rows]
+        cues = [cue._replace(voters=tuple(cue.voters)) for cue in cues]
+        routes[name] = Route(nodes, tuple(cues), *switches)
+    return routes
+
+
+class _Driver:
+    def __init__(self, cluster: RaftCluster, nodes: int, random: Random) -> None:
+        self.c = cluster
+        self._random = random
+        self.slow_disks: set[int] = set()
+        """The nodes that finish no write while they lead."""
+        self._doubles = {n: [n] for n in range(1, nodes + 1)}
+        self._bystanders: list[int] = []
+        for n in [*cluster.hosts][nodes:]:
+            doubled = self._doubles[random.randint(1, nodes)]
+            random.choice([doubled, self._bystanders, self._bystanders]).append(n)
+
+    def take(self, cue: Cue) -> None:
+        """Cause the events of a step. Nodes take the other steps by themselves, such as a win."""
+        c, n = self.c, cue.node
+        match cue.action:
+            case "timeout":
+                c.stand(n)
+            case "restart" | "lose_unwritten":
+                reboot(c, n)
+            case "change_members":
+                voters = [double for voter in cue.voters for double in self._doubles[voter]]
+                c.change_members(n, tuple(sorted(voters)))
+            case "begin_read" | "read_by_lease":
+                c.read(n)
+            case "confirm_read":
+                term = c.hosts[n].disk.storage.hard_state().current_term
+                self._carry(AppendEntries, n, cue.peer, term)
+                self._carry(AppendReply, cue.peer, n, term)
+            case "expire_lease":
+                c.pause(2 * _LEASE)
+            case "client_request":
+                propose_many(c, n, self._random.randint(1, 3))
+            case "append_entries" | "advance_commit" if c.role(n) == "leader":
+                c.tick(n)
+            case "handle_request_vote":
+                for voter in self._doubles[n] + self._bystanders:
+                    self._carry(RequestVote, cue.peer, voter, cue.term)
+            case "handle_vote_reply":
+                for voter in self._doubles[cue.peer] + self._bystanders:
+                    self._carry(VoteReply, voter, n, cue.term)
+            case "handle_append_entries":
+                for follower in self._doubles[n]:
+                    self._replicate(cue, follower)
+            case "handle_append_reply":
+                for follower in self._doubles[cue.peer]:
+                    self._carry(AppendReply, follower, n, cue.term)
+        self._work(n)
+
+    def _work(self, n: int) -> None:
+        self.c.begin(n)
+        if n not in self.slow_disks or self.c.role(n) != "leader":
+            self.c.finish(n)
+
+    def _replicate(self, cue: Cue, follower: int) -> None:
+        """The leader replicates until the follower has all entries up to the step's last term."""
+        if not cue.last_term:
+            self._carry(AppendEntries, cue.peer, follower, cue.term)
+            return
+        leader = self.c.hosts[cue.peer].disk.storage
+        indices = range(1, leader.last_index() + 1)
+        last = sum(leader.term(index) <= cue.last_term for index in indices)
+        storage = self.c.hosts[follower].disk.storage
+        for _ in range(_PROBES):
+            self._carry(AppendEntries, cue.peer, follower, cue.term)
+            if storage.last_index() >= last and storage.term(last) == leader.term(last):
+                return
+            self._carry(AppendReply, follower, cue.peer, cue.term)
+
+    def _carry(self, kind: type, sender: int, receiver: int, term: int) -> None:
+        """The waiting messages of a kind and a term arrive, and the receiver writes."""
+        position = 0
+        for message in list(self.c.links[sender, receiver]):
+            if message.term == term and type(message) is kind:
+                self.c.deliver(sender, receiver, position)
+            else:
+                position += 1
+        self._work(receiver)

@@ -1,0 +1,1 @@
+"""The refinement mapping, and the checker that applies it after each event."""

@@ -1,0 +1,175 @@
+"""The refinement mapping computes the state of `deployed_raft.py` from that of a cluster.
+
+Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
+handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec
+never had those. A leader is ahead of its disk, because it sends entries while it writes them: the
+spec sees it as it was when it handed out its last Ready. `docs/how-to/compare-with-a-revision.md` explains why
+this is enough.
+"""
+
+from __future__ import annotations
+
+from copy import copy
+from dataclasses import dataclass
+from functools import cache
+from typing import NamedTuple, Protocol
+
+from ionian.conformance.oracles.checker import Unreadable, WrongEvent
+from ionian.conformance.raft.refinement.translation import Translation
+from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.raft import Entries, Members, Role
+from ionian.spec import raft as spec
+from ionian.spec.abstract.replicated_log import Entry, Index, Term
+
+# A pre-candidate has not started an election, so the spec sees a follower.
+ROLES = {
+    Role.LEADER: spec.Role.LEADER,
+    Role.CANDIDATE: spec.Role.CANDIDATE,
+    Role.FOLLOWER: spec.Role.FOLLOWER,
+    Role.PRE_CANDIDATE: spec.Role.FOLLOWER,
+}
+
+
+class RaftLog(Protocol):
+    """What the checker reads of a node's log, stored or not."""
+
+    last_index: int
+    last_term: int
+
+    def first_index(self) -> int:
+        """The index of the first entry that no snapshot has replaced."""
+
+    def entries(self, first: int, last: int, max_bytes: int) -> Entries:
+        """The entries from `first` on, at most up to `last`, and at least one."""
+
+
+class RaftNode(Protocol):
+    """What the checker reads of a node after each event: variables of Figure 2.
+
+    How a node stores everything else is its own business.
+
+    What `rules/` reads besides is optional.
+    """
+
+    current_term: int
+    voted_for: int | None
+    role: Role
+    commit_index: int
+
+    @property
+    def log(self) -> RaftLog:
+        """The node's log."""
+
+    @property
+    def members(self) -> Members:
+        """The configuration that the node uses. It is read only in runs whose members change."""
+
+
+class View(NamedTuple):
+    """Those variables of a node at one moment."""
+
+    current_term: int
+    voted_for: int | None
+    role: spec.Role
+    commit_index: int
+    last_index: int
+    last_term: int
+
+
+def view_of(node: RaftNode) -> View:
+    """The present variables of a node. Raises Unreadable if the node does not have one of them."""
+    try:
+        log = node.log
+        return View(
+            node.current_term,
+            node.voted_for,
+            ROLES[node.role],
+            node.commit_index,
+            log.last_index,
+            log.last_term,
+        )
+    except AttributeError as error:
+        raise Unreadable(error, RaftNode) from error
+
+
+def entries_of(node: RaftNode, first: int, last: int) -> Entries:
+    """Entries of a node's log, any number of them."""
+    log = copy(node.log)  # a log notes what it has handed out, and a look must change nothing
+    found = log.entries(first, last, 1 << 60)
+    while found.last_index < last:
+        more = log.entries(found.last_index + 1, last, 1 << 60)
+        if not more.terms:
+            raise WrongEvent(
+                f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}"
+            )
+        found = Entries(first, found.terms + more.terms, found.commands + more.commands)
+    return Entries(found.first_index, found.terms[:], found.commands[:])
+
+
+def members_of(host: RaftHost) -> Members:
+    """The configuration that the node of a host uses."""
+    assert host.node is not None, "the node is up"
+    return host.node.members if host.config.dynamic_members else Members(host.config.voters)
+
+
+@dataclass(slots=True)
+class NodeState:
+    """A node, and the part of its state that the spec sees."""
+
+    host: RaftHost
+    node: spec.Node
+    view: View
+    """The volatile variables, as of the last Ready that counts."""
+    unwritten: Entries | None = None
+    """The entries that a leader has sent and is still writing."""
+    commit_index: int = 0
+    """The node's commit index after its last event that was compared."""
+    applied: int = 0
+    """The index of the last entry that the state machine has applied."""
+
+
+@cache
+def node(n: int | None) -> spec.Node | None:
+    """The node of the spec for a node's number."""
+    return None if n is None else spec.Node(n - 1)
+
+
+# --- The variables of the spec
+
+
+def log(s: NodeState, translation: Translation, first: int = 1) -> tuple[Entry, ...]:
+    """The entries on disk from a position on, and those that a leader is still writing.
+
+    A snapshot counts as the entries that it replaces.
+    """
+    storage, unwritten = s.host.disk.storage, s.unwritten
+    held_from = storage.first_index()
+    last = storage.last_index() if unwritten is None else unwritten.first_index - 1
+    start = max(first, held_from)
+    found = translation.entries(storage.entries(start, last)) if start <= last else ()
+    if unwritten is not None:
+        found += translation.entries(unwritten)[max(0, first - unwritten.first_index) :]
+    if first < held_from:
+        found = translation.prefix(held_from - 1, storage.term(held_from - 1))[first - 1 :] + found
+    return found
+
+
+def last_index(s: NodeState) -> int:
+    """The length of the log."""
+    return s.host.disk.storage.last_index() if s.unwritten is None else s.unwritten.last_index
+
+
+def snapshot_index(s: NodeState) -> Index:
+    """The last index of the snapshot on disk; 0 without a snapshot."""
+    found = s.host.disk.storage.snapshot()
+    return Index(found.last_index if found is not None else 0)
+
+
+VARIABLES = ("current_term", "voted_for", "role", "snapshot_index")
+"""The variables of a node that must equal the spec's, except its log."""
+
+
+def values(s: NodeState) -> list[object]:
+    """The value of each of `VARIABLES`."""
+    on_disk = s.host.disk.storage.hard_state()
+    return [Term(on_disk.current_term), node(on_disk.voted_for), s.view.role, snapshot_index(s)]

@@ -1,0 +1,188 @@
+"""Shows each event of a run to the rules of this folder. They raise WrongEvent."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from math import inf
+
+from ionian.conformance.raft.refinement.mapping import View
+from ionian.conformance.raft.refinement.rules.flow_control import Flow, check_sizes
+from ionian.conformance.raft.refinement.rules.leases import Lease
+from ionian.conformance.raft.refinement.rules.members import Changes
+from ionian.conformance.raft.refinement.rules.options import Options
+from ionian.conformance.raft.refinement.rules.peer_state import KINDS, READ_FROM, Belief, Beliefs
+from ionian.conformance.raft.refinement.rules.reads import Acknowledgements, Reads
+from ionian.conformance.raft.refinement.rules.replies import Answers, OwnReads
+from ionian.conformance.raft.refinement.rules.timers import RESTARTS, ElectionTimer
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Entries, Raft, Ready, removal
+from ionian.impl.raft.messages import (
+    AppendReply,
+    Message,
+    Proposal,
+    ReadReply,
+    ReadRequest,
+    RequestVote,
+    TimeoutNow,
+)
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.raft import Role
+
+OPTIONAL_CHECKS = {
+    **{kind: f"beliefs about {kind}, which no node showed in {READ_FROM[kind]}" for kind in KINDS},
+    RESTARTS: f"{RESTARTS}, which no node showed in `election_elapsed`",
+}
+"""The checks that a rename turns off, each with the words in which the report then lists it."""
+
+_WRITES = (events.BeginWrite, events.FinishWrite)
+_PROPOSALS = (events.Propose, events.ProposeBatch)
+_CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
+
+
+class Rules:
+    """What the rules know of a whole run."""
+
+    def __init__(self, run: Run, hosts: Mapping[int, RaftHost]) -> None:
+        self.beliefs = Beliefs(run)
+        self.changes = Changes(hosts)
+        self.reads = Reads(run, hosts)
+
+
+class Watch:
+    """Follows one node from its start to its crash."""
+
+    def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
+        self._rules = rules
+        self._host = host
+        self._config = host.config
+        self._node = node
+        self._view = view
+        self._change = rules.changes.up_to(view.last_term, view.last_index)
+        self._belief: Belief | None = None
+        self._lease = Lease(host.config)
+        self._acknowledgements = Acknowledgements(0)
+        self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
+        self.options = Options(host, node)
+        self.flow = Flow(host.config, 0)
+        self._answers = Answers(host.id)
+        self._own_reads = OwnReads(host.id)
+        rules.reads.waiting[host.id].clear()
+
+    def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
+        """Check the node after an event.
+
+        Returns its belief if that is new, for the spec to judge.
+        """
+        n, rules = event.host, self._rules
+        before, self._view = self._view, view
+        message = event.message if type(event) is events.Deliver else None
+        if message is not None:
+            rules.beliefs.receive(message, view)
+            self._answers.receive(message)
+        if type(event) not in _WRITES:
+            self._follow_options(event, message, before, appended)
+        if self._config.dynamic_members:
+            self._follow_members(event, before, appended)
+        if self._config.lease_ticks and event.now is not None:
+            self._lease.observe(event.now, before, view)
+        self.timer.observe(event)
+        stands = view.current_term > before.current_term and view.role is Role.CANDIDATE
+        if stands and self._config.pre_vote and type(message) is not TimeoutNow:
+            rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
+        if type(event) is events.Read:
+            rules.reads.arrive(n, event.context)
+        elif type(message) is ReadRequest and message.context != removal.QUESTION:
+            rules.reads.arrive(n, message.context)
+        if view.role is Role.LEADER:
+            self._follow_acknowledgements(before, message)
+            self._follow_flow(event, before, message)
+            self._follow_reads(event)
+            self._follow_own_reads(event, before)
+            if type(event) in _WRITES and view == before:
+                return None  # the next event shows the same beliefs, and half of all are writes
+        last, self._belief = self._belief, rules.beliefs.read(n, self._node)
+        return None if self._belief == last else self._belief
+
+    def hands_out(self, ready: Ready) -> None:
+        """Check a Ready, after `observe` has seen its event."""
+        self._answers.hands_out(ready)
+        self.options.hands_out(ready)
+        check_sizes(self._config, ready)
+        if self._config.dynamic_members:
+            for m in ready.messages + ready.messages_after_write:
+                if type(m) is ReadReply and m.context == removal.ANSWER:
+                    self._rules.changes.check_removal(m, self._view.commit_index)
+        if self._view.role is Role.LEADER:
+            self._own_reads.hands_out(ready)
+            self.flow.hands_out(ready)
+            self.flow.check_heartbeats(self._change.members.nodes)
+
+    def _follow_options(
+        self, event: events.Event, m: Message | None, before: View, appended: Entries | None
+    ) -> None:
+        if type(event) is events.Tick:
+            self.options.tick()
+        elif type(m) is RequestVote:
+            self.options.meets_candidate(m, before, self._view)
+        elif type(event) in _CALLS:
+            self.options.accepts(event, before, self._change.members)
+        elif type(event) is events.Read and event.now is not None and before.role is Role.LEADER:
+            self.options.reads_by_lease(event.context, self._lease.left(event.now, before))
+        if appended is not None and (type(event) in _PROPOSALS or type(m) is Proposal):
+            self.options.takes_commands(event, appended, before)
+
+    def _follow_flow(self, event: events.Event, before: View, m: Message | None) -> None:
+        if before.role is not Role.LEADER:
+            self.flow = Flow(self._config, self._view.current_term)
+        elif type(m) is AppendReply:
+            self.flow.receive(m)
+        elif type(event) is events.Tick:
+            self.flow.tick()
+            if self._host.writing is None and not self._host.has_work():
+                self.flow.check_heartbeats(self._change.members.nodes)
+        elif type(event) is events.Transfer:
+            self.flow.successors.add(event.target)
+        if event.host not in self._change.members.voters:  # a removed leader chooses by itself
+            self.flow.successors.update(self._change.members.voters)
+        # A leader at rest has queued no TimeoutNow.
+        if self.flow.successors and (self._host.writing is not None or self._host.has_work()):
+            self.flow.compare_successors(self._view.last_index)
+
+    def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
+        changes = self._rules.changes
+        if appended is not None:
+            changes.append(event.host, before, appended)
+        change = changes.up_to(self._view.last_term, self._view.last_index)
+        if change is not self._change:
+            self._change = change
+            self.timer.use(change)
+            self.flow.changes_members(change.members.nodes)
+        changes.check_used(event.host, change.members)
+        if type(event) in (events.FinishWrite, events.Compact, events.Restart):
+            changes.check_applied(event.host)
+
+    def _follow_acknowledgements(self, before: View, m: Message | None) -> None:
+        if before.role is not Role.LEADER:
+            self._acknowledgements = Acknowledgements(before.last_index)
+        if type(m) is AppendReply and m.success and m.term == self._view.current_term:
+            self._acknowledgements.note(m.sender, m.match_index)
+
+    def _follow_own_reads(self, event: events.Event, before: View) -> None:
+        if before.role is not Role.LEADER:
+            self._own_reads = OwnReads(event.host)
+        elif type(event) is events.Read and not self._config.lease_ticks:
+            self._own_reads.accepts(event.context)
+        elif type(event) is events.FinishWrite and not self._host.has_work():
+            self._own_reads.rests()
+
+    def _follow_reads(self, event: events.Event) -> None:
+        reads, view = self._rules.reads, self._view
+        reads.highest_commit = max(reads.highest_commit, view.commit_index)
+        if not reads.waiting[event.host] and not self._config.lease_ticks:
+            return
+        self._acknowledgements.note(event.host, self._host.disk.storage.last_index())
+        decided = self._acknowledgements.decided(self._change.members)
+        if reads.waiting[event.host]:
+            reads.highest_commit = max(reads.highest_commit, decided)
+            left = -inf if event.now is None else self._lease.left(event.now, view, decided)
+            reads.note_leader(event.host, view, self._change.members, left)

@@ -1,0 +1,163 @@
+"""What the options of `Config` promise for the calls that a node accepts, and for its elections.
+
+`flow_control.py` has the options that limit what a leader sends, `timers.py` has `election_ticks`, and
+`leases.py` has `max_drift`.
+"""
+
+from __future__ import annotations
+
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.raft.refinement.auxiliary_events import Refusal
+from ionian.conformance.raft.refinement.mapping import View, entries_of
+from ionian.impl.host import RaftHost, events
+from ionian.impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Ready
+from ionian.impl.raft.messages import AppendReply, Proposal, RequestVote
+from ionian.spec.raft import Role
+
+FORWARDS = "With forward_proposals, a follower passes commands on. Without, it names the leader."
+UNCOMMITTED = "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone."
+WHOLE = "A batch stays whole: a leader takes all of its commands or none, also if it is forwarded."
+PRE_VOTE = "A node asks for pre-votes if pre_vote is on, and only then."
+STICKS = "With check_quorum, a voter that hears a leader ignores candidates (dissertation, 4.2.3)."
+FIXED = "Members change only with dynamic_members."
+LEASE = "A leader with a lease answers reads alone, for at least half of lease_ticks."
+ONLY_LEADERS = "Only a leader hands over, to another voter, or changes the members."
+NO_EFFECT = "A refused call has no effect."
+
+_UNREACHED = 1 << 24
+"""No run has so many bytes of commands."""
+
+
+class Options:
+    """Follows one node from its start to its crash. Its methods raise WrongEvent."""
+
+    def __init__(self, host: RaftHost, node: Raft) -> None:
+        self._name = f"n{host.id}"
+        self._host = host
+        self._config = host.config
+        self._node = node
+        self._leader: int | None = None
+        """The leader that the node has last named in a Ready."""
+        self._now = 0
+        """In ticks."""
+        self._last_ready = 0
+        self._sticks_until = 0
+        self._sticks_in_term = 0
+        self._leased: list[bytes] = []
+        """The reads that the next Ready must answer."""
+        self._forwarded: dict[bytes, bool] = {}
+        """The commands that the node took to pass them on, and whether each has ended a batch."""
+
+    def tick(self) -> None:
+        """The node's clock has ticked."""
+        self._now += 1
+
+    def accepts(self, request: events.Event, before: View, members: Members) -> None:
+        """The node has accepted a call."""
+        leads = before.role is Role.LEADER
+        if commands := _commands_of(request):
+            if not leads and not self._config.forward_proposals:
+                raise WrongEvent(f"{self._name} is no leader, but accepts a command", FORWARDS)
+            if not leads:
+                for command in commands:
+                    self._forwarded.setdefault(command, False)
+                self._forwarded[commands[-1]] = True
+        elif type(request) is events.ChangeMembers:
+            if not self._config.dynamic_members:
+                raise WrongEvent(f"{self._name} accepts a change of fixed members", FIXED)
+            if not leads:
+                raise WrongEvent(f"{self._name} is no leader, but accepts a change", ONLY_LEADERS)
+        elif type(request) is events.Transfer:
+            target = request.target
+            if not leads or target == request.host or target not in members.voters:
+                raise WrongEvent(f"{self._name} accepts to hand over to n{target}", ONLY_LEADERS)
+
+    def takes_commands(self, request: events.Event, appended: Entries, before: View) -> None:
+        """A leader has appended commands, of its own clients or of a follower's."""
+        if len(appended.commands) < len(_commands_of(request)):
+            raise WrongEvent(f"{self._name} takes only a part of a batch", WHOLE)
+        limit = self._config.max_uncommitted_bytes
+        if limit >= _UNREACHED:
+            return
+        held = self._bytes(before.commit_index + 1, before.last_index)
+        total = held + sum(map(len, appended.commands))
+        if held and total > limit:
+            wrong = f"{self._name} holds {total} uncommitted bytes; the limit is {limit}"
+            raise WrongEvent(wrong, UNCOMMITTED)
+
+    def reads_by_lease(self, context: bytes, left: float) -> None:
+        """A client's read has reached a leader whose lease has so many ticks left."""
+        if 2 * left > self._config.lease_ticks + 1e-6:
+            self._leased.append(context)
+
+    def meets_candidate(self, m: RequestVote, before: View, after: View) -> None:
+        """A request for a vote has arrived."""
+        hears = before.current_term == self._sticks_in_term and self._now < self._sticks_until
+        ends_term = after.current_term > before.current_term and not m.transfer
+        if self._config.check_quorum and hears and ends_term and before.role is Role.FOLLOWER:
+            wrong = f"{self._name} hears its leader, but takes the term of candidate n{m.sender}"
+            raise WrongEvent(wrong, STICKS)
+
+    def refuses(self, refusal: Refusal, before: View, after: View) -> None:
+        """The node has refused a call."""
+        if after != before:
+            raise WrongEvent(f"{self._name} refuses a call, but changes its state", NO_EFFECT)
+        commands, error = _commands_of(refusal.request), refusal.error
+        if not commands:
+            return
+        if isinstance(error, Overloaded):
+            self._check_overload(sum(map(len, commands)), after)
+        elif isinstance(error, NotLeader):
+            self._check_redirection(error.leader)
+
+    def hands_out(self, ready: Ready) -> None:
+        """The node has handed out a Ready."""
+        if ready.soft_state is not None:
+            self._leader = ready.soft_state.leader
+        config = self._config
+        for m in ready.messages + ready.messages_after_write:
+            if type(m) is AppendReply and (m.success or m.prev_log_index):
+                # The node has heard the leader of this term since its last Ready.
+                self._sticks_in_term = m.term
+                self._sticks_until = self._last_ready + config.election_ticks
+            elif type(m) is RequestVote and m.pre_vote and not config.pre_vote:
+                raise WrongEvent(f"{self._name} asks for pre-votes", PRE_VOTE)
+            elif type(m) is Proposal and not config.forward_proposals:
+                raise WrongEvent(f"{self._name} passes commands on", FORWARDS)
+            elif type(m) is Proposal and not self._forwarded.get(m.commands[-1], True):
+                raise WrongEvent(f"{self._name} passes on only a part of a batch", WHOLE)
+        self._last_ready = self._now
+        if self._leased:
+            waiting = {*self._leased} - {answer.context for answer in ready.read_states}
+            self._leased.clear()
+            if waiting:
+                raise WrongEvent(f"{self._name} has a lease, but {min(waiting)!r} waits", LEASE)
+
+    def _check_overload(self, size: int, view: View) -> None:
+        # A node may count an entry until it has handed it to the state machine.
+        held = self._bytes(self._host.applied_index + 1, view.last_index)
+        limit = self._config.max_uncommitted_bytes
+        if not held or held + size <= limit:
+            wrong = f"{self._name} refuses {size} bytes, but holds only {held} uncommitted ones"
+            raise WrongEvent(f"{wrong}; the limit is {limit}", UNCOMMITTED)
+
+    def _check_redirection(self, named: int | None) -> None:
+        if self._host.writing is not None or self._host.has_work():
+            return  # the next Ready may name another leader
+        if named != self._leader:
+            names = [f"n{n}" if n else "no leader" for n in (self._leader, named)]
+            raise WrongEvent(f"{self._name} follows {names[0]}, but names {names[1]}", FORWARDS)
+        if named is not None and self._config.forward_proposals:
+            raise WrongEvent(f"{self._name} follows n{named}, but refuses a command", FORWARDS)
+
+    def _bytes(self, first: int, last: int) -> int:
+        first = max(first, self._node.log.first_index())
+        return sum(map(len, entries_of(self._node, first, last).commands)) if first <= last else 0
+
+
+def _commands_of(request: events.Event) -> list[bytes]:
+    if type(request) is events.Propose:
+        return [request.command]
+    if type(request) is events.Deliver and type(request.message) is Proposal:
+        return request.message.commands
+    return request.commands if type(request) is events.ProposeBatch else []

@@ -1,0 +1,165 @@
+"""The reads of Raft, as steps of the spec.
+
+The spec watches one read of each leader, and a leader has many. So the spec takes all steps of a
+read at once, with the Ready in which the leader asks for confirmations.
+A node that confirms the read later would also have confirmed it then, because terms never fall.
+The code may answer only reads that the spec has answered.
+
+There is one exception. A leader with a lease, or the only voter, answers at once. The spec sees a
+leader as of its last Ready, and may not know yet that it can. Such an answer has no step.
+
+`oracles/reads.py` checks the index of every answer. Unless there is a lease, it also checks that
+the node has really heard from a quorum.
+"""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from math import inf
+
+from ionian.conformance.oracles import reads
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.raft.refinement.mapping import View
+from ionian.conformance.raft.refinement.rules.replies import TO_THE_ASKER
+from ionian.impl.liveness_oracle.guarantee import decides
+from ionian.impl.raft import Members, ReadState, Ready, removal
+from ionian.impl.raft.messages import ReadReply
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.spec.abstract.replicated_log import Index
+from ionian.spec.raft import Node, Role
+
+_CONFIRMED = "A read needs a lease, or a quorum that confirms the leader (dissertation, 6.4)."
+_COMMITTED = "A read waits only for committed entries; a later leader may delete any other."
+
+
+@dataclass(slots=True)
+class _Read:
+    allowed: bool = False
+    """Whether the spec has answered it."""
+    lease_left: float = -inf
+    """The most that was left of a leader's lease while the read waited there."""
+    configurations: set[Members] = field(default_factory=set)
+    """Those of the leaders at which it has waited."""
+
+
+class Acknowledgements:
+    """What the disks hold of one leader's log, as far as the leader can know.
+
+    A leader may answer a read before it raises its commit index, and then step down. The answer is
+    right if the acknowledgements allowed that commit.
+    """
+
+    def __init__(self, inherited: int) -> None:
+        self._inherited = inherited
+        """The last entry of an earlier term. Copies of those entries decide nothing (Figure 8)."""
+        self._held: dict[int, int] = {}
+        self._decided = 0
+
+    def note(self, n: int, index: int) -> None:
+        """A node has written the log up to an index."""
+        self._held[n] = max(self._held.get(n, 0), index)
+
+    def decided(self, members: Members) -> int:
+        """The last entry of the leader's term that a quorum holds; 0 if there is none.
+
+        An entry stays decided when the members change.
+        """
+        for index in sorted({*self._held.values()}, reverse=True):
+            if index <= max(self._inherited, self._decided):
+                break
+            if decides(members, [n for n, held in self._held.items() if held >= index]):
+                self._decided = index
+        return self._decided
+
+
+class Reads(reads.Reads):
+    """The reads of a run."""
+
+    def __init__(self, run: Run, nodes: Collection[int]) -> None:
+        super().__init__(nodes, lambda some: 2 * len(some) > len(nodes))
+        self._run = run
+        self._reads: dict[bytes, _Read] = {}
+        self.waiting: dict[int, dict[bytes, _Read]] = {n: {} for n in nodes}
+        """The reads that each node has received and not answered."""
+        self.highest_commit = 0
+        """The highest commit index that any node has had, or that a leader was free to take."""
+
+    def arrive(self, n: int, context: bytes) -> None:
+        """A read arrives at a node, from a client or a follower."""
+        self.waiting[n][context] = self._reads.setdefault(context, _Read())
+
+    def note_leader(self, n: int, view: View, members: Members, lease_left: float) -> None:
+        """Note the state of a leader at which reads wait."""
+        waiting = self.waiting[n].values()
+        if lease_left >= 0 and any(read.lease_left < 0 for read in waiting):
+            self._read_by_lease(n, view)
+        alone = lease_left >= 0 or decides(members, (n,))
+        for read in waiting:
+            read.allowed |= alone
+            read.lease_left = max(read.lease_left, lease_left)
+            read.configurations.add(members)
+
+    def confirm(self, n: int) -> None:
+        """Let the spec answer the reads that wait at a leader, if it can."""
+        unconfirmed = [read for read in self.waiting[n].values() if not read.allowed]
+        if unconfirmed and self._read_index(Node(n - 1)):
+            for read in unconfirmed:
+                read.allowed = True
+
+    def check_answers(self, n: int, ready: Ready) -> None:
+        """Raise WrongEvent if a Ready has a wrong answer, for a client or for a follower."""
+        for answer in ready.read_states:
+            self._check(n, answer, n)
+        for m in ready.messages + ready.messages_after_write:
+            if type(m) is ReadReply and m.context != removal.ANSWER:
+                self._check(n, ReadState(m.context, m.read_index), m.receiver)
+
+    def _check(self, n: int, answer: ReadState, receiver: int) -> None:
+        self.waiting[n].pop(answer.context, None)
+        if misdirected := self.misdirected(n, answer.context, receiver):
+            raise WrongEvent(misdirected, TO_THE_ASKER)
+        read = self._reads.get(answer.context)
+        answers = f"n{n} answers {answer.context!r}"
+        if read is None:
+            raise WrongEvent(f"{answers}, but no client has sent this read")
+        ended = ""
+        if -inf < read.lease_left < 0:
+            ended = f". The lease had ended {-read.lease_left:.2f} ticks before"
+        if wrong := self.wrong(n, [answer]):
+            raise WrongEvent(wrong + ended, _CONFIRMED if ended else "")
+        heard = self.waiting.keys() - self._unheard(n, answer.context)
+        confirmed = any(decides(members, heard) for members in read.configurations)
+        if not read.allowed or not (confirmed or read.lease_left >= 0):
+            wrong = f"{answers}, but no quorum has confirmed the leader"
+            raise WrongEvent(wrong + ended, _CONFIRMED)
+        if answer.read_index > self.highest_commit:
+            wrong = f"{answers} at index {answer.read_index}, which is not committed"
+            raise WrongEvent(wrong, _COMMITTED)
+
+    def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
+        read = self._reads[context]
+        if read.lease_left >= 0 or not nodes:
+            return False
+        return all(decides(members, nodes) for members in read.configurations)
+
+    def _read_by_lease(self, n: int, view: View) -> None:
+        run, node = self._run, Node(n - 1)
+        seen = [run.peek(name, node) for name in ("role", "current_term", "commit_index")]
+        is_seen = seen == [Role.LEADER, view.current_term, view.commit_index]
+        if is_seen and not run.take("read_by_lease", node):
+            raise WrongEvent(f"n{n} still has a lease, but a later leader has committed")
+
+    def _read_index(self, node: Node) -> bool:
+        run, mark = self._run, self._run.mark()
+        term = run.peek("current_term", node)
+        first = 1 + bisect_left(run.peek("log", node), term, key=lambda entry: entry.term)
+        if not run.take("begin_read", node, Index(max(first, run.peek("commit_index", node)))):
+            return False
+        for peer in self.waiting:
+            run.take("confirm_read", node, Node(peer - 1))
+        if run.take("answer_read", node):
+            return True
+        run.back(mark)
+        return False

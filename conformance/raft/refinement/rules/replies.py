@@ -1,0 +1,74 @@
+"""An answer goes to a node that has asked, and a leader forgets none.
+
+The spec cannot tell: it has no refusals and no pre-votes, and it may lose any message.
+"""
+
+from __future__ import annotations
+
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.impl.raft import Ready, messages
+
+TO_THE_ASKER = "An answer goes to the node that has asked."
+NO_LOST_READ = "Only a change of leader loses a read that the leader has accepted."
+
+_ANSWERS: dict[type, type] = {
+    messages.RequestVote: messages.VoteReply,
+    messages.AppendEntries: messages.AppendReply,
+    messages.InstallSnapshot: messages.AppendReply,
+    messages.ReadRequest: messages.ReadReply,
+}
+
+
+class Answers:
+    """Follows one node from its start to its crash."""
+
+    def __init__(self, n: int) -> None:
+        self._n = n
+        self._askers: dict[type, set[int]] = {kind: set() for kind in _ANSWERS.values()}
+        """For each kind of answer: the nodes that have asked for one."""
+
+    def receive(self, m: messages.Message) -> None:
+        """A message has arrived."""
+        if (kind := _ANSWERS.get(type(m))) is not None:
+            self._askers[kind].add(m.sender)
+
+    def hands_out(self, ready: Ready) -> None:
+        """Raise WrongEvent if a Ready has an answer for a node that has not asked."""
+        for m in ready.messages + ready.messages_after_write:
+            askers = self._askers.get(type(m))
+            if askers is not None and m.receiver not in askers:
+                wrong = f"n{self._n} sends {type(m).__name__} to n{m.receiver}, which has not asked"
+                raise WrongEvent(wrong, TO_THE_ASKER)
+
+
+class OwnReads:
+    """The reads of a leader's own clients in one term, without leases.
+
+    The quorum that confirms a read also confirms all earlier ones. So those are due, too.
+    """
+
+    def __init__(self, n: int) -> None:
+        self._n = n
+        self._waiting: list[bytes] = []
+        """The oldest first."""
+        self._due: set[bytes] = set()
+
+    def accepts(self, context: bytes) -> None:
+        """The leader has accepted a read."""
+        self._waiting.append(context)
+
+    def hands_out(self, ready: Ready) -> None:
+        """The leader has handed out a Ready."""
+        for answer in ready.read_states:
+            if answer.context in self._due:
+                self._due.remove(answer.context)
+            elif answer.context in self._waiting:
+                position = self._waiting.index(answer.context)
+                self._due.update(self._waiting[:position])
+                del self._waiting[: position + 1]
+
+    def rests(self) -> None:
+        """The leader has no more work. Raises WrongEvent if a read is due."""
+        if self._due:
+            wrong = f"n{self._n} has answered a later read, but not {min(self._due)!r}"
+            raise WrongEvent(wrong, NO_LOST_READ)

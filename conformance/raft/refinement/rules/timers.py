@@ -1,0 +1,227 @@
+"""When an election timer may and must restart. In the spec, a node may time out at any moment.
+
+The timer **must** restart when the node starts, stands for election, grants a vote, or answers an
+AppendEntries or a snapshot of its leader, also with a refusal (Raft, Figure 2). Otherwise the node
+disturbs a leader that it hears.
+
+It **may** also restart when the node changes its role, hears anything else from its leader, repeats
+a vote, or learns of a later term from another message than a RequestVote.
+
+It **must not** restart at any other event. Otherwise a node that cannot win keeps others waiting.
+
+It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
+If the node shows `election_elapsed`, a wrong restart is found at once.
+Voters and next voters stand, until the configuration without them is committed
+(`candidates.py`). The timer of any other node is free, but that node must not stand.
+
+With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
+a quorum within one timeout stays. Its election counts, and so does a refusal of its entries.
+Without CheckQuorum, it always stays.
+A leader whose removal is committed steps down within two timeouts.
+"""
+
+from __future__ import annotations
+
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.raft.refinement.rules.members import Change, stands_in
+from ionian.impl.host import events
+from ionian.impl.liveness_oracle.guarantee import decides
+from ionian.impl.raft import Config, Raft, Ready, Role, messages, removal
+from ionian.model_check.shared.words.wording import counted
+
+MUST = (
+    "An election timer restarts when the node answers its leader, grants a vote, "
+    "or stands for election (Raft, Figure 2)."
+)
+MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
+ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
+ONLY_VOTERS = "Only voters and next voters stand, and those who have just been removed."
+NEEDED = "Each node whose vote others may need stands, or a quorum could stay without a leader."
+REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
+CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
+
+RESTARTS = "restarts of the election timer"
+"""The check that needs `election_elapsed`."""
+
+_APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
+_OF_LEADERS = (*_APPENDS, messages.ReadReply, messages.TimeoutNow)
+_STANDING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
+
+
+class ElectionTimer:
+    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks.
+
+    It adds RESTARTS to `shown` if the node shows its timer.
+    """
+
+    def __init__(self, config: Config, node: Raft, change: Change, shown: set[str]) -> None:
+        self._shown = shown
+        self._name = f"n{config.id}"
+        self._config = config
+        self._node = node
+        self._shortest = config.election_ticks
+        self._standing = node.role, node.current_term, node.voted_for
+        self._now = 0
+        self._allowed = 0
+        """When the timer was last allowed to restart."""
+        self._required = 0
+        """When it last had to restart."""
+        self._cause = "started"
+        self._heard: int | None = None
+        """When the node first heard its leader since its last Ready."""
+        self._messages: dict[int, int] = {}
+        """When it last heard each node."""
+        self._answers: dict[int, int] = {}
+        self._told_removal = (0, 0)
+        """The term and the index of the latest entry at which a peer has called it no member."""
+        self.use(change)
+
+    def use(self, change: Change) -> None:
+        """The node has another configuration."""
+        self._members = change.members
+        self._index = change.index
+        self._removed: int | None = None
+        """When it first handed out a Ready as a leader whose removal is committed."""
+        self._is_named = stands_in(change.members, self._config.id)
+        self._may_stand = self._is_named or stands_in(change.before, self._config.id)
+        self._allowed = self._now
+
+    def observe(self, event: events.Event) -> None:
+        """Follow an event. Raises WrongEvent if the timer breaks a rule."""
+        node = self._node
+        if type(event) is events.Tick:
+            self._now += 1
+        elif type(event) is events.Deliver:
+            self._receive(event.message)
+        standing = node.role, node.current_term, node.voted_for
+        if standing != self._standing:
+            self._change(event)
+            self._standing = standing
+        elif node.role is Role.PRE_CANDIDATE and type(event) is events.Tick and self._may_end():
+            self._allowed = self._now  # it may have asked for pre-votes again
+        if node.role is Role.LEADER:
+            if type(event) is events.Tick:
+                self._check_leader()
+            elif type(event) is events.Transfer:
+                self._removed = None
+        elif self._must_stand():
+            self._check()
+        else:
+            self._allowed = self._now
+
+    def _must_stand(self) -> bool:
+        log = self._node.log
+        if (log.last_term, log.last_index) < self._told_removal:
+            return False
+        return self._is_named or (self._may_stand and self._node.commit_index < self._index)
+
+    def hands_out(self, ready: Ready) -> None:
+        """Follow a Ready. A node may ignore a message; only its answer shows that it has not."""
+        if not self._is_named and self._removed is None and self._node.role is Role.LEADER:
+            self._removed = self._now if self._node.commit_index >= self._index else None
+        heard, self._heard = self._heard, None
+        if heard is None or heard <= self._required:
+            return
+        for m in ready.messages_after_write:
+            if type(m) is messages.AppendReply and (m.success or m.prev_log_index):
+                self._required = heard
+                self._cause = "heard its leader"
+
+    def _receive(self, m: messages.Message) -> None:
+        if type(m) is messages.ReadReply and m.context == removal.ANSWER:
+            self._told_removal = max(self._told_removal, (m.term, m.read_index))
+        if m.term != self._node.current_term:
+            return
+        self._messages[m.sender] = self._now
+        if type(m) is messages.AppendReply and (m.success or m.prev_log_index):
+            self._answers[m.sender] = self._now
+        elif type(m) in _OF_LEADERS:
+            self._allowed = self._now
+            if self._heard is None and type(m) in _APPENDS:
+                self._heard = self._now
+        elif (
+            type(m) is messages.RequestVote and not m.pre_vote and self._node.voted_for == m.sender
+        ):
+            self._allowed = self._now
+
+    def _change(self, event: events.Event) -> None:
+        """The node has another role, term or vote."""
+        node = self._node
+        role, term, _ = self._standing
+        message = event.message if type(event) is events.Deliver else None
+        if role is Role.LEADER and (type(event) is events.Tick or node.current_term == term):
+            self._check_step_down()
+        self._answers = dict.fromkeys(self._members.nodes, self._now)
+        if node.role in _STANDING and (node.role is not role or type(event) is events.Tick):
+            self._check_election(event, role, term)
+            self._require("stood for election")
+        elif type(message) is messages.RequestVote and node.voted_for == message.sender:
+            self._require("granted a vote")
+        elif node.role is not role or type(message) is not messages.RequestVote:
+            self._allowed = self._now
+
+    def _check_election(self, event: events.Event, role: Role, term: int) -> None:
+        if not self._may_stand:
+            raise WrongEvent(f"{self._name} stands for election, but is no voter", ONLY_VOTERS)
+        if type(event) is events.Tick and not self._may_end():
+            wrong = f"{self._name} stands for election, but {self._last_required()}"
+            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST)
+        if type(event) is events.Deliver and role is not Role.PRE_CANDIDATE:
+            m = event.message
+            if type(m) is not messages.TimeoutNow or m.term < term:
+                cause = f"{type(m).__name__} of term {m.term}"
+                raise WrongEvent(f"{self._name} ends term {term} because of {cause}", ONLY_THEN)
+
+    def _check_leader(self) -> None:
+        ticks = 2 * self._shortest + 1
+        if self._removed is not None and self._now - self._removed >= ticks:
+            wrong = f"{self._name} committed its removal {ticks} ticks ago, but still leads"
+            raise WrongEvent(wrong, REMOVED)
+        is_due = self._config.check_quorum and self._now - self._allowed >= ticks
+        if is_due and not self._has_heard(self._messages, ticks):
+            wrong = f"{self._name} has heard from no majority for {ticks} ticks, but still leads"
+            raise WrongEvent(wrong, CHECK_QUORUM)
+
+    def _check_step_down(self) -> None:
+        stays_voter = self._config.id in self._members.voters
+        if stays_voter and not self._config.check_quorum:
+            raise WrongEvent(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
+        if stays_voter and self._has_heard(self._answers, self._shortest):
+            wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
+            raise WrongEvent(wrong, CHECK_QUORUM)
+
+    def _has_heard(self, last: dict[int, int], ticks: int) -> bool:
+        heard = [peer for peer, time in last.items() if self._now - time < ticks]
+        return decides(self._members, [self._config.id, *heard])
+
+    def _check(self) -> None:
+        waited = self._now - self._allowed
+        if waited > 2 * self._shortest:
+            wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
+            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST_NOT)
+        elapsed = getattr(self._node, "election_elapsed", None)
+        if type(elapsed) is not int:
+            return
+        self._shown.add(RESTARTS)
+        if elapsed < waited and self._config.id not in self._members.voters:
+            raise WrongEvent(
+                f"{self._name} restarted its election timer, but did not stand", NEEDED
+            )
+        if elapsed < waited:
+            wrong = f"{self._name} restarted its election timer"
+            raise WrongEvent(f"{wrong}, but heard no leader and granted no vote", MUST_NOT)
+        if elapsed > self._now - self._required:
+            wrong = f"{self._name}'s election timer has run for {counted(elapsed, 'tick')}"
+            raise WrongEvent(f"{wrong}, but {self._last_required()}", MUST)
+
+    def _require(self, cause: str) -> None:
+        self._allowed = self._required = self._now
+        self._cause = cause
+
+    def _may_end(self) -> bool:
+        return self._now - self._required >= self._shortest
+
+    def _last_required(self) -> str:
+        ticks = self._now - self._required
+        when = f"{counted(ticks, 'tick')} ago" if ticks else "since its last tick"
+        return f"{self._name} {self._cause} {when}"

@@ -1,0 +1,1 @@
+"""Scripted runs for what a node guarantees beyond safety."""

@@ -1,0 +1,1 @@
+"""Which changed lines and branches the runs and the proof reach."""

@@ -1,0 +1,1 @@
+"""Differential testing: gives each event to the old and the new code."""

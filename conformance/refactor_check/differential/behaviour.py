@@ -1,0 +1,203 @@
+"""Makes the runs of the plain command with twins, and shortens one in which they differ."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass, field, fields, replace
+from functools import partial
+from typing import Any, ClassVar
+
+from ionian.conformance import raft
+from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.refactor_check.coverage.probes import Probes
+from ionian.conformance.refactor_check.differential.paired_hosts import (
+    Difference,
+    Obstacle,
+    OldCode,
+    Twins,
+)
+from ionian.conformance.refactor_check.recordings.recorded_run import Extent
+from ionian.conformance.refactor_check.recordings.recorder import Recording
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.replay import Play
+from ionian.conformance.scenarios.runs import Runs
+from ionian.impl.host import Host
+from ionian.impl.host.events import Event
+from ionian.impl.raft.messages import Message
+
+HASTE = 8
+"""The search for a shorter run gets only a part of its usual events."""
+_CANDIDATES = 5
+"""So many of the shortest differing runs are kept, because a scripted one may not be repeatable."""
+
+
+@dataclass(frozen=True)
+class Example:
+    """A run that ends with a difference."""
+
+    difference: Difference
+    play: Play
+    length: int
+    """The number of its events when it was found."""
+    is_repeatable: bool = False
+
+
+@dataclass
+class Behaviour:
+    """The comparison of the old and the new code, so far."""
+
+    old: OldCode
+    probes: Sequence[Probes] = ()
+    differing: int = 0
+    """The number of runs with a difference."""
+    obstacles: Counter[str] = field(default_factory=Counter)
+    """The number of runs that were not compared to their end, for each reason."""
+    extent: Extent = field(default_factory=Extent)
+    examples: list[Example] = field(default_factory=list)
+    """The shortest first."""
+    has_twins: bool = True
+    recording: Recording | None = None
+
+    def twins(
+        self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
+    ) -> Twins:
+        """The twins for the hosts of a new run."""
+        return Twins(self.old, hosts if self.has_twins else {}, play, end)
+
+    @contextmanager
+    def probed(self) -> Iterator[None]:
+        """A context in which the code has its probes."""
+        try:
+            for probes in self.probes:
+                probes.insert()
+            yield
+        finally:
+            for probes in self.probes:
+                probes.remove()
+
+    @contextmanager
+    def unprobed(self) -> Iterator[None]:
+        """A number within a function can be made small only in the function's own code."""
+        for probes in self.probes:
+            probes.remove()
+        yield
+        for probes in self.probes:
+            probes.insert()
+
+    def watching(self, runs: Runs) -> Runs:
+        """The same runs, with twins."""
+        given = {part.name: getattr(runs, part.name) for part in fields(runs)}
+        given["cluster"] = _with_twins(runs.cluster, self)
+        return _WatchedRuns(**given, behaviour=self, plain=runs.cluster)
+
+    def shorten_example(self, runs: Runs) -> None:
+        """Replace the examples by one short run. Ctrl-C ends the search early."""
+        make = _with_twins(runs.cluster, _Search(self.old))
+        make.hurried = True  # the search needs no checker
+        for example in self.examples:
+            play = replace(example.play, make=make)
+            error, _ = play.replay()
+            if isinstance(error, _Differs):
+                found = shorten(Failure(error, play, example.length), runs, HASTE)
+                assert isinstance(found.error, _Differs), "the shorter run fails in the same way"
+                self.examples = [Example(found.error.difference, found.play, example.length, True)]
+                return
+
+    def end_run(self, play: Callable[[], Play], reason: Difference | Obstacle) -> None:
+        """A run cannot be compared any further."""
+        if isinstance(reason, Obstacle):
+            self.obstacles[reason.reason] += 1
+            return
+        self.differing += 1
+        found = play()
+        self.add_examples([Example(reason, found, len(found.moves))])
+
+    def add_examples(self, examples: Sequence[Example]) -> None:
+        """Keep the shortest ones."""
+        self.examples += examples
+        self.examples.sort(key=lambda example: example.length)
+        del self.examples[_CANDIDATES:]
+
+
+@dataclass
+class _Differs(Exception):
+    """A difference, as the failure that the search for a shorter run needs."""
+
+    difference: Difference
+
+
+class _Search(Behaviour):
+    """It counts nothing, and a difference ends its run."""
+
+    def end_run(self, play: Callable[[], Play], reason: Difference | Obstacle) -> None:
+        if isinstance(reason, Difference):
+            raise _Differs(reason)
+
+
+class _WithTwins(ScriptedCluster):
+    behaviour: ClassVar[Behaviour]
+
+    def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        self._recording = self.behaviour.recording
+        self._enter: Callable[[Event], None] = super()._handle
+        if self._recording is not None:
+            self._recording.note_outside()
+            vars(self)["checker_class"] = partial(self._recording.make_judge, self.checker_class)
+        super().__init__(nodes, seed, **settings)
+        if self._recording is not None:
+            self._recording.begin(self.hosts, self.play())
+            self._enter = partial(self._recording.follow, self._enter)
+        for probes in self.behaviour.probes:
+            probes.begin_run(has_features=bool(self.optional_events()))
+        end = partial(self.behaviour.end_run, self.play)
+        self._twins = self.behaviour.twins(self.hosts, self.play(), end)
+
+    def _handle(self, event: Event) -> None:
+        self._twins.follow(event, self._enter)
+        self.behaviour.extent.note(self.hosts, event)
+
+    def _observe(self, event: Event) -> None:
+        if self._recording is not None:
+            self._recording.end_event(event)
+        super()._observe(event)
+
+    def limit(self, name: str, value: int) -> None:
+        with self.behaviour.unprobed():
+            super().limit(name, value)
+            self._twins.limit(name, value)
+        if self._recording is not None:
+            self._recording.limit(name, value)
+
+
+class _RaftWithTwins(_WithTwins, raft.RaftCluster):
+    def begin_without_snapshot(self, n: int) -> None:
+        with self._twins.without_snapshot():
+            super().begin_without_snapshot(n)
+
+    def _send_offer(self, message: Message) -> None:
+        self._twins.offer(message)
+        super()._send_offer(message)
+
+
+def _with_twins(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
+    bases = (_RaftWithTwins,) if plain is raft.RaftCluster else (_WithTwins, plain)
+    # A run that is printed as Python imports its class from that module's package.
+    return type(plain.__name__, bases, {"behaviour": behaviour, "__module__": plain.__module__})
+
+
+@dataclass(frozen=True, kw_only=True)
+class _WatchedRuns(Runs):
+    behaviour: Behaviour
+    plain: type[ScriptedCluster]
+
+    def make(self, planned: Callable[[], Outcome]) -> Outcome:
+        """A failing run loses its twins and probes, so it is shortened as in the plain command."""
+        with self.behaviour.probed():
+            outcome = super().make(planned)
+        if outcome.failure is None:
+            return outcome
+        play = replace(outcome.failure.play, make=self.plain)
+        return replace(outcome, failure=replace(outcome.failure, play=play))

@@ -1,0 +1,228 @@
+"""Gives each host of a run a twin with the old code, and passes each event to both."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from functools import cached_property
+from itertools import product
+from typing import Any, TypeVar
+from unittest.mock import patch
+
+from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.refactor_check.differential.loading import Copy
+from ionian.conformance.refactor_check.differential.outputs import (
+    Contrast,
+    Outputs,
+    contrast,
+    fields_of,
+    outputs_of,
+)
+from ionian.conformance.refactor_check.source_diff.renames import Renames
+from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
+from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.conformance.scenarios.replay import Play
+from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed
+from ionian.folders import path_of
+from ionian.impl.host import events
+from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
+from ionian.impl.host.host import CommandLog, Host
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class Difference:
+    """The first event of a run after which the outputs differ."""
+
+    event: str
+    contrast: Contrast
+
+
+@dataclass(frozen=True)
+class Obstacle:
+    """Why the old code cannot get the same events as the new one."""
+
+    reason: str
+
+
+class OldCode:
+    """The implementation at a revision. Raises whatever its import raises."""
+
+    def __init__(self, copy: Copy, package: str, renames: Renames) -> None:
+        self.new_name, self.old_name = renames, renames.undone()
+        self._copy = copy
+        self.package = copy.module(package)
+        theirs = vars(copy.module("ionian.impl.host.events"))
+        self.events: dict[type, Callable[..., Event]] = {
+            kind: theirs[self.old_name(name)]
+            for name, kind in vars(events).items()
+            if isinstance(kind, type) and self.old_name(name) in theirs
+        }
+        """The old class for each kind of event."""
+        self.events[Advance] = Advance
+        simulation = copy.module("ionian.impl.simulation.cluster")
+        self._simulated = getattr(simulation, "SimulatedCluster", None) or simulation.Cluster
+        self._quorums = copy.module("ionian.impl.paxos.quorums")
+        self._new_package = package
+
+    @cached_property
+    def limits(self) -> dict[str, str]:
+        """For each name of a new limit: that of the old one, if both can be made small alike."""
+        olds, news = numbers_of_limits(self.package.__name__), numbers_of_limits(self._new_package)
+        shared = {name for old in olds for name in old.constants}
+        shared &= {self.old_name(name) for new in news for name in new.constants}
+        found: dict[str, str] = {}
+        for new, old in product(news, olds):
+            # Equal numbers become small together, so the same constants must be equal in both.
+            names = shared.intersection(map(self.old_name, new.constants))
+            if names == shared.intersection(old.constants) and (names or new.value == old.value):
+                found |= dict.fromkeys([*new.constants, str(new.value)], old.name)
+        return found
+
+    def rebuilt(self, value: object) -> object:
+        """A value with the old classes in place of the new ones."""
+        if isinstance(value, list):
+            return value[:]
+        kind: type = type(value)
+        if not path_of(kind.__module__).startswith("impl"):
+            return value
+        make = getattr(self._copy.module(kind.__module__), self.old_name(kind.__name__))
+        parts = {self.old_name(name): self.rebuilt(part) for name, part in fields_of(value).items()}
+        return make(**parts)
+
+    def hosts(self, play: Play, ids: tuple[int, ...]) -> Mapping[int, Host]:
+        """The hosts for a run, with the same settings and the same random numbers."""
+        settings = {self.old_name(name): value for name, value in play.settings.items()}
+        if isinstance(quorums := settings.get("quorums"), Weighted):
+            settings["quorums"] = quorums.made_by(self._quorums)
+        settings.pop("traced", None)  # a tracer must change no output
+        is_lax = settings.pop("lax", False)
+        spares = {}
+        if "spares" in settings:
+            spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
+            settings["dynamic_members"] = True
+        with_ids = type("WithIds", (self._simulated,), {"ids": ids})
+        voters = len(ids) - sum(spares.values())
+        cluster = with_ids(play.make.protocol, voters, settings, **spares)
+        found: Mapping[int, Host] = cluster.hosts(play.seed, CommandLog)
+        return relaxed(found, play.seed) if is_lax else found
+
+
+def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
+    """For a while, no storage of this class can provide its snapshot."""
+    return patch.object(storage, "snapshot", lambda _: None)
+
+
+class Twins:
+    """The twins of one run.
+
+    Args:
+        old: Their code.
+        hosts: The hosts with the new code, before their first event. Without any, there is
+            nothing to compare.
+        play: The settings and the seed of the run.
+        end: Called once, if the run cannot be compared any further.
+    """
+
+    def __init__(
+        self,
+        old: OldCode,
+        hosts: Mapping[int, Host],
+        play: Play,
+        end: Callable[[Difference | Obstacle], None],
+    ) -> None:
+        self._old, self._hosts, self._on_end = old, hosts, end
+        self._twins: Mapping[int, Host] = {}
+        self._messages: dict[int, tuple[object, object]] = {}
+        """Each message with its twin, by its id. The entry keeps that id in use."""
+        self._new_limit = ""
+        try:
+            self._twins = old.hosts(play, tuple(hosts)) if hosts else {}
+        except Exception as error:
+            end(Obstacle(f"the old code does not start: {type(error).__name__}: {error}"))
+
+    def limit(self, name: str, value: int) -> None:
+        """Make a limit of the old code as small as that of the new code."""
+        if not self._twins:
+            return
+        if old_name := self._old.limits.get(name):
+            set_limit(self._old.package.__name__, old_name, value)
+        else:
+            self._new_limit = name
+
+    def without_snapshot(self) -> AbstractContextManager[object]:
+        """The old storages cannot provide a snapshot for a while."""
+        return snapshot_hidden(self._old.package.MemoryStorage)
+
+    def offer(self, message: object) -> None:
+        """The run has made a message for the new code. Make the same for the old code."""
+        if not self._twins:
+            return
+        try:
+            self._messages[id(message)] = message, self._old.rebuilt(message)
+        except (AttributeError, ImportError, TypeError):
+            self._end(Obstacle(f"the old code has other fields in {type(message).__name__}"))
+
+    def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
+        """Let `handle` pass an event to its host. Then pass it to the twin, and compare."""
+        if not self._twins:
+            return handle(event)
+        host = self._hosts[event.host]
+        applied, answered = len(host.completed), len(host.answered)
+        try:
+            result = handle(event)
+        except RefinementViolation:  # the checker has raised it, after the event
+            self._compare(event, outputs_of(host, type(event), event, applied, answered))
+            raise
+        except Exception as error:
+            self._compare(event, {"raises": [error]})
+            raise
+        self._compare(event, outputs_of(host, type(event), event, applied, answered))
+        return result
+
+    def _compare(self, event: Event, new: Outputs) -> None:
+        try:
+            translated = self._translated(event)
+        except (AttributeError, KeyError, TypeError):
+            self._end(Obstacle(f"the old code has no such event: {type(event).__name__}"))
+            return
+        twin = self._twins[event.host]
+        try:
+            twin.handle(translated)
+            old = outputs_of(twin, type(event), translated, 0, 0)
+        except Exception as error:
+            old = {"raises": [error]}
+        if old:
+            twin.completed.clear()
+            twin.answered.clear()
+        # Most events put out nothing, or only numbers and bytes.
+        found = None if old == new else contrast(old, new, self._old.new_name)
+        if found is None:
+            if "sends" in new:
+                for pair in zip(new["sends"], old["sends"], strict=True):
+                    self._messages[id(pair[0])] = pair
+        elif self._new_limit:
+            self._end(Obstacle(f"the old code lacks the limit {self._new_limit}"))
+        else:
+            self._end(Difference(describe_event(event, short=True), found))
+
+    def _translated(self, event: Event) -> Event:
+        """The same event for the old code. It delivers what the twin of the sender has sent."""
+        kind = type(event)
+        make = self._old.events[kind]
+        if type(event) is Deliver:
+            translated = make(event.host, self._messages[id(event.message)][1])
+        elif kind is Tick or kind is BeginWrite or kind is FinishWrite:
+            translated = make(event.host)
+        else:
+            translated = make(*[getattr(event, name) for name in kind.__match_args__])
+        if event.now is not None:
+            translated.now = event.now
+        return translated
+
+    def _end(self, reason: Difference | Obstacle) -> None:
+        self._twins = {}
+        self._on_end(reason)

@@ -1,0 +1,243 @@
+"""Checks the working tree against a revision, and gives one verdict."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import asdict
+
+from ionian.conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
+from ionian.conformance.refactor_check.coverage.reach import Gap, Reach, reach_of
+from ionian.conformance.refactor_check.differential.behaviour import HASTE
+from ionian.conformance.refactor_check.proof import Proof, Status
+from ionian.conformance.refactor_check.source_diff.revision import read_revision, read_working_tree
+from ionian.conformance.refactor_check.stages import Ladder, Rung, Rungs
+from ionian.conformance.refactor_check.versions import Versions, root
+from ionian.model_check.shared.process.progress import doing, verdict_is_known
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import IonianError
+
+LEFT_OUT_OF_PROOF = "the proof leaves out"
+OTHER_FILES = "not covered: changes in"
+
+
+class Refactor(Judged):
+    """The check of one change. It is true only if the change conforms.
+
+    Raises IonianError if there is nothing to compare with.
+
+    Args:
+        campaign: The runs, before the first one.
+        revision: The old code, as git names it.
+        must_be_same: Whether a difference in behaviour is a failure.
+        on_rung: Gets each step of the check as it ends.
+    """
+
+    def __init__(
+        self,
+        campaign: Campaign,
+        revision: str,
+        *,
+        must_be_same: bool = False,
+        on_rung: Callable[[Rung], None] = lambda _: None,
+    ) -> None:
+        self._rungs = Rungs(on_rung)
+        self.campaign, self.must_be_same = campaign, must_be_same
+        subject = campaign.subject
+        if subject.make_node:
+            raise IonianError(f"--against checks only the code in impl/, not {subject.make_node}")
+        self._root = root()
+        self.revision = read_revision(self._root, revision)
+        if f"{subject.place}/__init__.py" not in self.revision.files:
+            problem = f"{self.revision} has no {subject.place} in {self._root}"
+            raise IonianError(f"--against: {problem}; name a commit that has it")
+        files = read_working_tree(self._root)
+        self._versions = Versions(subject, self.revision, files, self._rungs.end_trees)
+        self.ladder = Ladder(self._versions, campaign, self._rungs, must_be_same=must_be_same)
+        self.changes, self.behaviour = self._versions.changes, self.ladder.behaviour
+        self.changed_defaults = self._versions.changed_defaults
+        self.reach = Reach(0, 0, 0, [])
+        self.seconds = 0.0
+
+    # --- Checking
+
+    def go(
+        self,
+        seeds: Iterable[int],
+        progress: Callable[[Campaign | Proof], None],
+        *,
+        may_skip: bool = False,
+    ) -> None:
+        """Climb the ladder. Ctrl-C ends it, with the results so far.
+
+        Only `may_skip` allows the verdict `unchanged`, which earlier programs do not know.
+        """
+        try:
+            self.ladder.climb(seeds, progress, may_skip=may_skip)
+            self._shorten()
+        except KeyboardInterrupt:
+            self.campaign.stopped = "interrupted"
+        if not self.ladder.has_failed:
+            old = self._versions.old_probes if self.is_same else None
+            self.reach = reach_of(self.changes, self._versions.new_probes, old, self._proved_lines)
+        self.seconds = self._rungs.seconds
+
+    def _shorten(self) -> None:
+        """A run that diverges says more than one that differs, so only one is shortened."""
+        runs = self.campaign.subject
+        self.campaign.shorten_failure(HASTE)
+        if self.behaviour.examples and self.campaign.failure is None:
+            if self.ladder.has_failed:
+                verdict_is_known(self.verdict, f"{runs.place} against {self.revision}")
+            with doing("the old code behaves differently; looking for a shorter run"):
+                self.behaviour.shorten_example(runs)
+
+    def _proved_lines(self, file: str) -> list[int]:
+        return self.proof.lines_in(self._root / file)
+
+    # --- Results
+
+    @property
+    def proof(self) -> Proof:
+        """The proof so far."""
+        return self.ladder.proof
+
+    @property
+    def changed_files(self) -> list[str]:
+        """The files of this implementation that differ in more than comments and layout."""
+        edited = self._versions.edited_files
+        old, new = (
+            {file: ast.dump(tree) for file, tree in version.trees.items() if file in edited}
+            for version in (self._versions.old, self._versions.new)
+        )
+        return [file for file in edited if old.get(file) != new.get(file)]
+
+    @property
+    def other_files(self) -> list[str]:
+        """The other changed files of `impl`, and those of the checker and the specs."""
+        return [file for file in self._versions.edited_files if not self._versions.is_own(file)]
+
+    @property
+    def is_same(self) -> bool:
+        """Whether all runs were compared to their end, and no output differs."""
+        return not self.behaviour.differing and not self.behaviour.obstacles
+
+    @property
+    def counted_gaps(self) -> list[Gap]:
+        """The changes that should have been reached, and were not."""
+        return [gap for gap in self.reach.gaps if not gap.exemption]
+
+    @property
+    def verdict(self) -> str:
+        """`diverges`, `refuted`, `differs`, `inconclusive`, `unchanged` or `conforms`."""
+        if self.ladder.is_unjudged:
+            return "unchanged"
+        if self.campaign.failure is not None:
+            return "diverges"
+        if self.must_be_same and self.behaviour.differing:
+            return "differs"
+        if self.proof.status is Status.REFUTED:
+            return "refuted"
+        if self.must_be_same and self.changed_defaults:
+            return "differs"
+        return "inconclusive" if self.objection else "conforms"
+
+    @property
+    def objection(self) -> str:
+        """Why a check without a failure is not green; empty if it is."""
+        found = obstacle(self.caveats)
+        return "" if found is None else found.statement
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the runs, the proof and the comparison could not show."""
+        if self.ladder.is_unjudged:
+            return tuple(not_covered("skipped", f"whether {self.revision} itself conforms"))
+        of_runs = self.campaign.caveats
+        obstacles = [caveat for caveat in of_runs if caveat.effect == "not_green"]
+        # The lines on the monitor and on the spec's proof say nothing of a change.
+        needless = [UNSEEN_BY_MONITOR, PROOF_NOT_RUN]
+        if self.proof.status in (Status.NOT_APPLICABLE, Status.OPEN, Status.REFUTED):
+            needless.append(self.campaign.invariant_fails)  # the proof itself names the cause
+        notes = [c for c in of_runs if c not in obstacles and c.what not in needless]
+        return (
+            *obstacles,
+            *self._caveats_of_proof(),
+            *self._caveats_of_reach(),
+            *self._caveats_of_comparison(),
+            *notes,
+        )
+
+    def _caveats_of_proof(self) -> Iterator[Caveat]:
+        match self.proof.status:
+            case Status.OPEN | Status.STOPPED:
+                yield Caveat("skipped", "the proof is not complete", effect="not_green")
+            case Status.PROVED:
+                yield from naming("skipped", LEFT_OUT_OF_PROOF, self.proof.leaves_out, routine=True)
+            case Status.NOT_APPLICABLE:
+                yield Caveat("skipped", "the proof does not apply to this code")
+            case Status.MISSING:
+                place = self.campaign.subject.place
+                yield Caveat("skipped", f"{place} has no proof of its code", routine=True)
+            case Status.NOT_NEEDED:
+                yield Caveat("skipped", "the proof of the code was not repeated", routine=True)
+
+    def _caveats_of_reach(self) -> Iterator[Caveat]:
+        if self.ladder.has_failed:
+            return  # the runs have ended early
+        if gaps := self.counted_gaps:
+            what = f"no run or proof reached {counted(len(gaps), 'changed line')}"
+            yield Caveat("never_reached", what, effect="not_green")
+        for reason in sorted({gap.exemption for gap in self.reach.gaps if gap.exemption}):
+            places = (f"{g.file}:{g.line}" for g in self.reach.gaps if g.exemption == reason)
+            what = f"not reached, but only for {reason}"
+            yield from naming("never_reached", what, dict.fromkeys(places))
+
+    def _caveats_of_comparison(self) -> Iterator[Caveat]:
+        if runs := self.behaviour.obstacles.total():
+            what = f"{counted(runs, 'run')} could not be compared"
+            yield Caveat("skipped", what, effect="not_green" if self.must_be_same else "note")
+        if self.campaign.failure is not None:
+            return
+        if self.changes.removed and not self.is_same:
+            yield from not_covered("skipped", "whether removed lines had run")
+        yield from naming("skipped", OTHER_FILES, self.other_files)
+
+    def to_json(self) -> dict[str, object]:
+        """The result of the plain command, with this verdict and the key `against`."""
+        behaviour, proof = self.behaviour, asdict(self.proof)
+        del proof["reached"]
+        example = None
+        if behaviour.examples:
+            first = behaviour.examples[0]
+            code = first.play.as_code() if first.is_repeatable else None
+            example = {"event": first.difference.event, **asdict(first.difference.contrast)}
+            example |= {"reproduction": code}
+        against = {
+            "revision": self.revision.name,
+            "commit": self.revision.commit,
+            "same": self.must_be_same,
+            "changed_files": self.changed_files,
+            "other_changed_files": self.other_files,
+            "renames": dict(self.changes.renames.names),
+            "behaviour": {
+                "differing_runs": behaviour.differing,
+                "changed_defaults": [change._asdict() for change in self.changed_defaults],
+                "not_compared": dict(behaviour.obstacles),
+                "first_difference": example,
+            },
+            "proof": proof,
+            "runs": self.campaign.verdict,
+            "rungs": [rung._asdict() for rung in self._rungs.ended],
+            "settled": dict(self.ladder.ways),
+            "reach": asdict(self.reach),
+            "largest": {**asdict(behaviour.extent), "cluster": max(self.campaign.sizes, default=0)},
+            "seconds": round(self.seconds, 3),
+        }
+        found = self.campaign.to_json() | {"verdict": self.verdict, "against": against}
+        if self.ladder.is_unjudged:
+            del found["objection"]
+        found["caveats"] = [caveat.to_json() for caveat in self.caveats]
+        return found | ({"objection": self.objection} if self.verdict == "inconclusive" else {})

@@ -1,0 +1,207 @@
+"""Settles one run in the cheapest way: from the cache, by a replay, or afresh."""
+
+from __future__ import annotations
+
+import hashlib
+import pickle
+import sys
+import zlib
+from collections import Counter
+from collections.abc import Callable, Collection
+from dataclasses import dataclass, field, replace
+from enum import StrEnum
+from functools import cache
+from typing import NamedTuple
+
+from ionian.conformance.refactor_check.coverage.probes import Probes, Sightings
+from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
+from ionian.conformance.refactor_check.recordings.cache import Cache
+from ionian.conformance.refactor_check.recordings.global_state import Shared
+from ionian.conformance.refactor_check.recordings.recorded_run import Extent, Marks, Tape
+from ionian.conformance.refactor_check.recordings.recorder import Recording
+from ionian.conformance.refactor_check.recordings.replay import Replay
+from ionian.conformance.refactor_check.source_diff.changes import Target
+from ionian.conformance.refactor_check.source_diff.digests import Digests
+from ionian.conformance.refactor_check.versions import Versions
+from ionian.conformance.scenarios.limits import numbers_of_limits
+from ionian.conformance.scenarios.outcome import Outcome
+from ionian.conformance.scenarios.runs import SCRIPTED, Planned
+
+_ALL: Marks = -1
+_MOST_VERSIONS = 16
+
+
+class Way(StrEnum):
+    """How a run was settled. With the last two, it still needs to be made."""
+
+    KEPT = "kept"
+    REPLAYED = "replayed"
+    FRESH = "fresh"
+    REACHES_CHANGE = "reaches the change"
+    UNKNOWN = "unknown"
+
+
+@dataclass
+class Settled:
+    """The result of one run."""
+
+    way: Way
+    outcome: Outcome | None = None
+    extent: Extent = field(default_factory=Extent)
+    examples: list[Example] = field(default_factory=list)
+    differing: int = 0
+    obstacles: Counter[str] = field(default_factory=Counter)
+
+
+class SeedResult(NamedTuple):
+    """What a worker has found in one seed."""
+
+    runs: list[Settled]
+    sightings: list[Sightings]
+
+
+class _Distance(NamedTuple):
+    """From the version of some tapes: the functions that differ in the new and in the old code."""
+
+    places: dict[str, int]
+    new: Marks
+    old: Marks
+
+
+class Bench:
+    """Makes runs in this process."""
+
+    def __init__(self, versions: Versions, *, stops_at_difference: bool = False) -> None:
+        self.stops_at_difference = stops_at_difference
+        self._versions, self._runs = versions, versions.runs
+        self._new, self._old = versions.new_digests.whole, versions.old_digests.whole
+        self.probes = [versions.new_probes, versions.old_probes]
+        self._behaviour = Behaviour(versions.old_code, self.probes)
+        self.watched = self._behaviour.watching(self._runs)
+        self._distance = cache(self._measure)
+        self.runs_its_files = (
+            versions.new_probes.is_complete() and not versions.imports_other_code()
+        )
+        """False if a function was replaced or comes from elsewhere, or there is global state."""
+        self._shared = Shared(versions.modules)
+        self.runs_its_files &= not self._shared.has_changed()
+        judge = [(f, hashlib.sha256(text).digest()) for f, text in versions.judge.items()]
+        limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
+        loaded = self._shared.constants, versions.saved_late()
+        self.key = self._runs.name, sys.version, sys.flags.optimize, judge, limits, loaded
+        self.cache = Cache(self.key)
+        self.cache.keep(self._new, versions.new_digests)
+
+    def settle_seed(
+        self, seed: int, nodes: int, settle: Callable[[Planned], Settled]
+    ) -> SeedResult:
+        """The runs of a seed, up to one that fails or has no outcome, for another process."""
+        runs = []
+
+        def make(planned: Planned) -> Outcome | None:
+            found, plain = settle(planned), self._runs.cluster
+            examples = [replace(e, play=replace(e.play, make=plain)) for e in found.examples]
+            outcome = found.outcome and found.outcome.portable()
+            runs.append(replace(found, outcome=outcome, examples=examples))
+            return found.outcome
+
+        for _ in self.watched.outcomes(seed, nodes, make):
+            if self.stops_at_difference and runs[-1].differing:
+                break
+        return SeedResult(runs, [probes.sightings for probes in self.probes])
+
+    def settle(self, run: Planned) -> Settled:
+        """Do what a run's tape allows, or make it afresh.
+
+        It has no outcome if a replay has changed global state, which a fresh run would then see.
+        """
+        found = self.recall(run, may_replay=True)
+        is_spoiled = found.way is Way.REACHES_CHANGE and self._shared.has_changed()
+        if found.outcome or is_spoiled:
+            return found
+        return self._make(run, has_tape=found.way is Way.REACHES_CHANGE)
+
+    def _make(self, run: Planned, *, has_tape: bool = False) -> Settled:
+        found, behaviour, versions = Settled(Way.FRESH), self._behaviour, self._versions
+        behaviour.extent, behaviour.examples = found.extent, found.examples
+        behaviour.obstacles, behaviour.differing = found.obstacles, 0
+        behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
+        recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
+        outcome = found.outcome = self.watched.make(run)
+        behaviour.recording = None  # it would keep the whole run from being freed while young
+        found.differing = behaviour.differing
+        self.runs_its_files &= not self._shared.has_changed()
+        # A change of behaviour is often undone, and the earlier tape then fits again.
+        if outcome.failure is None and self.runs_its_files and not (has_tape and found.differing):
+            script = recording.finish()
+            outside = recording.outside | versions.at_import
+            tape = Tape(self._new, outcome, found.extent, recording.inside, outside, script)
+            tape.same_outputs = [] if found.differing or found.obstacles else [self._old]
+            self.cache.keep(name_of(run), tape)
+        return found
+
+    def recall(self, run: Planned, *, may_replay: bool = False) -> Settled:
+        """The result of a run, as far as its tape gives it."""
+        tape = self.cache.find(name_of(run), Tape) if self.runs_its_files else None
+        distance = None if tape is None else self._distance(tape.version)
+        if tape is None or distance is None:
+            return Settled(Way.UNKNOWN)
+        entered, changes = tape.inside | tape.outside, self._versions.changes
+        changed = 0 if self._new in tape.same_states else distance.new
+        # A tape does not say which lines were reached, so runs go on until the probes know it.
+        wanted = self._unreached(changes.added, self.probes[0], distance.places, distance.new)
+        of_old = self._unreached(changes.removed, self.probes[1], distance.places, distance.old)
+        if self._old not in (self._new, *tape.same_states, *tape.same_outputs):
+            of_old |= distance.old
+        if not entered & (changed | wanted | of_old):
+            return Settled(Way.KEPT, tape.outcome, tape.extent)
+        if not (may_replay and tape.script) or tape.outside & (changed | wanted):
+            return Settled(Way.REACHES_CHANGE)
+        self._behaviour.has_twins = bool(entered & of_old)
+        if not self._replays_alike(tape, changed):
+            return Settled(Way.REACHES_CHANGE)
+        tape.same_states = [*dict.fromkeys([self._new, *tape.same_states])][:_MOST_VERSIONS]
+        tape.same_outputs = [*dict.fromkeys([self._old, *tape.same_outputs])][:_MOST_VERSIONS]
+        self.cache.keep(name_of(run), tape)
+        return Settled(Way.REPLAYED, tape.outcome, tape.extent)
+
+    def _unreached(
+        self, targets: list[Target], probes: Probes, places: dict[str, int], changed: Marks
+    ) -> Marks:
+        """A run can reach a missing target only if its tape has entered one of these functions."""
+        missing = [target.function for target in targets if not probes.has_reached(target)]
+        names = {f"{f.file}:{f.name}" for f in missing if not f.runs_at_import}
+        old, new = self._versions.old_digests, self._versions.new_digests
+        if any(name not in old.parts and name not in new.parts for name in names):
+            return _ALL  # no tape has a mark for it
+        return _marks(names, places) | changed if names else 0
+
+    def _replays_alike(self, tape: Tape, changed: Marks) -> bool:
+        with self._behaviour.probed():
+            try:
+                script = pickle.loads(zlib.decompress(tape.script))
+                replay = Replay(script, self._runs, self._behaviour, self._versions.modules)
+                # A script may touch a node between its events.
+                is_alike = replay.is_alike(_ALL if tape.outcome.covered[SCRIPTED] else changed)
+            except Exception:  # if the new code has raised it, the fresh run reports it
+                return False
+        return is_alike and not self._shared.has_changed()
+
+    def _measure(self, version: str) -> _Distance | None:
+        then, versions = self.cache.find(version, Digests), self._versions
+        new = then.affected(versions.new_digests, versions.judge_reads) if then else None
+        if then is None or new is None:
+            return None
+        old = then.affected(versions.old_digests, versions.judge_reads)
+        places = {name: place for place, name in enumerate(then.parts)}
+        return _Distance(places, _marks(new, places), _ALL if old is None else _marks(old, places))
+
+
+def name_of(run: Planned) -> str:
+    """A key for all that determines a run."""
+    parts = (run.func, *run.args)
+    return repr([f"{p.__module__}.{p.__qualname__}" if callable(p) else p for p in parts])
+
+
+def _marks(names: Collection[str], places: dict[str, int]) -> Marks:
+    return sum(1 << 8 * places[name] for name in names if name in places)

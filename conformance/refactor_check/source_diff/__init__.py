@@ -1,0 +1,1 @@
+"""Compares the source of two versions."""

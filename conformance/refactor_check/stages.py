@@ -1,0 +1,177 @@
+"""Climbs from the cheapest check of a change to the dearest, until one fails."""
+
+from __future__ import annotations
+
+import time
+from collections import Counter
+from collections.abc import Callable, Iterable
+from contextlib import ExitStack, closing
+from typing import NamedTuple, TypeAlias
+
+from ionian.conformance.campaign import Campaign
+from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE
+from ionian.conformance.refactor_check.differential.behaviour import Behaviour
+from ionian.conformance.refactor_check.proof import Proof, Prover, Status
+from ionian.conformance.refactor_check.runner import Bench, SeedResult, Settled, Way
+from ionian.conformance.refactor_check.versions import Versions
+from ionian.model_check.shared.words.wording import abridged, counted, listed, number
+
+PROOF_NODES = 3
+"""From this size of the runs on, the proof is the default one, for any size."""
+
+
+class Rung(NamedTuple):
+    """A step that has ended, so many seconds after the check began."""
+
+    name: str
+    result: str
+    seconds: float
+
+
+class Rungs:
+    """The steps that have ended since this object was made. Each is reported at once."""
+
+    def __init__(self, report: Callable[[Rung], None]) -> None:
+        self._report, self._began = report, time.perf_counter()
+        self.ended: list[Rung] = []
+
+    @property
+    def seconds(self) -> float:
+        """The time since the check began."""
+        return time.perf_counter() - self._began
+
+    def end(self, name: str, result: str) -> None:
+        """A step has ended."""
+        self.ended.append(Rung(name, result, round(self.seconds, 3)))
+        self._report(self.ended[-1])
+
+    def end_trees(self, changed_files: list[str]) -> None:
+        """The first step has ended."""
+        changed = listed(abridged(changed_files, 1)) if changed_files else ""
+        self.end("trees", f"changes in {changed}" if changed else "the same syntax trees")
+
+
+Progress: TypeAlias = Callable[[Campaign | Proof], None]
+
+
+class Ladder:
+    """Fills a campaign, a comparison and a proof. The proof works beside the runs."""
+
+    def __init__(
+        self, versions: Versions, campaign: Campaign, rungs: Rungs, *, must_be_same: bool
+    ) -> None:
+        self._versions, self._campaign = versions, campaign
+        self._must_be_same, self._rungs = must_be_same, rungs
+        self._bench = Bench(versions, stops_at_difference=must_be_same)
+        self._prover: Prover | None = None
+        self.behaviour = Behaviour(versions.old_code)
+        is_provable = campaign.subject.name in PROVABLE
+        self.proof = Proof(Status.NOT_NEEDED if is_provable else Status.MISSING)
+        self.ways = Counter[Way]()
+        self.is_unjudged = False
+        """Whether the code is the same as before, and no run was made or found in the cache."""
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the verdict is red."""
+        return self._has_failing_run or self.proof.status is Status.REFUTED
+
+    @property
+    def _has_failing_run(self) -> bool:
+        differs = self._must_be_same and self.behaviour.differing > 0
+        return differs or self._campaign.failure is not None
+
+    def climb(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
+        """Raises KeyboardInterrupt, and then keeps the results so far.
+
+        With `may_skip`, no run is made for edits that leave the syntax trees the same.
+        """
+        self._progress, versions = progress, self._versions
+        bench, campaign = self._bench, self._campaign
+        known = {s: bench.settle_seed(s, campaign.nodes_of(s), bench.recall) for s in seeds}
+        # Without any edit, the user asks about the revision itself.
+        is_cosmetic = versions.edited_files and not versions.changed_files and bench.runs_its_files
+        if may_skip and is_cosmetic and not all(map(_is_complete, known.values())):
+            self.is_unjudged = True
+            return
+        with ExitStack() as stack:
+            stack.callback(bench.cache.trim)
+            self._begin_proof(stack)
+            while not self._count_seeds(known):
+                bench.runs_its_files = False
+            self._end_runs()
+            if self._prover is not None and not self.has_failed and not campaign.stopped:
+                self._see_proof(self._prover.wait(progress))
+        if campaign.failure is not None:
+            campaign.failure = campaign.run_here(campaign.seed, campaign.failure).failure
+
+    # --- Runs
+
+    def _count_seeds(self, known: dict[int, SeedResult]) -> bool:
+        """Remove and count seeds, up to a failing run. False if the next one must not use tapes.
+
+        A refuted proof does not end the runs, or the verdict would depend on which is faster.
+        """
+        bench, campaign = self._bench, self._campaign
+
+        def work(seed: int) -> SeedResult:
+            return bench.settle_seed(seed, campaign.nodes_of(seed), bench.settle)
+
+        due = [seed for seed, found in known.items() if not _is_complete(found)]
+        with closing(campaign.in_workers(work, due)) as results:
+            for seed in [*known]:
+                found = known[seed] if _is_complete(known[seed]) else next(results, None)
+                if found is None or not _is_complete(found):
+                    return found is None
+                del known[seed]
+                for probes, seen in zip(bench.probes, found.sightings, strict=True):
+                    probes.learn(seen)
+                for settled in found.runs:
+                    self._count(settled, seed)
+                if self._has_failing_run:
+                    break
+                if self._prover is not None:
+                    self._see_proof(self._prover.poll())
+        return True
+
+    def _end_runs(self) -> None:
+        campaign, kept, alike = self._campaign, self.ways[Way.KEPT], self.ways[Way.REPLAYED]
+        result = f"{number(kept)} runs enter no change, {number(alike)} replay alike"
+        self._rungs.end("replay", result if kept or alike else "no run in the cache fits")
+        made = counted(self.ways[Way.FRESH], "fresh run")
+        self._rungs.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
+
+    def _count(self, settled: Settled, seed: int) -> None:
+        assert settled.outcome is not None, "the run is settled"
+        behaviour, extent = self.behaviour, self.behaviour.extent
+        self._campaign.count(settled.outcome, seed)
+        self._campaign.seconds = self._rungs.seconds
+        self.ways[settled.way] += 1
+        behaviour.differing += settled.differing
+        behaviour.obstacles += settled.obstacles
+        behaviour.add_examples(settled.examples)
+        extent.log = max(extent.log, settled.extent.log)
+        extent.lag = max(extent.lag, settled.extent.lag)
+        self._progress(self._campaign)
+
+    # --- The proof
+
+    def _begin_proof(self, stack: ExitStack) -> None:
+        own = filter(self._versions.is_own, self._versions.changed_files)
+        changes_the_core = any(not file.startswith("impl/host/") for file in own)
+        if changes_the_core and self.proof.status is not Status.MISSING:
+            nodes = self._campaign.nodes or PROOF_NODES
+            nodes = nodes if nodes < PROOF_NODES else DEFAULT_NODES
+            self.proof = Proof(Status.STOPPED, nodes)
+            self._prover = Prover(self._campaign.subject.name, nodes)
+            stack.callback(self._prover.stop)
+
+    def _see_proof(self, proof: Proof) -> None:
+        self.proof = proof
+        if proof.status is not Status.STOPPED:
+            self._prover = None
+            self._rungs.end("proof", proof.status.value)
+
+
+def _is_complete(found: SeedResult) -> bool:
+    return found.runs[-1].outcome is not None

@@ -1,0 +1,177 @@
+"""The old and the new code, each loaded and with its probes."""
+
+from __future__ import annotations
+
+import ast
+import re
+import sys
+from collections.abc import Callable
+from contextlib import suppress
+from functools import cached_property
+from pathlib import Path
+
+from ionian.conformance import IMPORTED_AT
+from ionian.conformance.refactor_check.coverage.probes import Probes
+from ionian.conformance.refactor_check.differential.loading import Copy
+from ionian.conformance.refactor_check.differential.paired_hosts import OldCode
+from ionian.conformance.refactor_check.source_diff.changes import Changes
+from ionian.conformance.refactor_check.source_diff.defaults import ChangedDefault, changed_defaults
+from ionian.conformance.refactor_check.source_diff.digests import (
+    digests_of,
+    functions_in,
+    plain_tree,
+)
+from ionian.conformance.refactor_check.source_diff.revision import Files, Revision
+from ionian.conformance.refactor_check.source_diff.statements import Version, module_of
+from ionian.conformance.scenarios.runs import Runs
+from ionian.folders import FOLDERS, folder_of, path_of
+from ionian.spec.language import IonianError
+
+_AROUND = ("conformance", "impl", "proofs/code")
+_IN_NO_RUN = ("impl/runtime/", "impl/latency/")
+
+
+def root() -> Path:
+    """The folder from which Python imports `impl`."""
+    return folder_of("impl").parent
+
+
+class Versions:
+    """Both versions of one implementation. Raises IonianError if one cannot be used.
+
+    `on_trees` gets the changed files at once, because it takes seconds to load both versions.
+    """
+
+    def __init__(
+        self,
+        runs: Runs,
+        revision: Revision,
+        files: Files,
+        on_trees: Callable[[list[str]], None] = lambda _: None,
+    ) -> None:
+        self.runs, self.revision = runs, revision
+        package = runs.cluster.package()
+        self.old = Version(revision.files, package, str(revision))
+        self.new = Version(files, package, "the working tree")
+        on_trees(self.changed_files)
+        self.old_digests, self.new_digests = digests_of(self.old), digests_of(self.new)
+        self.are_alike = self.old_digests.whole == self.new_digests.whole
+        refusals = [error.__name__ for error in runs.cluster.refusals]
+        nothing = Version({}, package, "")
+        old, new = (nothing, nothing) if self.are_alike else (self.old, self.new)
+        self.changes = Changes(old, new, refusals)
+        self.modules = tuple(sorted(map(module_of, self.new.trees)))
+        self.new_probes = self._probe_new_code()
+        self.at_import = int.from_bytes(self.new_probes.marks, "little")
+        self.old_probes = Probes(self.old, self.changes.removed)
+        self.old_code = self._load_old_code()
+
+    def _probe_new_code(self) -> Probes:
+        places = {name: place for place, name in enumerate(self.new_digests.parts)}
+        marked: dict[ast.AST, int] = {
+            function: places[name]
+            for file, tree in self.new.trees.items()
+            for function, name in functions_in(tree, f"{file}:").items()
+            if name in places
+        }
+        probes = Probes(self.new, self.changes.added, marked)
+        # If nothing imports a file, nothing reaches it.
+        loaded = {f: sys.modules[module_of(f)] for f in probes.files if module_of(f) in sys.modules}
+        for file, module in loaded.items():
+            if not (module.__file__ or "").endswith(".py"):
+                raise IonianError(f"--against needs the source, but {file} is compiled; reinstall")
+        probes.prepare_all(loaded)
+        # Its import is over, so a second one shows what has run then.
+        second = Copy(self.new.files, probes)
+        for file in loaded:
+            second.module(module_of(file))
+        return probes
+
+    def _load_old_code(self) -> OldCode:
+        files, probes = self.revision.files, self.old_probes
+        copy, second = Copy(files), Copy(files, probes)
+        try:
+            for file in probes.files:
+                second.module(module_of(file))
+                probes.prepare(file, copy.module(module_of(file)))
+            return OldCode(copy, self.runs.cluster.package(), self.changes.renames)
+        except Exception as error:
+            cause = f"{type(error).__name__}: {copy.as_written(second.as_written(str(error)))}"
+            problem = f"the code of {self.revision} cannot be imported ({cause})"
+            raise IonianError(f"--against: {problem}; name a later commit") from None
+
+    @cached_property
+    def changed_defaults(self) -> list[ChangedDefault]:
+        """The options of `Config` that have another default now."""
+        old, new = self.old_code, sys.modules[self.runs.cluster.package()]
+        return changed_defaults(old.package.Config, new.Config, old.new_name)
+
+    # --- Files
+
+    @cached_property
+    def edited_files(self) -> list[str]:
+        """All files whose text differs. Git may give a file other line ends in the working tree."""
+        old, new = self.old.files, self.new.files
+        return [
+            file
+            for file in sorted({*old, *new})
+            if old.get(file, b"").splitlines() != new.get(file, b"").splitlines()
+        ]
+
+    @cached_property
+    def changed_files(self) -> list[str]:
+        """Those that differ in more than comments, layout, types and local names."""
+        return [file for file in self.edited_files if not self._has_same_tree(file)]
+
+    def _has_same_tree(self, file: str) -> bool:
+        try:
+            old, new = (plain_tree(version.files[file]) for version in (self.old, self.new))
+        except (KeyError, SyntaxError, ValueError):
+            return False
+        return ast.dump(old) == ast.dump(new)
+
+    def saved_late(self) -> dict[str, float]:
+        """The files that were saved after this process began its imports, and when."""
+        found = {}
+        for file in (*sorted(self.new.trees), *self.judge):
+            package, _, rest = file.partition("/")
+            with suppress(OSError):
+                found[file] = (folder_of(package) / rest).stat().st_mtime
+        return {file: saved for file, saved in found.items() if saved > IMPORTED_AT}
+
+    def imports_other_code(self) -> bool:
+        """Whether the new version imports a module whose changes no digest shows."""
+        modules = []
+        for node in (node for tree in self.new.trees.values() for node in ast.walk(tree)):
+            if isinstance(node, ast.Import):
+                modules += [alias.name for alias in node.names]
+            elif isinstance(node, ast.ImportFrom) and not node.level:
+                modules.append(node.module or "")
+        folders = {path_of(module).partition("/")[0] for module in modules}
+        return not folders <= {*FOLDERS, *sys.stdlib_module_names}
+
+    def is_own(self, file: str) -> bool:
+        """Whether a file belongs to this implementation."""
+        return file in self.old.trees or file in self.new.trees
+
+    @cached_property
+    def judge(self) -> Files:
+        """All other files that can take part in a run, from where Python imports them."""
+        found = {}
+        for package in FOLDERS:
+            folder = folder_of(package)
+            for path in sorted([*folder.rglob("*.py"), *folder.rglob("routes.json")]):
+                file = path.relative_to(folder.parent).as_posix()
+                if (
+                    file not in self.new.trees
+                    and not file.startswith(_IN_NO_RUN)
+                    and path.is_file()
+                ):
+                    found[file] = path.read_bytes()
+        return found
+
+    def judge_reads(self, name: str) -> bool:
+        """Whether the code around the nodes may use an attribute or a function of this name."""
+        use = re.compile(rb"""[."']%s\b""" % name.encode())
+        around = [text for f, text in self.judge.items() if f.startswith(_AROUND)]
+        return any(map(use.search, around))

@@ -1,0 +1,211 @@
+"""What every replicated log owes its caller beyond safety, in scripted runs.
+
+Random runs cannot show this. There, a node may do less than the spec, because the network could be
+the cause. Here, the run leaves no other cause. The runs use only the public interface of a node,
+and do not depend on when it builds a message.
+
+Such a run ends as soon as its duty is broken, and is not shortened: without some of its events, a
+correct node would fail it, too.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from copy import deepcopy
+from itertools import product
+from typing import Any
+from unittest.mock import patch
+
+from ionian.conformance.oracles.liveness import Stuck, World, leadership
+from ionian.conformance.oracles.violation import BrokenDuty
+from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
+from ionian.conformance.scenarios.random_runs.situations import (
+    elect_among,
+    pass_time,
+    rest,
+    round_trip,
+    settle,
+)
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.host import LogHost
+from ionian.impl.simulation import cluster as simulation
+from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.traces.reasons import Reason
+
+LONG = 60
+"""Ticks: three of the longest election timeouts, with the default settings."""
+
+
+def demand(c: ScriptedCluster, holds: object, otherwise: str, rule: str) -> None:
+    """Raise BrokenDuty unless a duty is done. `otherwise` says what is wrong."""
+    if not holds:
+        raise BrokenDuty(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
+
+
+def settled(c: ScriptedCluster) -> Sequence[int]:
+    """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
+    settle(c)
+    leader = elect_among(c, rest(c))
+    demand(
+        c,
+        leadership(c),
+        "all messages arrived, but no node was elected",
+        "Election timeouts are random, so split votes end (Raft, section 5.2).",
+    )
+    pass_time(c, rest(c), 4)
+    return leader, *rest(c, leader)
+
+
+@with_settings()
+def leader_stays(c: ScriptedCluster) -> None:
+    """A bare majority is up. It is idle at first, then busy."""
+    leader, follower, other = settled(c)
+    before = leadership(c)
+    c.crash(other)
+    for number in range(LONG + LONG // 2):
+        if number >= LONG:
+            c.propose(leader)
+        pass_time(c, [leader, follower], 1)
+        demand(
+            c,
+            leadership(c) == before,
+            f"n{leader} lost its leadership, although a majority heard it all the time",
+            "Heartbeats prevent elections.",
+        )
+
+
+@with_settings()
+def batches_keep_their_order(c: ScriptedCluster) -> None:
+    """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
+    leader, follower, _ = settled(c)
+    host = c.hosts[leader]
+    assert isinstance(host, LogHost), "these are duties of replicated logs"
+    start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
+    found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
+    demand(
+        c,
+        found == wanted,
+        f"n{leader} returned the indices {found} for batches that end at {wanted}",
+        "A leader returns the index of the last command.",
+    )
+    c.propose_batch(follower, 3)
+    pass_time(c, rest(c), 4)
+    applied, sent = (
+        host.machine.commands[known:],
+        [b"command %d" % number for number in range(first, first + 9)],
+    )
+    demand(
+        c,
+        applied == sent,
+        f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}",
+        "A node accepts a whole batch, in order.",
+    )
+
+
+@with_settings(max_batch_bytes=20)
+def messages_are_limited(c: ScriptedCluster) -> None:
+    """More commands arrive than fit into a message."""
+    leader, follower, _ = settled(c)
+    c.propose_batch(leader, 6)
+    c.talk([leader])
+    size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
+    demand(
+        c,
+        size <= 20,
+        f"n{leader} sent {size} bytes of commands in one message; max_batch_bytes is 20",
+        "Only a single command may exceed the limit.",
+    )
+
+
+@with_settings(max_batch_bytes=1)
+def no_work_is_hidden(c: ScriptedCluster) -> None:
+    """Clients write and read at each node. A node that reports no work must hold back no result."""
+    for asked, request in product(settled(c), ("propose_batch", "read")):
+        c.call([(request, asked)])
+        for _, (n, host) in product(range(8), c.hosts.items()):
+            for sender in c.hosts:
+                c.deliver_all(sender, n)
+            if not host.has_work():
+                ready = deepcopy(host.node).ready()
+                hidden = [name for name in ("committed", "read_states") if getattr(ready, name)]
+                demand(
+                    c,
+                    not hidden,
+                    f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}",
+                    "A caller asks for a Ready only if there is work.",
+                )
+            c.work(n)
+
+
+@with_settings()
+def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
+    """A leader is replaced while it alone holds a command.
+
+    A follower's read reaches it first, and then it crashes. No client asks again.
+    """
+    former, *others = settled(c)
+    c.propose(former)
+    c.work(former)
+    leader = elect_among(c, others)
+    pass_time(c, others, 4)
+    c.isolate(former)
+    (reader,) = rest(c, former, leader)
+    c.read(reader)
+    round_trip(c, reader, former, leader)
+    c.crash(former)
+    pass_time(c, others, LONG)
+    demand(
+        c,
+        c.hosts[reader].answered,
+        f"n{reader} has not answered a read for {LONG} ticks",
+        "A read ends if the leader stays and no message is lost.",
+    )
+
+
+@with_settings()
+def any_ids(c: ScriptedCluster) -> None:
+    """The nodes of a second cluster have the ids 70, the lowest legal one, and 9.
+
+    Each is the first candidate once.
+    """
+    ids = (70, 1 if c.protocol == "raft" else 0, 9)
+    for first in ids:
+        with patch.object(simulation.SimulatedCluster, "ids", ids), hurried():
+            other = type(c)()
+        elect_among(other, ids, first)
+        try:
+            other.recover(World())
+        except Stuck as stuck:
+            demand(c, False, str(stuck), "Nodes may have any ids that Config accepts.")
+
+
+def commands_in(message: Any) -> Sequence[bytes]:
+    """The commands that a message carries."""
+    return getattr(getattr(message, "entries", message), "commands", ())
+
+
+def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
+    """The leader hears from nobody. A setting leaves room for four commands. Returns the leader."""
+    leader, *_ = settled(c)
+    accepted = 0
+    for _ in range(6):
+        accepted += c.propose(leader)
+        c.work(leader)
+    demand(
+        c,
+        accepted == 4,
+        f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4",
+        "A leader accepts commands up to its limit.",
+    )
+    return leader
+
+
+DUTIES = (
+    leader_stays,
+    batches_keep_their_order,
+    messages_are_limited,
+    no_work_is_hidden,
+    read_outlives_a_former_leader,
+    any_ids,
+)
+"""The runs, for three nodes."""

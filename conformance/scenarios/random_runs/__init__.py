@@ -1,0 +1,1 @@
+"""The generator of random runs, and its table of actions."""

@@ -1,0 +1,186 @@
+"""The actions of random runs, and the player that turns them into events.
+
+An action is valid in every state, so any list of actions is a run, and so is any part of that list.
+A small action delivers only the messages that it causes. All others stay on their links until an
+action asks for old messages. So messages outlive terms and restarts.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from random import Random
+from typing import NamedTuple
+
+from ionian.conformance.oracles.liveness import leader_of
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges, reach_next_stage
+from ionian.conformance.scenarios.random_runs.single_events import Chaos, Situation
+from ionian.conformance.scenarios.random_runs.situations import (
+    MOST_TICKS,
+    propose_many,
+    rest,
+    settle,
+)
+from ionian.conformance.scenarios.random_runs.stale_messages import echo
+
+
+class Action(NamedTuple):
+    """Something happens at a node. Then the messages that follow from it travel for a while."""
+
+    kind: str
+    node: int
+    """0 means the present leader."""
+    peers: tuple[int, ...]
+    """All nodes, in the order in which they are reached."""
+    reach: int
+    """The number of other nodes that take part."""
+    hops: int
+    """How often messages travel: 1 for the requests alone, 2 with their replies, and so on."""
+    seed: int = 0
+    """The seed of the action's further choices."""
+
+
+class ActionKind(NamedTuple):
+    """A row of the table of actions."""
+
+    play: Callable[[Player], object]
+    weight: float = 0
+    """How often it is drawn. With 0, only the runs that focus on this kind have it."""
+    needs: str = "tick"
+    """The event that a cluster must have in its `weights`."""
+    fewest_nodes: int = 1
+
+
+class Player:
+    """Plays the actions of one run. `node`, `group` and `random` are those of the present one."""
+
+    def __init__(
+        self, cluster: ScriptedCluster, table: Mapping[str, ActionKind] | None = None, seed: int = 0
+    ) -> None:
+        self.c, self.random = cluster, Random(seed)
+        self.node, self.group = 1, [1]
+        self.chaos = Chaos(cluster, self.random)
+        self.happened: Counter[str] = self.chaos.happened
+        self.leaders = LeaderChanges(cluster, self.random)
+        self._table = table or ACTIONS
+        self._stalled = 0
+        """The node whose disk finishes no write."""
+        self._held: set[int] = set()
+        """The ids of the messages that stay on their links."""
+
+    def play(self, action: Action) -> None:
+        """Make an action happen. A kind that is not in the table names a method of the cluster."""
+        self.random.seed(action.seed)
+        self.node = action.node or leader_of(self.c) or action.peers[-1]
+        others = [peer for peer in action.peers if peer != self.node]
+        self.group = [self.node, *others[: action.reach]]
+        self._held = {id(message) for waiting in self.c.links.values() for message in waiting}
+        if action.kind in self._table:
+            self._table[action.kind].play(self)
+        else:
+            self.c.call([(action.kind, self.node)])
+        self._travel(self.group, action.hops)
+
+    def try_next_stage(self, action: Action, random: Random) -> None:
+        """Play the action `next_stage` with the nodes of another one, if a leader has a stage."""
+        if any(map(self.c.stage, self.c.hosts)):
+            self.play(action._replace(kind="next_stage", seed=random.getrandbits(32)))
+
+    def _travel(self, group: Sequence[int], hops: int) -> None:
+        c = self.c
+        for _ in range(hops):
+            before = len(c.moves)
+            for n in group:
+                (c.begin if n == self._stalled else c.work)(n)
+            c.carry(group, lambda message: id(message) in self._held)
+            if len(c.moves) == before:
+                return
+
+    def _elect(self) -> None:
+        c, n = self.c, self.node
+        if not c.role(n):  # Single-Decree Paxos: a ballot begins with a proposal
+            c.propose(n)
+        for number in range(MOST_TICKS // 2):
+            if c.role(n) == "leader" or (number and not c.role(n)):
+                return
+            c.tick(n)
+            if c.hosts[n].has_work():
+                self._travel(self.group, 2)
+                if c.role(n) == "candidate":
+                    self._travel(self.group, 2)
+                    return
+            if c.role(n) == "pre-candidate":  # voters that still hear a leader ignore it
+                for voter in self.group[1:]:
+                    c.tick(voter)
+
+    def _silence(self) -> None:
+        """A node hears nothing for longer than any of its timeouts."""
+        for _ in range(2 * self.c.hosts[self.node].config.election_ticks + 2):
+            self.c.work(self.node)
+            self.c.tick(self.node)
+
+    def _poll(self) -> None:
+        """A read reaches one node after the other, so an answer shows whose reply was the last."""
+        self.c.read(self.node)
+        for peer in self.group[1:]:
+            self._travel([self.node, peer], 2)
+            self.c.work(self.node)
+
+    def _next_stage(self) -> None:
+        """Some stages, such as a joint configuration, are too short to be met by chance."""
+        self.node = leader_of(self.c) or self.node
+        self.group = [
+            self.node,
+            *self.random.sample(rest(self.c, self.node), len(self.c.hosts) - 1),
+        ]
+        if self.c.stage(self.node) is None:
+            self.c.call([("reconfigure", self.node)])
+        for _ in range(self.random.randint(1, 2)):
+            reach_next_stage(self.c, self.node, rest(self.c))
+        if probe := self.random.choice([self._poll, self._silence, None]):
+            probe()
+
+    def _old_messages(self) -> None:
+        self._held -= {*map(id, self.c.links[self.group[-1], self.node])}
+
+    def _old_message(self) -> None:
+        for sender in rest(self.c, self.node):
+            if waiting := self.c.links[sender, self.node]:
+                self.c.deliver(sender, self.node, self.random.randrange(len(waiting)), again=True)
+
+    def _reboot(self) -> None:
+        self.c.begin(self.node)
+        self.c.crash(self.node, self.random.randrange(4))
+        keeps_machine = hasattr(self.c, "resume") and self.random.random() < 0.3
+        self.c.call([("resume" if keeps_machine else "restart", self.node)])
+
+    def _stall(self) -> None:
+        self._stalled = 0 if self._stalled else self.node
+
+
+def situation_kind(situation: Situation) -> ActionKind:
+    """The row for a situation."""
+    return ActionKind(lambda p: p.chaos.situation(situation), 0.08, fewest_nodes=2)
+
+
+ACTIONS = {
+    "heartbeat": ActionKind(lambda p: p.c.tick(p.node), 3),
+    "propose": ActionKind(lambda p: propose_many(p.c, p.node, p.random.randint(1, 2)), 5),
+    "elect": ActionKind(Player._elect, 5, "write"),
+    "reboot": ActionKind(Player._reboot, 1.5),
+    "old_messages": ActionKind(Player._old_messages, 4),
+    "old_message": ActionKind(Player._old_message, 2),
+    "echo": ActionKind(lambda p: echo(p.c, p.node, p.random), 3, "write"),
+    "stall": ActionKind(Player._stall, 1, "write"),
+    "silence": ActionKind(Player._silence, 1, "read"),
+    "poll": ActionKind(Player._poll, 2, "write"),
+    "transfer": ActionKind(lambda p: p.c.call([("transfer", p.node, p.group[-1])]), 1, "hand_over"),
+    "next_stage": ActionKind(Player._next_stage, 5, "reconfigure"),
+    "few_events": ActionKind(lambda p: p.chaos.events(20), 5),
+    "many_events": ActionKind(lambda p: p.chaos.events(200)),
+    "change_leader": ActionKind(lambda p: p.leaders.change(), 0.3, fewest_nodes=3),
+    "settle": ActionKind(lambda p: settle(p.c), 0.3),
+    "lower_limits": ActionKind(lambda p: p.chaos.lower_limits()),
+}
+"""The table of actions. `Runs.actions` adds the rows of an implementation."""

@@ -1,0 +1,168 @@
+"""Draws the schedules of random runs from the table of actions.
+
+A new schedule focuses on one kind of action, and mixes in others with its own weights (`swarm.py`).
+A variation repeats the way to a rarely covered state, and continues differently from there.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Hashable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum
+from random import Random
+from typing import Any, NamedTuple
+
+from ionian.conformance.oracles.liveness import World, bare_majority, draw_strain
+from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.random_runs.actions import Action, ActionKind
+from ionian.conformance.scenarios.random_runs.swarm import varied
+
+IMPATIENT = {"election_ticks": 3, "heartbeat_ticks": 1}
+"""Settings with which elections take few events."""
+_TOURNAMENT = 16
+"""A variation starts from the rarest of so many random states."""
+
+
+class Ending(Enum):
+    """The liveness check at the end of a run. The last two cost more than most runs.
+
+    Where members can change, the checks with faults also demand a membership change.
+    """
+
+    NONE = "none"
+    ALL_NODES = "one command, with all nodes"
+    BARE_MAJORITY = "one command, with a bare majority"
+    OUTAGE = "one command, under lasting faults"
+    FULL_OUTAGE = "all operations, under lasting faults"
+    FULL = "all operations, under changing faults"
+
+    @property
+    def is_outage(self) -> bool:
+        """Whether faults last. Clients may then write faster than small limits can bear."""
+        return self in (Ending.OUTAGE, Ending.FULL_OUTAGE)
+
+    def check(self, cluster: ScriptedCluster, random: Random) -> bool:
+        """Returns False if liveness stays undecided. Raises Stuck."""
+        if self is Ending.NONE:
+            return True
+        if self is Ending.FULL:
+            return cluster.recover()
+        if self is Ending.ALL_NODES:
+            world = World()
+        elif self is Ending.BARE_MAJORITY:
+            world = bare_majority(random, cluster)
+        else:
+            world = draw_strain(random, cluster)
+        if self is not Ending.FULL_OUTAGE:
+            world = replace(world, busy=world.busy and random.random() < 0.3)
+            world = replace(world, brief=True, same_members=self is Ending.ALL_NODES)
+        return cluster.recover(world)
+
+
+class Focus(NamedTuple):
+    """Runs that repeat one kind of action. Each run draws one item of each sequence."""
+
+    kind: str
+    runs: float
+    """The mean number of such runs in a seed."""
+    repeats: Sequence[int] = (1,)
+    others: Sequence[int] = (0, 0, 1, 3)
+    """The number of other actions before each repetition."""
+    endings: Sequence[Ending] = (Ending.BARE_MAJORITY,)
+    features: float = 0.15
+    """The share of runs with optional features."""
+    settings: Callable[[Random, dict[str, Any]], dict[str, Any]] = lambda _, drawn: drawn
+    """Adapts the drawn settings to the action."""
+    settled: float = 1
+    """The share of runs that begin with a leader."""
+
+
+@dataclass(frozen=True)
+class Schedule:
+    """A random run."""
+
+    nodes: int
+    seed: int
+    settings: Mapping[str, Any]
+    actions: tuple[Action, ...] = ()
+    ending: Ending = Ending.NONE
+
+
+class Corpus:
+    """Coverage feedback: the shortest known schedule that leads to each abstract state."""
+
+    def __init__(self) -> None:
+        self.visits: Counter[Hashable] = Counter()
+        """The number of runs that have reached each state."""
+        self._ways: dict[Hashable, Schedule] = {}
+
+    def add(self, ways: Mapping[Hashable, Schedule]) -> None:
+        """Note the states of one run."""
+        for state, way in ways.items():
+            self.visits[state] += 1
+            if len(way.actions) <= len(self._ways.get(state, way).actions):
+                self._ways[state] = way
+
+    def rare(self, random: Random) -> Schedule | None:
+        """The way to a rarely visited state, if any state is known."""
+        if not self._ways:
+            return None
+        states = random.choices([*self._ways], k=_TOURNAMENT)
+        return self._ways[min(states, key=self.visits.__getitem__)]
+
+
+def abstract_state(c: ScriptedCluster) -> Hashable:
+    """For each node, without its id: its role, and whether it writes, reconfigures or lags."""
+    applied = {n: getattr(host, "applied_index", 0) for n, host in c.hosts.items()}
+    most = max(applied.values())
+    nodes = [(c.role(n), n in c.writing, bool(c.stage(n)), applied[n] < most) for n in c.hosts]
+    return tuple(sorted(nodes))
+
+
+def weights_of(
+    table: Mapping[str, ActionKind], cluster: type[ScriptedCluster], start: Schedule
+) -> dict[str, float]:
+    """The kinds of action that a run can have: rows of the table, and single calls of a node."""
+    events = {**cluster.weights, **cluster.events_for(start.settings)}
+    found = {
+        name: kind.weight
+        for name, kind in table.items()
+        if kind.needs in events and kind.fewest_nodes <= start.nodes
+    }
+    calls = [name for name in events if name not in ScriptedCluster.weights and name not in table]
+    return found | {name: events[name] for name in calls}
+
+
+def draw_kinds(random: Random, weights: Mapping[str, float], count: int) -> list[str]:
+    """Kinds of action, in a mix of their own."""
+    return random.choices([*weights], varied(weights, random, ("elect", "propose")), k=count)
+
+
+def draw_action(random: Random, kind: str, nodes: int) -> Action:
+    """An action of a kind. Most happen at the leader, and reach a bare majority at most."""
+    node = 0 if kind != "elect" and random.random() < 0.6 else random.randint(1, nodes)
+    peers = tuple(random.sample(range(1, nodes + 1), nodes))
+    reach = random.choice([1, nodes // 2, nodes // 2, nodes - 1])
+    hops = random.choice([0, 0, 0, 1, 1, 2, 2, 3, 5])
+    return Action(kind, node, peers, reach, hops, random.getrandbits(32))
+
+
+def draw_focused(
+    random: Random, focus: Focus, weights: Mapping[str, float], start: Schedule
+) -> Schedule:
+    """Give a new schedule its actions and its ending."""
+
+    def without_hops(kind: str) -> Action:
+        return draw_action(random, kind, start.nodes)._replace(hops=0)
+
+    ending = random.choice(focus.endings)
+    actions = [] if ending.is_outage else [without_hops("lower_limits")]
+    if random.random() < focus.settled:
+        actions.append(without_hops("settle"))
+    repeats, others = random.choice(focus.repeats), random.choice(focus.others)
+    kinds = draw_kinds(random, weights, repeats * others)
+    for _ in range(repeats):
+        actions += [draw_action(random, kinds.pop(), start.nodes) for _ in range(others)]
+        actions.append(without_hops(focus.kind))
+    return replace(start, actions=tuple(actions), ending=ending)

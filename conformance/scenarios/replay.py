@@ -1,0 +1,240 @@
+"""A recorded run: repeats its calls, describes their effects, and prints them as Python."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, TypeAlias
+
+from ionian.conformance.oracles.describe import comment_on_event, describe_event, describe_message
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.impl.host import events
+from ionian.model_check.shared.running.trace import Trace
+
+if TYPE_CHECKING:
+    from ionian.conformance.scenarios.cluster import ScriptedCluster
+
+Move: TypeAlias = tuple[Any, ...]
+"""The name of a method of a cluster, and its arguments."""
+
+_WIDEST = 28
+"""Comments start after this many characters of a call, in one column."""
+
+
+@dataclass
+class Play:
+    """A run that can be repeated.
+
+    Attributes:
+        make: The class of the cluster.
+        nodes: The number of nodes.
+        seed: Of the nodes' random choices.
+        settings: Of the implementation's Config.
+        moves: The method calls.
+    """
+
+    make: type[ScriptedCluster]
+    nodes: int
+    seed: int
+    settings: dict[str, Any]
+    moves: list[Move] = field(default_factory=list)
+
+    def cluster(self) -> ScriptedCluster:
+        """A new cluster, before the first call."""
+        return self.make(self.nodes, self.seed, **self.settings)
+
+    @limits_restored()
+    def replay(self) -> tuple[Exception | None, list[Move]]:
+        """Repeat the run.
+
+        Returns the failure, if there is one, and the calls up to there that had an effect.
+        """
+        cluster = self.cluster()
+        try:
+            cluster.call(self.moves)
+        except Exception as error:
+            return error, cluster.moves
+        return None, cluster.moves
+
+    def decisive(self) -> int | None:
+        """Of a stuck cluster: the position of the event after which it could not recover any more.
+
+        None if a new cluster is stuck, too.
+        """
+        *before, recover = self.moves
+
+        def recovers(count: int) -> bool:
+            with self.make.hurrying():
+                return not isinstance(
+                    replace(self, moves=[*before[:count], recover]).replay()[0], Stuck
+                )
+
+        # Go back in growing steps to a moment at which the cluster recovers, then search between.
+        stuck, step = len(before), 1
+        while not recovers(good := max(0, stuck - step)):
+            if good == 0:
+                return None
+            stuck, step = good, 2 * step
+        while stuck - good > 1:
+            middle = (good + stuck) // 2
+            good, stuck = (middle, stuck) if recovers(middle) else (good, middle)
+        return good
+
+    @limits_restored()
+    def behaviour(self, most: int) -> Trace:
+        """The last steps of the spec that this run follows, at most so many.
+
+        Their `lines` are the numbers of the calls, from 1 on.
+        """
+        cluster, lines = self.cluster(), list[int]()
+        for line, (name, *arguments) in enumerate(self.moves, start=1):
+            with suppress(Exception):  # the failure that this run is about
+                getattr(cluster, name)(*arguments)
+            length = cluster.checker.run.length
+            lines[length:] = [line] * (length - len(lines))
+        found: Trace = cluster.checker.run.behaviour(most)
+        return replace(found, lines=tuple(lines[-most:]))
+
+    def as_code(self, scenario: Callable[..., None] | None = None) -> str:
+        """The run as Python, with the effect of each call as a comment.
+
+        If it is scripted, its function may stand for the calls.
+        """
+        package = self.make.__module__.rpartition(".")[0]
+        arguments = ", ".join(
+            [
+                f"nodes={self.nodes}",
+                f"seed={self.seed}",
+                *(f"{k}={v!r}" for k, v in self.settings.items()),
+            ]
+        )
+        calls = [as_call(move) for move in self.moves]
+        width = min(_WIDEST, max(map(len, calls), default=0))
+        comments = [effect.comment() for effect in self.effects()]
+        lines = [
+            f"{call:<{width}}  # {comment}" if comment else call
+            for call, comment in zip(calls, comments, strict=True)
+        ]
+        imports = [f"from {package} import {self.make.__name__}"]
+        if any(isinstance(argument, World) for move in self.moves for argument in move):
+            imports.insert(0, "from ionian.conformance.oracles.liveness import World")
+        if "quorums" in self.settings:
+            imports.append("from ionian.impl.paxos import explicit, weighted")
+        if scenario is not None:
+            imports, lines = (
+                [*imports, f"from {scenario.__module__} import {scenario.__name__}"],
+                [f"{scenario.__name__}(c)"],
+            )
+        return "\n".join([*imports, "", f"c = {self.make.__name__}({arguments})", *lines])
+
+    @limits_restored()
+    def effects(self) -> list[Effect]:
+        """The effect of each call."""
+        if not self.moves:
+            return []  # the nodes may not even start
+        cluster = self.cluster()
+        checker, found = cluster.checker, []
+
+        def observe(event: events.Event) -> None:
+            effect.event, effect.number = event, effect.number + 1
+            checker(event)
+
+        def attempted(event: events.Event, error: Exception) -> None:
+            if not isinstance(error, cluster.refusals):
+                effect.attempted = event
+
+        cluster.checker = observe
+        for host in cluster.hosts.values():
+            host.on_failure = attempted
+        number = 0
+        for move in self.moves:
+            name, *arguments = move
+            before = _roles(cluster)
+            effect = Effect(move, number)
+            found.append(effect)
+            with suppress(Exception):  # the failure that this run is about
+                if name in ("deliver", "lose"):
+                    effect.message = cluster.links[arguments[0], arguments[1]][
+                        arguments[2] if len(arguments) > 2 else 0
+                    ]
+                if name == "redeliver":
+                    effect.message = cluster.history[arguments[0], arguments[1]][arguments[2]]
+                if name != "recover":  # it is the last call, and would take long
+                    getattr(cluster, name)(*arguments)
+            number = effect.number
+            effect.roles = [
+                f"n{n} becomes {role}"
+                for n, role in _roles(cluster).items()
+                if role and role != before[n] and name != "restart"
+            ]
+        return found
+
+
+@dataclass
+class Effect:
+    """The effect of a method call.
+
+    Attributes:
+        move: The call.
+        number: Which event of the run it causes, from 1 on; that of the event before where it
+            causes none.
+        event: The event, as far as it got before a failure.
+        message: What is delivered or lost.
+        roles: The nodes whose role changes.
+        attempted: The event, if the node raised an error in it.
+    """
+
+    move: Move
+    number: int
+    event: events.Event | None = None
+    message: Any = None
+    roles: list[str] = field(default_factory=list)
+    attempted: events.Event | None = None
+
+    def comment(self) -> str:
+        """What the call itself does not show."""
+        if self.message is not None:
+            return "; ".join([describe_message(self.message), *self.roles])
+        comment = "" if self.event is None else comment_on_event(self.event)
+        return "; ".join([*([comment] if comment else []), *self.roles])
+
+    def is_minor(self) -> bool:
+        """Whether a short description of the run can leave it out."""
+        if self.event is None:  # a message is lost, or a command refused
+            return bool(self.move[0] not in ("recover", "pause", "drift", "skew"))
+        return isinstance(self.event, events.BeginWrite) and not self.event.messages
+
+    def __str__(self) -> str:
+        if self.move[0] == "recover":
+            return (
+                "the faults end, "
+                f"and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
+            )
+        if self.move[0] == "pause":
+            return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
+        if self.move[0] == "drift":
+            return f"the clock of n{self.move[1]} runs {'fast' if self.move[2] else 'slow'}"
+        if self.move[0] == "skew":
+            return f"the clock of n{self.move[1]} is {'ahead' if self.move[2] else 'behind'}"
+        if self.move[0] == "lose":
+            return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
+        happened = self.event or self.attempted
+        return "; ".join(
+            [
+                as_call(self.move) if happened is None else describe_event(happened, short=True),
+                *self.roles,
+            ]
+        )
+
+
+def _roles(cluster: ScriptedCluster) -> dict[int, str]:
+    """The role of each node, if the protocol has roles."""
+    return {n: cluster.role(n) for n in cluster.hosts}
+
+
+def as_call(move: Move) -> str:
+    """A move as Python."""
+    name, *arguments = move
+    return f"c.{name}({', '.join(map(repr, arguments))})"

@@ -1,0 +1,73 @@
+"""What the judge of progress needs of a cluster."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple, Protocol
+
+from ionian.impl.liveness_oracle.guarantee import Outage, Promise
+from ionian.impl.raft import Members
+
+
+class Leadership(NamedTuple):
+    """A term or a ballot, and its leader."""
+
+    term: object
+    node: int
+
+
+class Request(Protocol):
+    """Some commands, or a read."""
+
+    def ask(self, n: int) -> bool:
+        """Send it to a node, perhaps again. Returns whether the node accepts it."""
+
+    def has_ended(self, n: int) -> bool:
+        """Whether a node has applied the commands, or has answered the read."""
+
+
+class Subject(Protocol):
+    """A cluster. The judge asks only for the operations that are in its promise."""
+
+    nodes: Sequence[int]
+    """Members or not."""
+    promise: Promise
+
+    async def tick(self) -> None:
+        """Let a tick pass."""
+
+    async def suffer(self, outage: Outage) -> None:
+        """Let these faults last, and end all others."""
+
+    def is_quorum(self, nodes: frozenset[int]) -> bool:
+        """Whether nodes decide in the committed configuration, and in their own later ones."""
+
+    def leadership(self) -> Leadership | None:
+        """The latest term that has a leader."""
+
+    def commands(self, count: int) -> Request:
+        """New commands."""
+
+    def read(self) -> Request:
+        """A new read."""
+
+    def transfer(self, leader: int, target: int) -> None:
+        """Ask a leader to hand over."""
+
+    def change(self, leader: int, goal: Members) -> bool:
+        """Ask a leader for other members. Returns whether it accepts."""
+
+    def members(self, n: int) -> Members:
+        """The configuration that a node uses."""
+
+    def applied_members(self, n: int) -> Members:
+        """The last configuration that a node has applied."""
+
+    def is_member(self, n: int) -> bool:
+        """Whether a node takes itself for a member."""
+
+    def refusal(self) -> str:
+        """Why the last refused request was refused."""
+
+    def describe(self) -> list[str]:
+        """The state of all nodes, in lines."""

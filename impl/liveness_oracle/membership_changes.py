@@ -1,0 +1,154 @@
+"""Demands changes of members: that they end, can be called off, and reach those who leave."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from random import Random
+
+from ionian.impl.liveness_oracle.guarantee import decides
+from ionian.impl.liveness_oracle.oracle import Judge, names, saying
+from ionian.impl.raft import Members
+
+_DRAWS = 20
+
+
+def draw_members(random: Random, nodes: Sequence[int], present: Members) -> Members:
+    """Any members. In half of the cases, one voter comes or goes."""
+    voters = {*present.voters} ^ {random.choice(nodes)}
+    if not voters or random.random() < 0.5:
+        voters = {*random.sample(nodes, random.randint(1, len(nodes)))}
+    learners = [n for n in nodes if n not in voters and random.random() < 0.5]
+    return Members(tuple(sorted(voters)), learners=tuple(sorted(learners)))
+
+
+class Operator:
+    """Changes the members during the outage of a judge. Each demand may raise Stuck."""
+
+    def __init__(self, judge: Judge, random: Random) -> None:
+        self._judge = judge
+        self._subject = judge.subject
+        self._random = random
+
+    async def demand_end(self) -> Members:
+        """A change that has begun goes as far as it can, also if no client writes."""
+        judge = self._judge
+        lack = "no leader has completed the last change of members"
+        await judge.until(lambda leader: "" if self._has_come_to_rest(leader) else lack)
+        # A leader outside the quorum may have completed a change that leaves none connected.
+        before = judge.outage
+        await judge.impose(before)
+        if judge.outage != before:
+            return await self.demand_end()
+        return self._subject.members((await judge.demand_leader()).node)
+
+    async def demand_any_change(self) -> None:
+        """A random change ends. If it cannot, commands go on, and it can be called off."""
+        judge = self._judge
+        present = await self.demand_end()
+        if not present.is_settled:
+            await self.demand_change(Members(present.voters))
+        goal = self._draw_goal(present)
+        coming = {*goal.voters} - {*present.voters}
+        if not coming <= judge.quorum():
+            await self._demand_beginning(goal)
+            await judge.demand_commands()
+            await self.demand_change(Members(present.voters))
+            return
+        if self._random.random() < 0.4:
+            await self._begin_without(coming, {*present.nodes} - {*goal.nodes}, goal)
+        await self.demand_change(goal)
+
+    async def demand_change(self, goal: Members) -> None:
+        """All served members apply these members, and one of their voters leads."""
+        judge = self._judge
+
+        def missing(_: list[int]) -> str:
+            leads = judge.leadership()
+            assert leads is not None, "members are served"
+            is_reached = _is_same(self._subject.members(leads.node), goal)
+            is_done = is_reached and self._has_come_to_rest(leads.node)
+            return "" if is_done else "has still not completed it"
+
+        self._note(goal)
+        await judge.insist("change of members", None, lambda n: self._ask(n, goal), missing)
+
+    async def demand_notice_of_removal(self) -> None:
+        """Each removed node learns of it, if it can talk to a served member that it knows."""
+        judge, s = self._judge, self._subject
+
+        def missing(leader: int) -> str:
+            served = {*judge.served()}
+            removed = {*s.nodes} - {*s.members(leader).nodes} - judge.outage.down
+            unaware = [
+                n
+                for n in removed
+                if s.is_member(n) and served & judge.outage.partners(n, s.members(n).nodes)
+            ]
+            return f"{saying(unaware, 'has', 'have')} not learned of the removal" if unaware else ""
+
+        await judge.until(missing)
+
+    def _draw_goal(self, present: Members) -> Members:
+        """Members that keep the connected quorum, or with a new voter that is down."""
+        judge, s = self._judge, self._subject
+        quorum = judge.quorum()
+        judge.inherits_change = False
+        for _ in range(_DRAWS):
+            goal = draw_members(self._random, s.nodes, present)
+            if s.promise.single_changes:
+                goal = Members(tuple(sorted({*present.voters} ^ {self._random.choice(s.nodes)})))
+            coming = {*goal.voters} - {*present.voters}
+            can_end = goal.voters and coming <= quorum and decides(goal, quorum)
+            if can_end or coming & judge.outage.down:
+                return goal
+        return Members(present.voters)
+
+    async def _begin_without(self, coming: set[int], leaving: set[int], goal: Members) -> None:
+        """The new voters and a leaving member miss the beginning of a change."""
+        judge = self._judge
+        outage, leader = judge.outage, (await judge.demand_leader()).node
+        absent = coming.union(sorted(leaving - {leader})[:1]) - {leader}
+        await judge.impose(replace(outage, down=outage.down | absent))
+        await self._demand_beginning(goal)
+        for _ in range(self._random.choice([0, 2])):
+            await judge.tick()
+        await judge.impose(outage)
+
+    async def _demand_beginning(self, goal: Members) -> None:
+        def missing(served: list[int]) -> str:
+            has_begun = any(_aims_at(self._subject.members(n), goal) for n in served)
+            return "" if has_begun else "has still not begun it"
+
+        self._note(goal)
+        await self._judge.insist("change of members", None, lambda n: self._ask(n, goal), missing)
+
+    def _ask(self, leader: int, goal: Members) -> bool:
+        quorum = self._judge.quorum()
+        if leader not in quorum:  # it need not reach the new voters
+            self._judge.hand_over(leader, sorted(quorum))
+            return False
+        # A leader whose log has the goal must get there without being asked again.
+        return _aims_at(self._subject.members(leader), goal) or self._subject.change(leader, goal)
+
+    def _has_come_to_rest(self, leader: int) -> bool:
+        """Whether the change is complete, or waits for a new voter that the leader cannot reach."""
+        members, served = self._subject.members(leader), self._judge.served()
+        if any(self._subject.applied_members(n) != members for n in served):
+            return False
+        waits = bool({*members.next_voters} - {*members.voters, *served})
+        return (members.is_settled or waits) and leader in members.voters + members.next_voters
+
+    def _note(self, goal: Members) -> None:
+        learners = f", and the learners {names(goal.learners)}" if goal.learners else ""
+        asked = f"the leader is asked for the voters {names(goal.voters)}{learners}"
+        self._judge.since.append(asked)
+
+
+def _aims_at(members: Members, goal: Members) -> bool:
+    voters = members.next_voters or members.voters
+    return {*voters} == {*goal.voters} and {*members.learners} == {*goal.learners}
+
+
+def _is_same(members: Members, goal: Members) -> bool:
+    return members.is_settled and _aims_at(members, goal)

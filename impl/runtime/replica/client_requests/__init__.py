@@ -1,0 +1,1 @@
+"""Commands and reads, from the call to the result."""

@@ -1,0 +1,217 @@
+"""The port for clients. It takes calls and nothing else, so no client can act as a member."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable
+from contextlib import closing
+from functools import partial
+from typing import Any
+
+from ionian.impl.runtime.errors import (
+    CommandFailed,
+    NotApplied,
+    OutcomeUnknown,
+    Overloaded,
+    ResultLost,
+    Stopped,
+    described,
+)
+from ionian.impl.runtime.machine import clients, entries, values
+from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
+from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Outcome, Query, Submit
+from ionian.impl.runtime.network.listener import Listener
+from ionian.impl.runtime.replica.client_requests import admission as calls
+from ionian.impl.runtime.replica.client_requests.reads import Kind
+from ionian.impl.runtime.replica.node.driver import Driver
+from ionian.impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.tasks import logger
+
+MAX_CLIENTS = 1000
+MAX_CALLS = 4096
+"""Those of one client that wait."""
+MAX_BACKLOG = 16 << 20
+"""Bytes of answers that wait for one client. Beyond that, it must ask again later."""
+_MAX_QUEUE = 256 << 20
+MAX_ANSWER = MAX_FRAME - 100
+_IDLE = 30.0
+"""Seconds after which a client that has sent not even a ping counts as gone."""
+_OUTCOMES: dict[type[Exception], Outcome] = {
+    clients.Expired: "expired",
+    Overloaded: "unavailable",
+    Stopped: "unavailable",
+    NotApplied: "refused",
+    OutcomeUnknown: "unknown",
+    CommandFailed: "failed",
+    ResultLost: "lost",
+}
+
+
+class ClientPort:
+    """Accepts the clients of one node."""
+
+    def __init__(self, driver: Driver) -> None:
+        self._driver = driver
+        self._listener = Listener(driver.tasks, self._accept)
+        self._count = 0
+
+    async def start(self, address: str) -> None:
+        """Listen until the node ends."""
+        await self._listener.start(*self._driver.settings.client_endpoints.parse(address))
+
+    def trouble(self) -> str:
+        """Why a client should try another member; empty if it need not."""
+        driver = self._driver
+        if driver.ending is not None:
+            return f"node {driver.id} is closed"
+        if driver.reaches_leader() and driver.upgrade.lacks_defaults():
+            return f"node {driver.id} has not yet read its defaults from the log"
+        is_useful = driver.reaches_leader() and driver.comparison.tally.dispute is None
+        return driver.trouble() or ("" if is_useful else driver.obstacle())
+
+    async def _accept(self, accepted: Accepted) -> None:
+        settings = self._driver.settings
+        patience = settings.dialing.patience
+        try:
+            with closing(await settings.client_endpoints.accept(accepted, patience)) as connection:
+                hello = await connection.receive(Hello, patience)
+                is_full = self._count >= MAX_CLIENTS
+                trouble = f"it has {MAX_CLIENTS} clients" if is_full else self.trouble()
+                connection.send(Hello(settings.cluster, trouble))
+                if hello.cluster == settings.cluster and not trouble:
+                    self._listener.trust(accepted)
+                    await self._serve(connection)
+        except OSError as error:
+            logger.debug("node %d: a client's connection has ended: %r", self._driver.id, error)
+
+    async def _serve(self, connection: Connection) -> None:
+        connection.trust(self.trouble)
+        guest = _Guest(self._driver, connection, self.trouble)
+        watching = self._driver.tasks.spawn(self._drop_if_gone(connection))
+        self._count += 1
+        try:
+            await connection.serve(guest.handle)
+        finally:
+            self._count -= 1
+            watching.cancel()
+            guest.leave()
+
+    async def _drop_if_gone(self, connection: Connection) -> None:
+        while self._driver.now() - (connection.heard_at or 0) < _IDLE:
+            await asyncio.sleep(_IDLE / 3)
+        connection.close()
+
+
+class _Guest:
+    """The calls on one client's connection."""
+
+    def __init__(self, driver: Driver, connection: Connection, trouble: Callable[[], str]) -> None:
+        self._driver = driver
+        self._connection = connection
+        self._trouble = trouble
+        self._codec = driver.applier.sessions.reading.defaults.for_clients
+        self._calls: dict[int, asyncio.Future[Any]] = {}
+        self._sizes: dict[int, int] = {}
+        """Of the answers to reads that are computed, and not sent yet."""
+        self._computed = 0
+        connection.max_queue = _MAX_QUEUE
+
+    def handle(self, frame: Frame) -> None:
+        if isinstance(frame, Cancel):
+            if frame.call in self._calls:
+                self._calls[frame.call].cancel()
+        elif isinstance(frame, Submit | Query) and frame.call not in self._calls:
+            self._begin(frame)
+        else:
+            raise BadPeer(f"unexpected frame {type(frame).__name__}")
+
+    def leave(self) -> None:
+        for result in self._calls.values():
+            result.cancel()
+
+    def _begin(self, frame: Submit | Query) -> None:
+        try:
+            if trouble := self._trouble():
+                raise Stopped(trouble)
+            if len(self._calls) >= MAX_CALLS:
+                raise Overloaded(f"{MAX_CALLS} calls of this client wait; start fewer at once")
+            self._check_backlog()
+            result = self._submit(frame) if isinstance(frame, Submit) else self._query(frame)
+        except Exception as error:  # from bytes of any kind
+            self._fail(frame.call, error)
+        else:
+            self._calls[frame.call] = result
+            result.add_done_callback(partial(self._end, frame.call, isinstance(frame, Query)))
+
+    def _check_backlog(self) -> None:
+        if self._connection.queued + self._computed > MAX_BACKLOG:
+            raise Overloaded("large answers wait for this client")
+
+    def _submit(self, frame: Submit) -> asyncio.Future[Any]:
+        if not frame.oldest <= frame.number < frame.oldest + clients.WINDOW:
+            raise ValueError(f"a client has at most {clients.WINDOW} commands under way")
+        # In the log, a command that cannot be read would stop every node.
+        command = entries.check_size(self._codec.encode(self._codec.decode(frame.command)))
+        ticket = clients.Ticket(frame.session, frame.nonce, frame.number, frame.oldest, command)
+        return calls.submit(self._driver, clients.encode(ticket), frame.timeout, frame.version)
+
+    def _query(self, frame: Query) -> asyncio.Future[Any]:
+        if not frame.question:
+            self._driver.wake()
+            return self._driver.reads.add(lambda _: b"", frame.timeout, Kind.LINEARIZABLE)
+        machine = self._driver.applier.sessions.machine
+        if not callable(getattr(machine, "query", None)):
+            raise TypeError(f"{type(machine).__name__}.query is missing; clients read through it")
+        question = self._codec.decode(frame.question)
+
+        def encoded(answer: object) -> bytes:
+            return self._codec.encode(answer, values.MAX_STATE_DEPTH)
+
+        def query(machine: Any) -> object:
+            if not frame.waits:
+                self._check_backlog()
+            answer = machine.query(question)
+            if type(answer) is LongWork:
+                return LongWork(lambda: encoded(answer.result()))
+            if frame.waits:
+                return encoded(answer) if answer else None
+            data = encoded(answer)
+            self._computed += len(data) - self._sizes.get(frame.call, 0)
+            self._sizes[frame.call] = len(data)
+            return data
+
+        kind = Kind.WAITING if frame.waits else Kind.LINEARIZABLE
+        result = self._driver.reads.add(query, frame.timeout, kind)
+        self._driver.wake()
+        return result
+
+    def _end(self, call: int, is_encoded: bool, result: asyncio.Future[Any]) -> None:
+        del self._calls[call]
+        self._computed -= self._sizes.pop(call, 0)
+        if result.cancelled():
+            return
+        try:
+            data = result.result() if is_encoded else self._encoded_result(result.result())
+            if len(data) > MAX_ANSWER:
+                large = f"the result has {len(data)} bytes, and the limit is {MAX_ANSWER}"
+                raise ValueError(large) if is_encoded else ResultLost(large)
+        except Exception as error:
+            self._fail(call, error)
+        else:
+            self._send(Answer(call, "ok", data))
+
+    def _encoded_result(self, result: object) -> bytes:
+        try:
+            return self._codec.encode(result, values.MAX_STATE_DEPTH)
+        except (TypeError, ValueError) as error:
+            raise ResultLost(str(error)) from None
+
+    def _fail(self, call: int, error: Exception) -> None:
+        outcome = _OUTCOMES.get(type(error), "invalid")
+        self._send(Answer(call, outcome, described(error)[:2000].encode(errors="replace")))
+
+    def _send(self, answer: Answer) -> None:
+        if self._connection.is_full:  # the client does not read
+            self._connection.close()
+        self._connection.send(answer)

@@ -1,0 +1,119 @@
+"""Finds the proposed batches that the leader lacks, so that no other batch is sent twice.
+
+A late result proves no loss: the link or `apply` may be slow. The node's own log does. Once it ends
+in the present term, it is a beginning of the leader's log. A new leader is judged by it at once.
+Of the same leader, the node first asks where its log ends. That question follows the proposals on
+their connection, so the answer covers them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ionian.impl.raft import Raft, Role
+from ionian.impl.raft.members import without_members
+from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.entries import decode_head
+from ionian.impl.runtime.network.frames import Inquiry, Receipt
+from ionian.impl.runtime.replica.client_requests.commands import Commands
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS
+
+_ASK_TICKS = ELECTION_TICKS // 2
+_GUESS_TICKS = 2 * ELECTION_TICKS
+"""A leader of an earlier release cannot be asked. After so many ticks, its log should have come."""
+_READ_BYTES = 1 << 20
+
+
+@dataclass
+class _Doubt:
+    """About the batches before `end`, until the node's log has reached `index`."""
+
+    end: int
+    index: int | None
+    """None until the leader has answered."""
+
+
+class Losses:
+    """Sets `repeat_from` of the commands. `ask` returns False if the leader cannot be asked."""
+
+    def __init__(
+        self,
+        node: Raft,
+        life: int,
+        commands: Commands,
+        applier: Applier,
+        ask: Callable[[Inquiry], bool],
+    ) -> None:
+        self.doubt: _Doubt | None = None
+        self.blocks = False
+        """Whether new batches must wait. Behind a lost one, they would be ignored."""
+        self._node = node
+        self._life = life
+        self._commands = commands
+        self._applier = applier
+        self._ask = ask
+        self._number = 0
+        """That of the present doubt."""
+        self._awaited: int | None = None
+        self._ticks = 0
+
+    def leader_changed(self) -> None:
+        """All batches are in doubt."""
+        self._begin(0)
+        self.blocks = True
+
+    def tick(self) -> None:
+        """Ask if the first batch has no result for some time, and again if no answer comes."""
+        awaited = self._commands.first_unapplied()
+        self._ticks = self._ticks + 1 if awaited == self._awaited else 0
+        self._awaited = awaited
+        is_due = awaited is not None and self._ticks and self._ticks % _ASK_TICKS == 0
+        if not is_due or self._node.role is Role.LEADER:  # a leader's batches are in its own log
+            return
+        doubt = self.doubt or self._begin(None)
+        is_unanswered = doubt.index is None
+        if is_unanswered and not self._ask(Inquiry(self._number)):
+            doubt.index = 0 if self._ticks % _GUESS_TICKS == 0 else None
+
+    def receive(self, receipt: Receipt) -> None:
+        """Take the leader's answer."""
+        is_present = (receipt.number, receipt.term) == (self._number, self._node.current_term)
+        if is_present and self.doubt is not None and self.doubt.index is None:
+            self.doubt.index = receipt.last_index
+
+    def proceed(self) -> None:
+        """Decide the doubt, if the log allows it by now."""
+        doubt = self.doubt
+        if doubt is None:
+            return
+        first = self._commands.first_unapplied()
+        if first is not None and first < doubt.end:
+            log = self._node.log
+            is_current = log.last_term == self._node.current_term
+            if doubt.index is None or not is_current or log.last_index < doubt.index:
+                return
+            missing = max(first, self._first_missing())
+            if missing < doubt.end:
+                self._commands.repeat_from = missing
+        self.doubt = None
+        self.blocks = False
+
+    def _begin(self, index: int | None) -> _Doubt:
+        self._number += 1
+        self.doubt = _Doubt(self._commands.next_number, index)
+        return self.doubt
+
+    def _first_missing(self) -> int:
+        """The batch that the session will expect after the whole log, by its rule."""
+        log = self._node.log
+        expected = self._commands.next_to_apply
+        index = max(self._applier.applied_index + 1, log.first_index())
+        while index <= log.last_index:
+            run = log.entries(index, log.last_index, _READ_BYTES)
+            index = run.last_index + 1
+            for head in map(decode_head, filter(None, map(without_members, run.commands))):
+                is_own = (head.node, head.life) == (self._node.id, self._life)
+                if is_own and head.number == max(expected, head.oldest):
+                    expected = head.number + 1
+        return expected

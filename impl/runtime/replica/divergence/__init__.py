@@ -1,0 +1,1 @@
+"""Detects nodes whose state differs from the majority's."""

@@ -1,0 +1,1 @@
+"""Runs one node: its start, its events and its messages."""

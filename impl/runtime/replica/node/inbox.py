@@ -1,0 +1,49 @@
+"""Passes each frame that is not a message of Raft to the part of the node that it is meant for."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from ionian.impl.raft import Raft, Role
+from ionian.impl.runtime.network import frames
+from ionian.impl.runtime.network.connection import BadPeer
+from ionian.impl.runtime.replica.client_requests.lost_proposals import Losses
+from ionian.impl.runtime.replica.divergence.comparison import Comparison
+from ionian.impl.runtime.replica.membership.leader_requests import Requests
+from ionian.impl.runtime.replica.snapshots.staggering import Turn, Turns
+
+
+@dataclass(frozen=True, kw_only=True)
+class Inbox:
+    """The parts of a node that talk to their counterparts at other nodes."""
+
+    node: Raft
+    comparison: Comparison
+    requests: Requests
+    losses: Losses
+    turn: Turn
+    turns: Turns
+    reply: Callable[[int, frames.Frame], None]
+
+    def receive(self, peer: int, frame: frames.Frame) -> None:
+        """Pass a frame on. Raises BadPeer if no part expects it."""
+        node = self.node
+        if isinstance(frame, frames.Report):
+            self.comparison.receive(peer, frame)
+        elif isinstance(frame, frames.AskState | frames.State):
+            self.comparison.audit.receive(peer, frame)
+        elif isinstance(frame, frames.Change | frames.HandOver):
+            self.requests.receive(frame)
+        elif isinstance(frame, frames.Inquiry):
+            if node.role is Role.LEADER:
+                receipt = frames.Receipt(frame.number, node.current_term, node.log.last_index)
+                self.reply(peer, receipt)
+        elif isinstance(frame, frames.Receipt):
+            self.losses.receive(frame)
+        elif isinstance(frame, frames.AskTurn):
+            self.turns.receive(peer, frame)
+        elif isinstance(frame, frames.GiveTurn):
+            self.turn.receive()
+        else:
+            raise BadPeer(f"unexpected frame {type(frame).__name__}")

@@ -1,0 +1,160 @@
+"""The start of a replica: from its folder, from nothing, from a backup, or by joining."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+from contextlib import ExitStack, closing
+from pathlib import Path
+
+from msgspec.structs import replace
+
+from ionian.impl.raft import HardState, Snapshot
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.files import UNFINISHED, Folder
+from ionian.impl.runtime.disk.log import NAME, Log
+from ionian.impl.runtime.errors import REPLACE_IT, DamagedFile, NotApplied, WrongFolder
+from ionian.impl.runtime.network.frames import Greeting
+from ionian.impl.runtime.replica.divergence.marker_file import read_verdict
+from ionian.impl.runtime.replica.settings import Settings
+from ionian.impl.runtime.roster import LEVEL, Roster
+from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.tasks import in_thread
+
+
+async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
+    """Lock and check the folder, and begin a new life in it. `opened` gets what must be closed."""
+    log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
+    origin = await in_thread(lambda: _origin(settings))
+    roster = log.roster
+    if roster is not None and (len(roster.folders) > 1 or log.storage.hard_state().current_term):
+        _check_owner(settings, log, roster, origin)
+    else:  # it has promised nothing, so wrong arguments of a first start can still be corrected
+        roster = _first_roster(settings, roster, origin)
+        if settings.join:
+            roster = await _join(settings, roster)
+    roster = roster.with_life(system().microseconds(), shapes)
+    roster = roster.started_with(dict(settings.dialing.addresses))
+    renewed = replace(roster, version=version, level=LEVEL, lease=settings.lease)
+    await in_thread(lambda: _begin_life(settings, log, renewed))
+    return log
+
+
+def read_folder(path: Path, opened: ExitStack) -> Log:
+    """Lock a folder, and check every byte that is needed. This changes no file."""
+    folder = opened.enter_context(closing(Folder(path)))
+    folder.lock()
+    try:
+        log = opened.enter_context(closing(Log(folder)))
+        check_files(log)
+    except DamagedFile as error:
+        fix = f"while a majority has its data, {REPLACE_IT}"
+        fix += ". A new cluster from a backup would lack all later commands"
+        raise DamagedFile(f"{error}. No file was changed; {fix}") from None
+    return log
+
+
+def check_files(log: Log) -> None:
+    """Raise DamagedFile unless the other files in a log's folder fit it, and are whole."""
+    folder = log.folder
+    if log.roster is None and any(map(snapshots.index_in, folder.names())):
+        raise DamagedFile(f"{folder.path / NAME} is missing")
+    if name := _snapshot_name(log):
+        for _ in snapshots.parts_in(folder, name):
+            pass
+    read_verdict(folder)
+
+
+def _snapshot_name(log: Log) -> str:
+    snapshot = log.storage.snapshot()
+    return "" if snapshot is None else snapshot.state.decode()
+
+
+def _origin(settings: Settings) -> str:
+    if settings.from_backup is None:
+        return ""
+    digest = hashlib.sha256()
+    for part in snapshots.parts_of(Path(settings.from_backup), snapshots.BACKUP):
+        digest.update(part)
+    return digest.hexdigest()
+
+
+def _check_owner(settings: Settings, log: Log, roster: Roster, origin: str) -> None:
+    configurations = Configurations(roster.founders)
+    configurations.load(log.storage, log.storage.snapshot())
+    members = configurations.latest
+    unknown = settings.dialing.addresses.keys() - {roster.node, *roster.addresses}
+    if roster.node != settings.id:
+        problem = f"belongs to node {roster.node}, not to node {settings.id}"
+    elif roster.cluster != settings.cluster:
+        problem = f"belongs to the cluster {roster.cluster!r}, not to {settings.cluster!r}"
+    elif origin and origin != roster.origin:
+        problem = "has other data; from_backup needs an empty folder"
+    elif settings.members is None and members.nodes != (roster.node,):
+        problem = f"belongs to a cluster of the nodes {members.nodes}; pass members"
+    elif unknown and members.voters == (roster.node,):  # it would lead before a peer could object
+        fix = "to grow it, name only this node in members, and call add_member"
+        problem = f"belongs to a cluster of one, without node {min(unknown)}; {fix}"
+    else:
+        return
+    raise WrongFolder(f"{settings.folder} {problem}")
+
+
+def _first_roster(settings: Settings, earlier: Roster | None, origin: str) -> Roster:
+    name = system().token(16) if earlier is None else earlier.folders[earlier.node]
+    founders = () if settings.join else tuple(sorted(settings.members or [settings.id]))
+    roster = Roster(settings.cluster, founders, origin, settings.id, 0, {settings.id: name}, {})
+    return replace(roster, lease=settings.lease, restored=system().microseconds() if origin else 0)
+
+
+async def _join(settings: Settings, own: Roster) -> Roster:
+    """Ask the given members in turn for the identity of their cluster."""
+    dialing = settings.dialing
+    deadline = system().monotonic() + settings.timeout
+    problems = {}
+    while system().monotonic() < deadline:
+        for peer in sorted(dialing.addresses.keys() - {own.node}):
+            try:
+                theirs = await _ask(settings, own, peer)
+            except OSError as error:
+                problems[peer] = f"node {peer}: {str(error) or 'no answer'}"
+                continue
+            own = replace(own, founders=theirs.founders, origin=theirs.origin)
+            if objection := own.objection(theirs):
+                fix = f"; {REPLACE_IT}" if theirs.disowns(own) else ""
+                raise WrongFolder(f"{settings.folder} is refused: {objection}{fix}")
+            if own.origin and own.node in own.founders:
+                raise WrongFolder(f"node {own.node} is a first member; pass from_backup, not join")
+            return replace(own.merged(theirs), restored=theirs.restored)
+        await asyncio.sleep(dialing.pause)
+    raise NotApplied(f"cannot join, since no member answers ({'; '.join(problems.values())})")
+
+
+async def _ask(settings: Settings, own: Roster, peer: int) -> Roster:
+    dialing = settings.dialing
+    connection = await dialing.endpoints.dial(dialing.addresses[peer], dialing.patience)
+    with closing(connection):
+        connection.send(Greeting(own, peer, has_log=False))
+        theirs = (await connection.receive(Greeting, dialing.patience)).roster
+    if theirs.node != peer or not theirs.founders:
+        raise ConnectionError(f"node {theirs.node} answers there")
+    return theirs
+
+
+def _begin_life(settings: Settings, log: Log, roster: Roster) -> None:
+    log.repair()
+    needed = _snapshot_name(log)
+    for name in log.folder.names():
+        if name != needed and (name.endswith(UNFINISHED) or snapshots.index_in(name)):
+            log.folder.remove(name)
+    log.write(roster)
+    log.sync()
+    if settings.from_backup is not None and log.storage.hard_state().current_term == 0:
+        name = snapshots.new_name(1)
+        with closing(snapshots.SnapshotWriter(log.folder, name)) as writer:
+            writer.add(snapshots.parts_of(Path(settings.from_backup), snapshots.BACKUP))
+            writer.finish()
+        log.write(HardState(1))
+        log.write(Snapshot(1, 1, name.encode()))
+        log.sync()

@@ -1,0 +1,28 @@
+"""Says why calls get no answer, for the errors and the status of a node."""
+
+from __future__ import annotations
+
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.divergence.comparison import Comparison
+from ionian.impl.runtime.replica.node.peer_health import Hearing
+
+
+def obstacles(
+    node: Raft, hearing: Hearing, peers: Peers, trouble: str, comparison: Comparison
+) -> str:
+    """The node's leader, and each known fault. `trouble` is that of the node itself, if any."""
+    if not node.is_member:
+        return f"node {node.id} is not a member: it was removed, or needs add_member"
+    leader = "knows no leader" if node.leader is None else f"has node {node.leader} as leader"
+    facts = [f"node {node.id} {leader}"]
+    for peer in node.members.nodes:
+        if problem := hearing.problem(peer):
+            facts.append(f"cannot reach node {peer} ({problem})")
+    if len(facts) < len(node.members.nodes) and not peers.is_dialed():
+        facts.append("no peer has dialed it; if its address is new, call move_member")
+    if trouble:
+        facts.append(trouble)
+    if waiting := comparison.obstacle():
+        facts.append(waiting)
+    return ", and ".join(facts)

@@ -1,0 +1,1 @@
+"""Tools that read a replica's folder without a cluster."""

@@ -1,0 +1,97 @@
+"""Says what a folder holds. It takes no lock and changes nothing, so the node may run."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.disk.log import NAME, Log
+from ionian.impl.runtime.errors import DamagedFile, DiskError
+from ionian.impl.runtime.replica.divergence.marker_file import standing_verdict
+from ionian.impl.runtime.replica.node.startup import check_files
+
+_LOOKS = 5
+"""A node that runs may change its files between two reads. Damage stays."""
+
+
+@dataclass
+class Stored:
+    """The state in a readable log."""
+
+    id: int
+    cluster: str
+    term: int
+    voted_for: int | None
+    members: dict[int, str]
+    """By the log's last configuration, which may not be committed."""
+    voters: tuple[int, ...]
+    learners: tuple[int, ...]
+    snapshot_index: int
+    last_index: int
+
+
+@dataclass
+class Contents:
+    """What was found in a folder."""
+
+    stored: Stored | None = None
+    damage: list[str] = field(default_factory=list)
+    """What keeps the node from starting."""
+    notes: list[str] = field(default_factory=list)
+    diverged_at: int | None = None
+    """The index at which the node has differed from others, until it is repaired."""
+
+
+def inspect_folder(path: Path) -> Contents:
+    """Read and check every byte. Raises DiskError if this is no folder of a replica."""
+    with closing(Folder(path, make=False)) as folder:
+        names = folder.names()
+        if NAME not in names and not any(map(snapshots.index_in, names)):
+            raise DiskError(f"{path} has no file {NAME}; name the folder of a node")
+        for _ in range(_LOOKS):
+            contents = _look(folder)
+            if not contents.damage:
+                break
+    return contents
+
+
+def _look(folder: Folder) -> Contents:
+    contents = Contents()
+    try:
+        log = Log(folder)
+        contents.stored = _stored(log)
+        if log.torn_at is not None:
+            unfinished = f"{NAME} ends in an unfinished write at byte {log.torn_at}"
+            contents.notes.append(f"{unfinished}; it was never acknowledged, and a start drops it")
+        check_files(log)
+        if (verdict := standing_verdict(log)) is not None:
+            contents.diverged_at = verdict.index
+    except DamagedFile as error:
+        contents.damage.append(str(error))
+    return contents
+
+
+def _stored(log: Log) -> Stored | None:
+    roster = log.roster
+    if roster is None:
+        return None
+    configurations = Configurations(roster.founders)
+    configurations.load(log.storage, log.storage.snapshot())
+    nodes = configurations.latest.nodes
+    voters = tuple(sorted(configurations.voters.nodes))
+    state = log.storage.hard_state()
+    return Stored(
+        id=roster.node,
+        cluster=roster.cluster,
+        term=state.current_term,
+        voted_for=state.voted_for,
+        members={node: roster.address(node) for node in nodes},
+        voters=voters,
+        learners=tuple(node for node in nodes if node not in voters),
+        snapshot_index=log.snapshot_index,
+        last_index=log.storage.last_index(),
+    )

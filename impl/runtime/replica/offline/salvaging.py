@@ -1,0 +1,73 @@
+"""Makes a backup from one folder, for a cluster that has lost its majority."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from contextlib import ExitStack
+from pathlib import Path
+
+from ionian.impl.raft.members import without_members
+from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk.log import NAME, Log
+from ionian.impl.runtime.errors import DiskError
+from ionian.impl.runtime.machine import claims
+from ionian.impl.runtime.machine.entries import defaults_in
+from ionian.impl.runtime.machine.reading import READING
+from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.replica.divergence.marker_file import repeated, standing_verdict
+from ionian.impl.runtime.replica.node.startup import read_folder
+from ionian.impl.runtime.replica.settings import AnyPath, check_methods, check_skip
+from ionian.impl.runtime.replica.snapshots.backups import Draft, backup_path
+
+
+def salvage(
+    machine: StateMachine, folder: AnyPath, file: AnyPath, *, skip: Collection[str] = ()
+) -> None:
+    """Apply all that a stopped node has stored to a new object, and write a backup of that.
+
+    It lacks commands that never reached this node, and may hold some whose outcome was unknown.
+    The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
+    Raises Outdated if the object's version is too low, and Diverged if the node has differed from
+    the majority and the object repeats that mistake. `skip` is as for a replica.
+    """
+    check_methods(machine)
+    check_skip(skip)
+    source = Path(folder)
+    target = backup_path(file, source)
+    if not (source / NAME).exists():
+        raise DiskError(f"{source / NAME} is missing; name the folder of a node")
+    with ExitStack() as opened:
+        log = read_folder(source, opened)
+        assert log.roster is not None, "the folder has a log"
+        storage = log.storage
+        claims.claim(machine)
+        verdict = standing_verdict(log)
+        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
+        opened.callback(READING.reset, READING.set(sessions.reading))
+        entries = storage.entries(storage.first_index(), storage.last_index())
+        _restore(sessions, log, entries.commands)
+        for entry in map(without_members, entries.commands):
+            for _ in sessions.apply_entry(entry):
+                pass
+            if verdict is not None and sessions.differs_again:
+                raise repeated(log.roster.node, verdict)
+        Draft(sessions, target, opened).finish()
+
+
+def _restore(sessions: Sessions, log: Log, entries: list[bytes]) -> None:
+    """Restore the snapshot, if there is one, with the defaults that the whole folder records."""
+    defaults = sessions.reading.defaults
+    snapshot = log.storage.snapshot()
+
+    def read() -> None:
+        if snapshot is not None:
+            parts = snapshots.parts_in(log.folder, snapshot.state.decode())
+            sessions.restore(parts, snapshot.last_index)
+
+    read()
+    defaults.learn(sessions.reading.named_forms.baseline)
+    for records in filter(None, map(defaults_in, entries)):
+        defaults.learn(records)
+    if defaults.guesses or sessions.has_restored_too_early():
+        defaults.guesses.clear()
+        read()

@@ -1,0 +1,1 @@
+"""Lets members run different versions of the user's code."""

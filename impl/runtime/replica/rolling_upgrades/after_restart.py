@@ -1,0 +1,174 @@
+"""What a node owes the cluster after a start, because its classes may have changed.
+
+1. It has the log record its defaults (`machine/defaults.py`).
+2. It confirms its classes, so that the others refuse commands that it could not read.
+
+Both bind the other members. So both wait until the node has shown that it reads the whole log.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+
+from ionian.impl.host import RaftHost
+from ionian.impl.raft.members import without_members
+from ionian.impl.runtime.errors import Diverged, Outdated
+from ionian.impl.runtime.machine import entries
+from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, key_of
+from ionian.impl.runtime.network.admission import Admission
+from ionian.impl.runtime.replica.node.peer_health import Hearing
+from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS
+from ionian.impl.runtime.tasks import Tasks, in_thread, logger
+
+_CHECKED_BYTES = 16 << 20
+
+
+class Upgrade:
+    """`propose` returns False if the entry has no chance."""
+
+    def __init__(
+        self,
+        host: RaftHost,
+        applier: Applier,
+        admission: Admission,
+        hearing: Hearing,
+        readers: Readers,
+        tasks: Tasks,
+        propose: Callable[[bytes], bool],
+    ) -> None:
+        assert host.node is not None, "the host is up"
+        self.is_busy = True
+        """Whether `proceed` may have work. It also has work while the applier waits."""
+        self.is_confirmed = False
+        self._host = host
+        self._node = host.node
+        self._applier = applier
+        self._defaults = applier.sessions.reading.defaults
+        self._admission = admission
+        self._hearing = hearing
+        self._readers = readers
+        self._tasks = tasks
+        self._propose = propose
+        self._leader_commit: int | None = None
+        self._caught_up_at: int | None = None
+        """An index that includes all that was committed before this start."""
+        self._checked_index = 0
+        self._has_unrecorded = False
+        self._is_reading = False
+        self._proposed: tuple[int, bytes] | None = None
+        """The last proposal, after its term."""
+        self._ticks = 0
+
+    def tick(self) -> None:
+        """A proposal may be lost, and the last member with an earlier release may be gone."""
+        self._ticks += 1
+        if self._ticks % ELECTION_TICKS == 0:
+            self._proposed = None
+        if self._node.leader is not None and not self._hearing.problem(self._node.leader):
+            self._readers.look()  # from now on, a member that has started can catch up
+        self.is_busy = self.is_busy or self._has_unrecorded
+
+    def proceed(self) -> None:
+        """Take the next step."""
+        if self._is_reading:
+            return
+        is_waiting = self._defaults.is_waiting
+        if is_waiting and self._applier.lookahead.unread:
+            self._is_reading = True
+            self._tasks.spawn(self._read_snapshot())
+            return
+        index = self._caught_up_at = self._caught_up_at or self._index_if_caught_up()
+        if index is None:
+            return
+        if self._applier.applied_index >= index and not is_waiting:
+            self._confirm()
+            self._record_defaults()
+            self.is_busy = False
+        elif is_waiting and (self.is_confirmed or self._checked_index >= index):
+            self._record_defaults()
+        elif is_waiting:
+            self._is_reading = True
+            self._tasks.spawn(self._check_entries(index))
+
+    def lacks_defaults(self) -> bool:
+        """Whether it is too early to fill in the fields that a client's command lacks."""
+        return self._readers.awaits_defaults()
+
+    def fail(self, error: BaseException) -> None:
+        """The node stops. If it needs other code, its classes bind nobody any more."""
+        needs_other_code = isinstance(error, Outdated | Diverged)
+        if needs_other_code or not self.is_confirmed:
+            self._admission.update(self._admission.roster.after_failure(needs_other_code))
+
+    def _index_if_caught_up(self) -> int | None:
+        node = self._node
+        if self._leader_commit is None:
+            self._leader_commit = 0 if node.leader == node.id else self._hearing.leader_commit()
+        index = self._host.applied_index
+        if self._leader_commit is None or index < self._leader_commit:
+            return None
+        # A new leader knows what is committed only once it has committed an entry itself.
+        return index if node.log.term(index) == node.current_term else None
+
+    def _confirm(self) -> None:
+        if not self.is_confirmed:
+            self.is_confirmed = True
+            self._admission.update(self._admission.roster.confirmed())
+            self._warn_of_earlier_changes()
+
+    def _warn_of_earlier_changes(self) -> None:
+        """Release 0.4.0 recorded no defaults, and no node knows what the others' snapshots hold."""
+        if len(self._node.members.nodes) == 1:
+            return
+        for name in self._applier.sessions.reading.named_forms.changed_before_record():
+            if key_of(*name.rsplit(".", 1)) in self._defaults.filled:
+                cause = f"the default of {name} changed before Ionian recorded defaults"
+                risk = "values that are older than that field may differ between the nodes"
+                logger.warning("node %d: %s, so %s; compare them", self._node.id, cause, risk)
+
+    def _record_defaults(self) -> None:
+        unrecorded = self._defaults.unrecorded()
+        self._has_unrecorded = bool(unrecorded)
+        if not unrecorded:
+            return
+        if not self._readers.can_record():
+            if self._defaults.is_waiting:
+                self._defaults.assume()
+            return
+        entry = entries.with_defaults(_first_part(unrecorded))
+        proposal = (self._node.current_term, entry)
+        if proposal != self._proposed and self._propose(entry):
+            self._proposed = proposal
+
+    async def _read_snapshot(self) -> None:
+        lookahead = self._applier.lookahead
+        if lookahead.unread:
+            snapshot = lookahead.unread[0]
+            lookahead.pass_snapshot(snapshot, await in_thread(snapshot.read_baseline))
+        self._is_reading = False
+
+    async def _check_entries(self, last: int) -> None:
+        """The node cannot apply them yet, but it can find out whether it could read them."""
+        log = self._node.log
+        index = self._applier.applied_index + 1
+        while (index := max(index, log.first_index())) <= last:
+            run = log.entries(index, last, _CHECKED_BYTES)
+            unapplied = map(without_members, run.commands)
+            await in_thread(partial(self._applier.sessions.check, index, unapplied))
+            index = run.last_index + 1
+        self._checked_index = last
+        self._is_reading = False
+
+
+def _first_part(defaults: Encoded) -> Encoded:
+    """As many as fit into one entry."""
+    part = {}
+    room = MAX_DEFAULT
+    for key, data in defaults.items():
+        if room > 0:
+            part[key] = data
+            room -= len(key) + len(data)
+    return part

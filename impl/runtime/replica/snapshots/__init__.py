@@ -1,0 +1,1 @@
+"""Takes, sends and restores snapshots and backups."""

@@ -1,0 +1,83 @@
+"""What the judge of `impl/liveness_oracle` is asked during faults of disks, processes and bandwidth.
+
+No `Outage` describes such faults, so the caller names the nodes that are well.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Sequence
+from random import Random
+
+from ionian.impl.liveness_oracle.oracle import Judge
+from ionian.impl.runtime.testing.virtual.liveness_adapter import Replicas
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.network import FAST
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.process import World
+
+BOUND = 20.0
+"""Seconds for an operation on fast links. The election timeout is 1 s."""
+_BURST = 6
+_BURST_SECONDS = 5.0
+
+
+class Service:
+    """The demands under the present faults. Each may raise Stuck.
+
+    On slow links, the bound grows with the `ballast` of a snapshot.
+    """
+
+    def __init__(
+        self, world: World, nodes: Nodes, load: Load, random: Random, ballast: int
+    ) -> None:
+        self._world, self._load, self._random = world, load, random
+        rate = world.network.rate
+        self._size = 0 if rate == FAST else int(rate * random.uniform(1.5, 3))
+        """Of a command that fills a slow link for longer than an election timeout."""
+        self._slack = 0 if rate == FAST else 3 * (self._size + ballast) / rate
+        self._bound = BOUND + self._slack
+        self._subject = Replicas(world, nodes, load, self._bound)
+        self._judge = Judge(self._subject)
+
+    async def demand_answers(self, nodes: Sequence[Node]) -> None:
+        """A write and a read at each of the nodes, a write by a new client, and a large write."""
+
+        async def serve(node: Node) -> None:
+            await self._judge.demand_commands(at=node.id)
+            await self._judge.demand_read(node.id)
+
+        by_client = self._load.demand_by_client(self._bound)
+        await _all([*map(serve, nodes), self.demand_end("the write of a new client", by_client)])
+        if self._size:
+            node = self._random.choice(nodes)
+            large = self._load.demand(node, write=True, seconds=self._bound, size=self._size)
+            await self.demand_end(f"a write of {self._size} bytes at n{node.id}", large)
+
+    async def demand_writes(self, node: Node, count: int) -> None:
+        """So many writes that arrive together."""
+        await self._judge.demand_commands(count, at=node.id)
+
+    async def demand_burst(self, nodes: Sequence[Node]) -> None:
+        """Some writes in a row are quick, as they are if the leader lasts."""
+        node = self._random.choice(nodes)
+        allowed = _BURST_SECONDS + self._slack + 6 * _BURST * self._world.network.delay
+        end = self._world.loop.now + allowed
+        for _ in range(_BURST):
+            await self._judge.demand_commands(at=node.id)
+        if self._world.loop.now > end:
+            raise self._judge.stuck(f"{_BURST} writes at node {node.id} took over {allowed:.0f} s")
+
+    async def demand_end(self, what: str, call: Awaitable[str]) -> None:
+        """A call succeeds. Its result says what went wrong, if anything did."""
+        task = self._subject.start(call)
+        await self._judge.until(lambda _: "" if task.done() else f"{what} has not ended")
+        if task.result():
+            raise self._judge.stuck(f"{what} has failed: {task.result()}")
+
+
+async def _all(calls: Sequence[Awaitable[None]]) -> None:
+    """Wait for all, and only then raise the first error."""
+    for outcome in await asyncio.gather(*calls, return_exceptions=True):
+        if outcome is not None:
+            raise outcome

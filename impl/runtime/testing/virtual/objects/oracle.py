@@ -1,0 +1,60 @@
+"""Judges what the users of locks and queues see.
+
+The shop itself finds late commands, and `Nodes` finds a healthy node that stops.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+
+from ionian.impl.runtime.errors import NotApplied
+from ionian.impl.runtime.objects.access import Home
+from ionian.impl.runtime.objects.handles import Lock, Queue
+from ionian.impl.runtime.testing.virtual.process import World
+
+NAME = "work"
+"""That of the workers' lock, and of their queue."""
+_MOST_COMMANDS = 4
+"""For one item: to put it, to stand in line, to take it and to end the claim."""
+
+
+class Judge:
+    """Claims last `seconds`."""
+
+    def __init__(self, world: World, seconds: float) -> None:
+        self.seconds = seconds
+        self.promised: set[int] = set()
+        """The items that were acknowledged."""
+        self.done: set[int] = set()
+        self._world = world
+        self._holders: list[str] = []
+
+    @contextmanager
+    def holding(self, what: str) -> Iterator[None]:
+        """Around the block of a claim."""
+        if what in self._holders:
+            self._world.find(f"{what} has two holders")
+        self._holders.append(what)
+        try:
+            yield
+        finally:
+            self._holders.remove(what)
+
+    def count(self, commands: int, items: int, waiters: int) -> None:
+        """So many commands have served so many items."""
+        if commands > _MOST_COMMANDS * items:
+            self._world.find(f"{items} items cost {commands} commands, with {waiters} waiters")
+
+    async def close(self, home: Home, patience: float) -> None:
+        """All workers have ended. Those that could not withdraw need `patience` seconds."""
+        try:
+            await Lock(home, NAME).acquire(timeout=patience)
+        except NotApplied:
+            self._world.find("the lock is claimed, but has no holder")
+        with suppress(NotApplied):
+            while self.promised - self.done:
+                async with Queue(home, NAME, int).take(timeout=patience) as item:
+                    self.done.add(item)
+        for item in sorted(self.promised - self.done):
+            self._world.find(f"item {item} is lost, or is claimed but has no holder")

@@ -1,0 +1,41 @@
+"""An episode in which all but a quorum stays broken. The judge of progress is its client."""
+
+from __future__ import annotations
+
+from random import Random
+
+from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage
+from ionian.impl.liveness_oracle.membership_changes import Operator
+from ionian.impl.liveness_oracle.oracle import Judge
+from ionian.impl.runtime.testing.virtual.liveness_adapter import Replicas
+from ionian.impl.runtime.testing.virtual.load import Load
+from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
+from ionian.impl.runtime.testing.virtual.process import World
+
+_BOUND = 30.0
+"""Seconds for each operation."""
+_CHANGES_IN_A_ROW = 2
+
+
+async def demand_progress(
+    world: World, nodes: Nodes, spare: Node, load: Load, random: Random
+) -> None:
+    """Play the episode. Raises Stuck. Afterwards all is repaired, and the members may differ."""
+    await nodes.start(spare)
+    subject = Replicas(world, nodes, load, _BOUND, [spare])
+    judge = Judge(subject)
+    operator = Operator(judge, random)
+    try:
+        leader = (await judge.demand_leader()).node
+        await judge.impose(draw_outage(random, subject.nodes, leader, subject.is_quorum))
+        await judge.demand_first_service()
+        await judge.demand_lasting_leader()
+        await judge.demand_service()
+        for _ in range(_CHANGES_IN_A_ROW):
+            await operator.demand_any_change()
+        await judge.impose(Outage())
+        members = await operator.demand_end()
+        await operator.demand_notice_of_removal()
+    finally:
+        await subject.end()
+    nodes.members = [subject.by_id[n] for n in members.nodes]

@@ -1,0 +1,168 @@
+"""`ionian latency`: how long writes and reads take on a simulated cluster.
+
+It also measures for how long no write succeeds after the leader crashes.
+"""
+
+from __future__ import annotations
+
+from decimal import Decimal, InvalidOperation
+from pathlib import Path
+from typing import Any
+
+import click
+from rich.text import Text
+
+from ionian.cli.shared.files import output_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.former.options import disk_option
+from ionian.impl.latency import plot
+from ionian.impl.latency.errors import LatencyError
+from ionian.impl.latency.methods import ANSWER, METHODS
+from ionian.impl.latency.study import Settings, check, run_study, to_json
+from ionian.impl.latency.topology import find_topology, microseconds, shipped
+from ionian.model_check.shared.inputs.file import read_text
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.report.implementations.latency import print_answer, print_heading, print_study
+from ionian.report.shared.printing import console
+from ionian.spec.language import IonianError
+
+
+def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
+    """Callback of an option in milliseconds."""
+    if value is None:
+        return None
+    try:
+        return microseconds(Decimal(value))
+    except (InvalidOperation, ValueError) as error:
+        reason = (
+            f"`{value}` is not a number of milliseconds"
+            if isinstance(error, InvalidOperation)
+            else str(error)
+        )
+        raise click.BadParameter(reason, ctx, param) from None
+
+
+@click.command(cls=GroupedCommand)
+@click.option(
+    "--topology",
+    "reference",
+    default="three-zones",
+    show_default=True,
+    metavar="FILE",
+    help=f"{', '.join(shipped())}, or a TOML file.",
+)
+@click.option(
+    "--nodes",
+    "--servers",
+    "sizes",
+    type=int,
+    multiple=True,
+    default=(3,),
+    show_default=True,
+    metavar="N",
+    help="Cluster size (may be repeated).",
+)
+@disk_option
+@click.option(
+    "--fsync",
+    callback=_microseconds,
+    default="1",
+    show_default=True,
+    metavar="MS",
+    help="Milliseconds of a synchronous disk write.",
+)
+@click.option(
+    "--election-timeout",
+    callback=_microseconds,
+    metavar="MS",
+    help="Wait this long for a leader; default 1000, more for slow networks or disks.",
+)
+@click.option(
+    "--jitter/--no-jitter",
+    default=True,
+    help="Vary message times as the topology says, or not at all.",
+)
+@click.option(
+    "--operations",
+    type=click.IntRange(1, 1_000_000),
+    default=300,
+    show_default=True,
+    metavar="N",
+    help="Operations timed for each figure.",
+)
+@click.option(
+    "--crashes",
+    type=click.IntRange(1, 1_000_000),
+    default=30,
+    show_default=True,
+    metavar="N",
+    help="Leader crashes timed.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(min=0),
+    default=1,
+    show_default=True,
+    metavar="N",
+    help="The same seed gives the same figures.",
+)
+@click.option("--stats", is_flag=True, help="Also show all figures as tables.")
+@output_option("--json", "json_file", help_text="Write all figures.")
+@output_option("--plot", "picture", help_text="Draw all figures: .svg or .png.")
+def latency(
+    *,
+    reference: str,
+    sizes: tuple[int, ...],
+    jitter: bool,
+    stats: bool,
+    json_file: Path | None,
+    picture: Path | None,
+    **asked: Any,
+) -> int:
+    """Simulate how long writes and reads take across regions.
+
+    Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and
+    times how long no write succeeds.
+
+    The round trips are assumed, and nodes need no processing time. docs/how-to/simulate-a-cluster.md has
+    the method.
+    """
+    settings, out, studies = Settings(**asked), console(), []
+    methods = METHODS if stats or json_file or picture else ANSWER
+    status = 0
+    try:
+        if picture is not None:
+            plot.check(picture)
+        is_file = reference == "-" or Path(reference).exists()
+        topology = find_topology(reference, read_text) if is_file else find_topology(reference)
+        topology = topology if jitter else topology.without_jitter()
+        for size in sizes:
+            check(topology, size, settings)
+        for size in sizes:
+            try:
+                with live_line(console(stderr=True), f"timing a cluster of {size} nodes"):
+                    studies.append(run_study(topology, size, settings, methods))
+            except KeyboardInterrupt:
+                click.echo(f"interrupted: {size} nodes not timed", err=True)
+                status = EXIT_STATUS["inconclusive"]
+                break
+            if len(studies) > 1:
+                out.print()
+            print_answer(out, studies[-1], settings)
+        out.print(
+            Text(
+                "All figures: --stats. Your network: --topology (docs/how-to/simulate-a-cluster.md)."
+            )
+        )
+        if stats:
+            out.print()
+            print_heading(out, topology, settings)
+            for found in studies:
+                print_study(out, found)
+        if picture is not None and studies:
+            plot.draw(studies, topology.name, picture)
+    except LatencyError as error:
+        raise IonianError(str(error)) from None
+    write_json(json_file, to_json(topology, settings, studies))
+    return status

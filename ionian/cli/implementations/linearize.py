@@ -1,0 +1,143 @@
+"""`ionian linearize FILE...`: are recorded histories of client operations linearizable?"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+from rich.console import Console
+
+from ionian.cli import USAGE_ERROR
+from ionian.cli.shared.files import output_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.former.options import NewerOption
+from ionian.model_check.histories import FORMATS, MODELS, Result, read_history
+from ionian.model_check.histories.checker import INTERRUPTED, decide_history, located
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
+from ionian.report.implementations.histories import (
+    is_about_first_value,
+    print_coverage,
+    print_location,
+    print_result,
+    print_verdict,
+)
+from ionian.report.shared.printing import console, put
+
+_BLINK = 0.3
+"""The verdict waits so many seconds for its explanation, which reads better before it."""
+_LEAST_FOR_LOCATING = 2.0
+"""Without --max-time, the explanation gets as long as the verdict took, and at least this."""
+
+
+@click.command(cls=GroupedCommand)
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
+@click.option(
+    "--model",
+    "model_name",
+    type=click.Choice(list(MODELS)),
+    required=True,
+    help="register: read, write and cas. kv: get, put and append.",
+)
+@click.option(
+    "--format",
+    "format_name",
+    type=click.Choice(list(FORMATS)),
+    help="The files' format (default: the contents tell; docs/how-to/check-linearizability.md).",
+)
+@click.option(
+    "--first-values",
+    type=click.Choice(["unknown", "empty"]),
+    help=(
+        "What keys held before the history: any value, or no data. Default: "
+        "unknown for the format ionian, empty for the formats of tests."
+    ),
+)
+@click.option(
+    "--key",
+    "key_field",
+    metavar="FIELD",
+    help="The field that tells the objects apart, if it is not `key`; `none` for one object.",
+)
+@click.option(
+    "--max-time",
+    "--timeout",
+    "timeout",
+    cls=NewerOption,
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="SECONDS",
+    help="The time for each file, with the explanation. A search that it ends is undecided.",
+)
+@output_option("--json", "json_file", help_text="Write the verdicts.")
+def linearize(
+    *,
+    files: tuple[Path, ...],
+    model_name: str,
+    format_name: str | None,
+    first_values: str | None,
+    key_field: str | None,
+    timeout: float | None,
+    json_file: Path | None,
+) -> int:
+    """Check recorded client histories for linearizability.
+
+    A history lists the operations of clients: when each started and ended, and what it returned. It
+    is linearizable if the clients could have seen the same with a single copy of the data. If not,
+    the first response that does not fit is shown. Files may be compressed (.gz), and `-` is
+    standard input. An invalid file is reported and skipped.
+
+    \b
+    ionian run raft --history history.ndjson
+    ionian linearize history.ndjson --model register --format ionian
+
+    Exit status: 0 all files are linearizable, 1 one is not, 2 usage error or invalid file, 3
+    undecided.
+    """  # noqa: D301  # \b is for click
+    model, out, err = MODELS[model_name], console(), console(stderr=True)
+    existing_data = None if first_values is None else first_values == "unknown"
+    results: list[Result] = []
+    statuses = set()
+    for path in files:
+        try:
+            with live_line(err, f"checking {path}"):
+                history = read_history(path, format_name, model, key_field=key_field)
+                if results and results[-1].stopped == INTERRUPTED:
+                    result = Result(history, model, "undecided", 0.0, stopped=INTERRUPTED)
+                else:
+                    result = decide_history(history, model, timeout, existing_data=existing_data)
+        except InputError as fault:
+            click.echo(f"error: {fault}", err=True)
+            statuses.add(USAGE_ERROR)
+            continue
+        result = _report(out, result, timeout, is_alone=len(files) == 1)
+        began_empty = history.format != "ionian" if existing_data is None else not existing_data
+        if result.violation is not None and began_empty and is_about_first_value(result.violation):
+            put(
+                out,
+                "next: if the key had a value before the history began, add --first-values unknown",
+                0,
+            )
+        results.append(result)
+        statuses.add(EXIT_STATUS[result.verdict])
+    if statuses == {0} and len(files) > 1:
+        print_coverage(out, results)
+    write_json(json_file, [result.to_json() for result in results])
+    return worst_status(statuses)
+
+
+def _report(out: Console, result: Result, timeout: float | None, *, is_alone: bool) -> Result:
+    """Locate a violation, and print the report. A slow explanation does not delay the verdict."""
+    limit = timeout or result.seconds + max(result.seconds, _LEAST_FOR_LOCATING)
+    quick = located(result, min(limit, result.seconds + _BLINK))
+    is_final = quick.stopped == INTERRUPTED or quick.seconds >= limit
+    if result.refutation is None or quick.violation is not None or is_final:
+        print_result(out, quick, with_coverage=is_alone)
+        return quick
+    print_verdict(out, result)
+    with live_line(console(stderr=True), "locating the violation"):
+        result = located(quick, limit)
+    print_location(out, result)
+    return result

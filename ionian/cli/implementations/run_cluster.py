@@ -1,0 +1,472 @@
+"""`ionian run PROTOCOL`: simulate clusters under faults.
+
+The command checks that the histories of their clients are linearizable.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import click
+from click.core import ParameterSource
+from rich.text import Text
+
+from ionian.cli.implementations.run_real import run_real
+from ionian.cli.shared.files import output_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.conformance.oracles.describe import describe_fault
+from ionian.impl.raft import TraceLines
+from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
+from ionian.impl.runtime.testing import real_run
+from ionian.impl.runtime.testing.virtual import run as virtual_run
+from ionian.impl.simulation.cluster import PROTOCOLS, SimulatedCluster
+from ionian.impl.simulation.faults import Fault
+from ionian.impl.simulation.history import to_text
+from ionian.impl.simulation.latency import MILLISECOND, SECOND
+from ionian.impl.simulation.nemesis import (
+    KINDS,
+    draw_changes,
+    draw_cluster,
+    draw_faults,
+    draw_outage,
+    draw_strandings,
+    with_leases,
+)
+from ionian.impl.simulation.simulation import Simulation
+from ionian.impl.simulation.workload import Workload
+from ionian.model_check.histories import MODELS, History, Operation, Result, check_history
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import counted, number
+from ionian.report.implementations.simulated_runs import PATIENCE, Run, print_runs
+from ionian.report.shared.printing import console
+from ionian.spec.language import IonianError
+
+_MORE = 10
+"""The next command suggests this many times the number of runs."""
+_MEMBERS = "members"
+_KINDS = (*KINDS, _MEMBERS)
+_SPARES = 2
+"""A run that changes the members has this many more nodes."""
+
+
+def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
+    """Callback of `--faults`."""
+    kinds = real_run.KINDS if ctx.params.get("real") is True else _KINDS
+    if ctx.params.get("virtual") is True:
+        kinds = virtual_run.KINDS
+    names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
+    for name in names:
+        if name not in kinds and name in virtual_run.KINDS and kinds is _KINDS:
+            raise click.BadParameter(f"the fault `{name}` needs --virtual", ctx, param)
+        if name not in kinds:
+            raise click.BadParameter(
+                f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}",
+                ctx,
+                param,
+            )
+    return names
+
+
+@click.command("run", cls=GroupedCommand)
+@click.argument("protocol", type=click.Choice(list(PROTOCOLS)), metavar="PROTOCOL")
+@click.option(
+    "--nodes",
+    "--servers",
+    "nodes",
+    type=click.IntRange(1, 99),
+    default=3,
+    show_default=True,
+    metavar="N",
+    help="Number of nodes in the cluster.",
+)
+@click.option(
+    "--seed",
+    type=int,
+    default=0,
+    show_default=True,
+    metavar="K",
+    help="Seed of the first run. The same seed gives the same run.",
+)
+@click.option(
+    "--runs",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    metavar="N",
+    help="Number of runs, each with the next seed.",
+)
+@click.option(
+    "--seconds",
+    type=click.IntRange(min=1),
+    default=10,
+    show_default=True,
+    metavar="N",
+    help="Simulated time of each run.",
+)
+@click.option(
+    "--faults",
+    callback=_kinds,
+    default="all",
+    show_default=True,
+    metavar="KIND,...",
+    help=f"all, none, or some of {', '.join(_KINDS)}.",
+)
+@click.option(
+    "--leases/--no-leases",
+    default=None,
+    help="Read by leases, with wrong clocks (not paxos). By default, every third seed does.",
+)
+@click.option(
+    "--drift",
+    type=click.IntRange(0, 99),
+    metavar="PERCENT",
+    help="For raft: read by leases, and let clocks drift this far, even beyond the nodes' bound.",
+)
+@click.option(
+    "--clock-error",
+    type=click.IntRange(0, 3_000),
+    metavar="MS",
+    help="For multi-paxos: read by leases, with clocks this far off, even beyond the nodes' bound.",
+)
+@click.option(
+    "--model",
+    type=click.Choice(list(MODELS)),
+    default="register",
+    show_default=True,
+    help="What clients use: a register or a key-value store.",
+)
+@click.option(
+    "--clients",
+    type=click.IntRange(1, 10_000),
+    default=5,
+    show_default=True,
+    metavar="N",
+    help="Number of clients.",
+)
+@click.option(
+    "--real",
+    is_flag=True,
+    is_eager=True,
+    help=(
+        "Run real processes on loopback, in real time (raft only). Its faults: "
+        f"{', '.join(real_run.KINDS)}."
+    ),
+)
+@click.option(
+    "--virtual",
+    is_flag=True,
+    is_eager=True,
+    help="Run whole replicas on a simulated network and disk (raft only). "
+    f"Its faults: {', '.join(virtual_run.KINDS)}.",
+)
+@click.option(
+    "--kills",
+    type=click.IntRange(min=1),
+    metavar="N",
+    help="With --real: go on until each run has killed this many processes.",
+)
+@click.option(
+    "--full",
+    is_flag=True,
+    help="For a run that fails, also show the cluster's settings and all faults.",
+)
+@output_option(
+    "--history",
+    "history_file",
+    help_text="Write the history of the last run, for `ionian linearize`.",
+)
+@output_option(
+    "--trace",
+    "trace_file",
+    help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).",
+)
+@output_option("--json", "json_file", help_text="Write the verdicts.")
+def run_cluster(
+    *,
+    protocol: str,
+    model: str,
+    seed: int,
+    runs: int,
+    full: bool,
+    history_file: Path | None,
+    trace_file: Path | None,
+    json_file: Path | None,
+    **asked: Any,
+) -> int:
+    """Run the code in a simulated cluster, under faults.
+
+    PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write
+    while nodes crash, messages get lost, disks are slow, clocks drift and Raft's members change.
+    Then two things are checked. Could the clients have seen the same with a single copy of the
+    data? And does the cluster serve them when the faults have ended, also while a minority of the
+    nodes stays down?
+
+    \b
+    ionian run raft --runs 100                    stops at the first failure
+    ionian run raft --seed 7 --trace run.ndjson   writes what the nodes did
+    ionian run raft --real                        kills real processes
+    ionian run raft --virtual --runs 100          simulates whole replicas
+
+    Exit status: 0 all histories are linearizable; 1 one is not, a node failed, or clients were not
+    served; 2 usage error; 3 interrupted, or no client got a response.
+    """  # noqa: D301  # \b is for click
+    kills = asked.pop("kills", None) or 0
+    _check_clock_error(protocol, asked["leases"], asked.get("clock_error"))
+    if asked.pop("virtual", False):
+        simulated = _virtual_plan(protocol, seed, model)
+        return run_real(simulated, runs, history_file, trace_file, json_file)
+    if asked.pop("real", False):
+        plan = real_run.Plan(
+            seed, asked["nodes"], asked["seconds"], kills, asked["faults"], model, asked["clients"]
+        )
+        _check_real_options(
+            protocol,
+            plan,
+            {"--leases": asked["leases"], "--drift": asked["drift"] is not None, "--full": full},
+        )
+        return run_real(plan, runs, history_file, trace_file, json_file)
+    _check_simulated_options(protocol, model, kills, trace_file)
+    _check_raft_options(protocol, asked["faults"], asked["leases"], asked["drift"])
+    done: list[Run] = []
+    traced: list[str] = []
+    with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
+        for of_run in range(seed, seed + runs):
+            traced.clear()
+            last = _run(
+                of_run, traced if trace_file else None, protocol=protocol, model=model, **asked
+            )
+            done.append(last)
+            progress(f"run {number(len(done))} of {number(runs)}")
+            if last.status:
+                break
+    if history_file is not None:
+        faults = [(f, describe_fault(f)) for f in last.faults if f.at <= last.simulation.now]
+        write_file(history_file, to_text(last.simulation.history, faults))
+    if trace_file is not None:
+        write_file(trace_file, "".join(f"{line}\n" for line in traced))
+    write_json(json_file, [run.to_json() for run in done])
+    print_runs(console(), done, full, _next_command(done, history_file, trace_file))
+    return done[-1].status
+
+
+def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
+    context = click.get_current_context()
+    asked = context.params
+    if protocol != "raft":
+        raise click.UsageError(f"--virtual: {protocol} has no runtime; only raft does", context)
+    for name in ("real", "kills", "seconds", "leases", "drift", "full"):
+        if context.get_parameter_source(name) is not ParameterSource.DEFAULT:
+            raise click.UsageError(f"--{name} does not go with --virtual; leave one out", context)
+    if asked["nodes"] > virtual_run.MOST_NODES:
+        raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MOST_NODES}", context)
+    return virtual_run.Plan(seed, asked["nodes"], asked["faults"], model, asked["clients"])
+
+
+def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str, bool]) -> None:
+    context = click.get_current_context()
+    if protocol != "raft":
+        raise click.UsageError(f"--real: {protocol} has no runtime; only raft does", context)
+    for option in filter(simulated.get, simulated):
+        raise click.UsageError(f"{option} is for simulated runs; leave it or --real out", context)
+    if plan.nodes >= real_run.MOST_NODES:
+        raise click.UsageError(f"--nodes: --real runs at most {real_run.MOST_NODES - 1}", context)
+    if plan.kills and not {"crash", "outage"} & set(plan.faults):
+        raise click.UsageError("--kills needs crash or outage among --faults", context)
+    if not HAS_FOLDERS:
+        raise IonianError(f"--real: {NO_FOLDERS}, or write --virtual")
+
+
+def _check_simulated_options(
+    protocol: str, model: str, kills: int, trace_file: Path | None
+) -> None:
+    if kills:
+        raise click.UsageError(
+            "--kills counts real processes; add --real", click.get_current_context()
+        )
+    if protocol == "paxos" and model != "register":
+        raise click.UsageError(
+            f"--model {model}: paxos decides a single value; leave --model out",
+            click.get_current_context(),
+        )
+    if trace_file is not None and protocol != "raft":
+        raise click.UsageError(
+            f"--trace: {protocol} writes no traces; only raft does", click.get_current_context()
+        )
+
+
+def _check_clock_error(protocol: str, leases: bool | None, clock_error: int | None) -> None:
+    if clock_error is None:
+        return
+    context = click.get_current_context()
+    if protocol != "multi-paxos":
+        raise click.UsageError("--clock-error is for multi-paxos; raft has --drift", context)
+    if leases is False:
+        raise click.UsageError(
+            "--clock-error: only leases read clocks; leave --no-leases out", context
+        )
+
+
+def _check_raft_options(
+    protocol: str, faults: tuple[str, ...], leases: bool | None, drift: int | None
+) -> None:
+    context = click.get_current_context()
+    if drift is not None and leases is False:
+        raise click.UsageError("--drift: only leases read clocks; leave --no-leases out", context)
+    if protocol == "raft":
+        return
+    if protocol == "multi-paxos" and drift is not None:
+        raise click.UsageError("--drift is for raft; multi-paxos has --clock-error", context)
+    if protocol == "paxos" and (leases or drift is not None):
+        option = "--leases" if leases else "--drift"
+        raise click.UsageError(
+            f"{option}: {protocol} has no leases; use raft or multi-paxos", context
+        )
+    if _MEMBERS in faults and faults != _KINDS:
+        raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
+
+
+def _with_features(
+    cluster: SimulatedCluster,
+    seed: int,
+    faults: tuple[str, ...],
+    leases: bool | None,
+    drift: int | None,
+    clock_error: int | None,
+) -> SimulatedCluster:
+    """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
+    if cluster.protocol == "raft" and _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
+        cluster = replace(cluster, spares=_SPARES)
+    if drift is not None:
+        return replace(with_leases(seed, cluster), drift=drift / 100)
+    if clock_error is not None:
+        return replace(with_leases(seed, cluster), clock_error=clock_error * MILLISECOND)
+    if leases or (leases is None and seed % 3 == 0):
+        return with_leases(seed, cluster)
+    return cluster
+
+
+def _draw_schedule(
+    seed: int, cluster: SimulatedCluster, seconds: int, faults: tuple[str, ...]
+) -> list[Fault]:
+    """The faults and the changes of members of a seed, in the order of their times."""
+    schedule = list(
+        draw_faults(
+            seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]
+        )
+    )
+    if cluster.spares:
+        schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
+    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
+        schedule += draw_strandings(seed, seconds * SECOND)
+    schedule.sort(key=lambda fault: fault.at)
+    return schedule
+
+
+def _run(
+    seed: int,
+    traced: list[str] | None,
+    *,
+    protocol: str,
+    nodes: int,
+    seconds: int,
+    faults: tuple[str, ...],
+    model: str,
+    clients: int,
+    leases: bool | None,
+    drift: int | None,
+    clock_error: int | None = None,
+) -> Run:
+    """Simulate the run of a seed, and check the clients' history.
+
+    After the seed's faults end, the cluster gets time to serve its clients.
+    """
+    cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
+    if protocol != "paxos":
+        cluster = _with_features(cluster, seed, faults, leases, drift, clock_error)
+    workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
+    schedule = _draw_schedule(seed, cluster, seconds, faults)
+    tracer = None if traced is None else TraceLines(traced.append, cluster.ids)
+    simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
+    try:
+        simulation.run(end)
+        changed = simulation.completes_change(PATIENCE * SECOND)
+        overloaded = not changed and simulation.outruns_a_voter()
+        end = simulation.now
+        if changed and "crash" in faults:
+            for outage in draw_outage(
+                seed, simulation.operator.goal.voters, end, end - 1 + 2 * PATIENCE * SECOND
+            ):
+                schedule.append(outage)
+                simulation.inject(outage)
+        served = simulation.serves_clients(PATIENCE * SECOND)
+        simulation.settle(workload.patience)
+        if overloaded:
+            changed = simulation.completes_change(PATIENCE * SECOND)
+    except Exception as error:  # any exception of the implementation under test is a finding
+        return Run(simulation, schedule, error=error)
+    except KeyboardInterrupt:
+        return Run(
+            simulation,
+            schedule,
+            Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"),
+        )
+    result = check_history(_history(simulation), MODELS[model])
+    if served and changed:
+        return Run(simulation, schedule, result)
+    return Run(
+        simulation, schedule, result, unserved_from=end, change_completed=changed or not served
+    )
+
+
+def _history(simulation: Simulation) -> History:
+    """The history in the form in which `ionian linearize` reads it from a file."""
+    operations = [
+        Operation(
+            str(o.client),
+            o.operation,
+            o.key,
+            o.arguments,
+            o.outcome,
+            o.result,
+            o.invoked_event,
+            o.returned_event,
+            line,
+        )
+        for line, o in enumerate(simulation.history, 1)
+    ]
+    return History(
+        f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, "
+        f"seed {simulation.seed}",
+        operations,
+    )
+
+
+def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Path | None) -> str:
+    """The next useful command, with the options that repeat the present run."""
+    context, last = click.get_current_context(), done[-1].simulation.seed
+    again = ["ionian run", done[-1].simulation.cluster.protocol]
+    for option in ("nodes", "seconds", "faults", "model", "clients", "drift", "clock_error"):
+        if context.get_parameter_source(option) is ParameterSource.COMMANDLINE:
+            value = context.params[option]
+            again += [
+                f"--{option.replace('_', '-')}",
+                (",".join(value) or "none") if option == "faults" else str(value),
+            ]
+    if context.params["leases"] is not None:
+        again.append("--leases" if context.params["leases"] else "--no-leases")
+    if done[-1].status == 1:
+        return f"{' '.join(again)} --seed {last} --full (the run again, with all faults)"
+    if done[-1].status:
+        return (
+            f"{' '.join(again)} --seed {last} --runs {context.params['runs'] - len(done) + 1} (the "
+            "rest)"
+        )
+    if trace_file is not None:
+        return f"ionian trace validate {trace_file} (checks its nodes)"
+    if history_file is not None:
+        return f"ionian linearize {history_file} --model {context.params['model']} --format ionian"
+    return f"{' '.join(again)} --seed {last + 1} --runs {_MORE * len(done)}"

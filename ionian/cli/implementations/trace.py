@@ -1,0 +1,122 @@
+"""`ionian trace validate FILE...`: did an implementation follow the rules of Raft?"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from ionian.cli import USAGE_ERROR
+from ionian.cli.shared.command_kinds import UsualCommand
+from ionian.cli.shared.files import output_option, write_json
+from ionian.model_check.shared.inputs.file import InputFile
+from ionian.model_check.shared.inputs.input_lines import InputError
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
+from ionian.model_check.traces.ionian.merge import merge as merged
+from ionian.model_check.traces.validate import FORMATS, check_trace
+from ionian.report.counterexamples.page import write_recording
+from ionian.report.implementations.recording import SHOWN_STEPS
+from ionian.report.implementations.traces import print_not_covered, print_trace_result, recording_of
+from ionian.report.shared.printing import console
+
+
+@click.group(cls=UsualCommand)
+def trace() -> None:
+    """Check traces of your own Raft against the spec."""
+
+
+@trace.command()
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
+@click.option(
+    "--format",
+    "format_name",
+    type=click.Choice(list(FORMATS)),
+    help="The format of the files (default: the contents tell).",
+)
+@click.option(
+    "--continue",
+    "goes_on",
+    is_flag=True,
+    help="Go on after an invalid line, and list all invalid lines by kind.",
+)
+@output_option(
+    "--html",
+    "html_file",
+    help_text="Write the last steps before the verdict as a page for a browser (one FILE).",
+)
+@output_option("--json", "json_file", help_text="Write the verdicts.")
+def validate(
+    *,
+    files: tuple[Path, ...],
+    format_name: str | None,
+    goes_on: bool,
+    html_file: Path | None,
+    json_file: Path | None,
+) -> int:
+    """Check whether each FILE shows a valid run of Raft. `-` is standard input.
+
+    For an invalid trace, the report shows the first invalid line, what the node did wrong, and the
+    rule of Raft that it broke. Files may be compressed (.gz). docs/how-to/validate-traces.md describes the format.
+
+    \b
+    Exit status:
+      0  all traces are valid
+      1  some trace is invalid
+      2  some file is not a trace; it is reported and skipped
+      3  undecided: the search limit was reached, or the check was interrupted
+    """  # noqa: D301  # \b keeps the lines apart
+    if html_file is not None and len(files) > 1:
+        raise click.UsageError(f"--html shows one trace, got {len(files)} files")
+    out = console()
+    results = []
+    statuses = set()
+    for path in files:
+        try:
+            with live_line(console(stderr=True), f"checking {path}"):
+                result = check_trace(path, format_name, SHOWN_STEPS if html_file else 0, goes_on)
+        except InputError as fault:
+            click.echo(f"error: {fault}", err=True)
+            statuses.add(USAGE_ERROR)
+            continue
+        except KeyboardInterrupt:
+            click.echo(f"interrupted: {path} and the files after it are not checked", err=True)
+            statuses.add(EXIT_STATUS["undecided"])
+            break
+        print_trace_result(out, result)
+        if html_file is not None:
+            write_file(html_file, write_recording(recording_of(result)))
+        results.append(result)
+        statuses.add(EXIT_STATUS[result.verdict])
+    if statuses == {0}:
+        print_not_covered(out)
+    write_json(json_file, [result.to_json() for result in results])
+    return worst_status(statuses)
+
+
+@trace.command()
+@click.argument(
+    "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
+)
+def merge(*, files: tuple[Path, ...]) -> int:
+    """Merge the FILEs of several nodes into one trace, and print it.
+
+    Lines of a FILE keep their order, and a message is received after it was sent, so no clock is
+    needed. If the log of a node was split, name its FILEs in their order.
+
+    \b
+    ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -
+    """  # noqa: D301  # \b keeps the example on its line
+    for line in merged(files, _say_what_is_left_out):
+        click.echo(line)
+    return 0
+
+
+def _say_what_is_left_out(file: InputFile) -> None:
+    if file.skipped:
+        click.echo(f"{file.path}: skipped {file.skipped}", err=True)
+    if file.cut_off:
+        click.echo(f"{file.path}: line {file.cut_off} is cut off and was left out", err=True)

@@ -1,0 +1,86 @@
+"""`ionian bmc SPEC`: look for a violation within a number of steps, with Z3."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+import click
+
+from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.output import Output, output_options
+from ionian.cli.shared.search_options import property_option, start_of, start_options
+from ionian.former.options import NewerOption
+from ionian.model_check.bounded.bmc import bmc as run_bmc
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import words_of_start
+from ionian.report.model_checking.bounded import print_bmc
+from ionian.report.shared.printing import console
+from ionian.spec.language import Protocol
+
+
+@click.command(cls=SpecCommand)
+@click.option(
+    "--max-depth",
+    "--depth",
+    "depth",
+    cls=NewerOption,
+    type=click.IntRange(min=0),
+    required=True,
+    help="Number of steps to search.",
+)
+@click.option(
+    "--constraint",
+    "constraints",
+    multiple=True,
+    metavar="NAME",
+    help="Continue only from states that satisfy this constraint.",
+)
+@property_option
+@start_options
+@click.option(
+    "--max-time",
+    "--timeout",
+    "timeout",
+    cls=NewerOption,
+    type=click.FloatRange(min=0, min_open=True),
+    default=None,
+    metavar="SECONDS",
+    help="Stop after this time.",
+)
+@output_options
+def bmc(
+    *,
+    protocol: Protocol,
+    depth: int,
+    constraints: tuple[str, ...],
+    properties: tuple[str, ...],
+    from_file: str | None,
+    at: int | None,
+    timeout: float | None,
+    output: Output,
+) -> int:
+    """Check only the first steps of each run, with a solver.
+
+    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the
+    first violation has the fewest steps. Longer behaviours are not checked.
+
+    Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 stopped early.
+    """
+    start = start_of(protocol, from_file, at)
+    with live_line(console(stderr=True), "writing the formula") as show:
+
+        def progress(depth: int, _: float) -> None:
+            show(f"no violation within {depth} steps")
+
+        result = run_bmc(
+            protocol,
+            depth,
+            constraints=constraints,
+            properties=properties or None,
+            start=start,
+            timeout=timeout,
+            progress=progress,
+        )
+    if from_file is not None:
+        result.bounds = replace(result.bounds, start=words_of_start(start, from_file))
+    return output.finish(protocol, result, print_bmc)

@@ -1,0 +1,231 @@
+"""`ionian break SPEC`: remove each safety rule in turn and show what goes wrong."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from pathlib import Path
+
+import click
+from rich.text import Text
+
+from ionian.cli.shared.broken_lemmas import dominoes_option, show_dominoes
+from ionian.cli.shared.files import html_option, output_option, write_counterexample, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.cli.shared.output import after_counterexample, full_option, stats_option
+from ionian.cli.shared.protocols import rebuild
+from ionian.cli.shared.search_options import boxes_option, cover_of, engine_option, workers_option
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.rule_removal.experiments import (
+    Experiment,
+    RemovalResult,
+    experiments_for,
+    run_experiment,
+    with_covering,
+)
+from ionian.model_check.rule_removal.removals import Removals
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.shared.words.wording import counted, duration, summary_of
+from ionian.report.counterexamples.counterexample import print_end
+from ionian.report.model_checking.check import kept, print_result
+from ionian.report.model_checking.search_progress import live_progress
+from ionian.report.shared.printing import console, print_next, print_origin, put
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.values import rule_id
+
+
+@click.command("break", cls=GroupedCommand)
+@click.argument("spec")
+@click.option(
+    "--rule",
+    "rules",
+    multiple=True,
+    metavar="RULE",
+    help="Remove only this rule, and show the run that it prevents.",
+)
+@click.option(
+    "--cover/--no-cover",
+    default=None,
+    help="Search with covering: it needs no constraints, but a run may be longer.",
+)
+@boxes_option
+@full_option
+@dominoes_option
+@stats_option
+@engine_option
+@workers_option
+@html_option
+@output_option("--json", "json_file", help_text="Write all results, counterexamples included.")
+def break_rules(
+    *,
+    spec: str,
+    rules: tuple[str, ...],
+    cover: bool | None,
+    boxes: bool | None,
+    full: bool,
+    dominoes: bool | None,
+    stats: bool,
+    engine: str,
+    workers: int,
+    html_file: Path | None,
+    json_file: Path | None,
+) -> int:
+    """Remove each rule in turn, and show what goes wrong.
+
+    Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to
+    show what the rule prevents. Exit status: 0 if each removal violates a property, 1 if one does
+    not or if SPEC is violated with all its rules, 3 if a search was stopped.
+    """
+    if html_file is not None and len(rules) != 1:
+        raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
+    if dominoes and not rules:
+        raise click.UsageError("--dominoes follows the run of a rule; choose one with --rule RULE")
+    protocol = find_protocol(spec)
+    chosen = _chosen(protocol, rules)
+    cover = cover_of(cover, boxes)
+    chosen = [_reduced(protocol, experiment, cover, boxes) for experiment in chosen]
+    report.follows = len(chosen) == 1
+    removals = Removals(protocol, chosen)
+    with suppress(KeyboardInterrupt):  # between two searches
+        for experiment in chosen:
+            # For a list of rules, the violation of one search is not the verdict.
+            with live_progress(console(stderr=True), with_verdict=bool(rules)) as progress:
+                removal = run_experiment(protocol, experiment, workers, progress, engine)
+                removals.add(removal, workers, engine, progress)
+            if removals.violated is not None:
+                break
+            if rules:
+                print_result(console(), removal.result, full=full, stats=stats)
+                show_dominoes(removal.result.trace, dominoes)
+                print_next(console(), after_counterexample(html_file))
+            else:
+                _print(spec, removal, stats, engine, cover)
+            if removals.is_interrupted:
+                break
+    violated = removals.violated
+    if removals.found:
+        _write_page(html_file, removals.found[0].result if violated is None else violated)
+    write_json(json_file, {"spec": spec, **removals.to_json()})
+    if violated is not None:
+        _print_violated(violated, full)
+    elif rules:
+        _print_caveats(removals)
+    else:
+        _sum_up(removals)
+    return EXIT_STATUS[removals.verdict]
+
+
+def _reduced(
+    protocol: type[Protocol], experiment: Experiment, cover: bool | None, boxes: bool | None
+) -> Experiment:
+    """An experiment with the reductions that the options ask for."""
+    experiment = replace(experiment, boxes=boxes is not False)
+    return experiment if cover is None else with_covering(protocol, experiment, cover)
+
+
+def _write_page(html_file: Path | None, result: Result) -> None:
+    origin = result.origin if result.trace is None else result.trace.origin
+    write_counterexample(None, html_file, rebuild(origin), result.trace)
+
+
+def _chosen(protocol: type[Protocol], rules: tuple[str, ...]) -> list[Experiment]:
+    """The experiments for some rules, or for all."""
+    experiments = experiments_for(protocol)
+    wanted, known = {rule_id(r) for r in rules}, [rule_id(e.rule) for e in experiments]
+    for rule in rules:
+        if rule_id(rule) not in known:
+            raise SpecError(
+                f"{protocol.ir.name} has no rule `{rule}` to remove; "
+                f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
+            )
+    return [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
+
+
+def _print_violated(result: Result, full: bool) -> None:
+    """Print the run in which the spec goes wrong although it has all its rules."""
+    out = console()
+    print_origin(out, result.origin)
+    found = f"{result.property}, with all rules in force; correct the spec before you remove a rule"
+    print_end(out, result, f"the spec as it is violates {found}", full=full)
+
+
+def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: bool | None) -> None:
+    """Print the violation that removing a rule leads to, and the command that shows the run."""
+    out, result = console(), removal.result
+    if result.verdict == "violated":
+        what = Text(
+            f"breaks {result.property} in {counted(removal.length, 'step')}", style="not bold"
+        )
+    else:
+        what = Text(
+            "breaks nothing"
+            if result.verdict == "holds"
+            else f"not known: {result.stopped or result.objection}",
+            style="bold red",
+        )
+    out.print(Text(f"{removal.rule}: ", style="bold") + what)
+    same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
+    same_cover += "" if removal.experiment.boxes else " --no-boxes"
+    same_engine = "" if engine == "native" else f" --engine {engine}"
+    put(
+        out,
+        f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}{same_cover}",
+        2,
+        style="dim",
+    )
+    if stats:
+        scope = ", ".join(f"{n}={s}" for n, s in removal.experiment.scope.sizes.items())
+        bounds = (
+            f"; only through states that satisfy {', '.join(removal.experiment.constraints)}"
+            if removal.experiment.constraints
+            else ""
+        )
+        bounds += (
+            f"; only the actions {', '.join(removal.experiment.actions)}"
+            if removal.experiment.actions
+            else ""
+        )
+        put(
+            out,
+            f"{scope}, {kept(result)}, {duration(removal.seconds)}{bounds}",
+            2,
+            style="dim",
+        )
+
+
+def _sum_up(removals: Removals) -> None:
+    """Print how many rules are necessary."""
+    out, found, chosen = console(), removals.found, removals.chosen
+    necessary = sum(b.result.verdict == "violated" for b in found)
+    out.print()
+    for name, meaning in dict.fromkeys(
+        (b.result.property, summary_of(b.result.explanation.doc))
+        for b in found
+        if b.result.explanation
+    ):
+        if meaning:
+            put(out, f"{name}: {meaning}", 0, style="dim")
+    if removals:
+        which = f"Each of these {necessary} rules" if necessary > 1 else "This rule"
+        put(out, f"{which} is necessary: removing it violates a property.", 0, style="bold green")
+    else:
+        put(
+            out,
+            f"{necessary} of {counted(len(chosen), 'rule')} shown to be necessary",
+            0,
+            style="bold",
+        )
+    _print_caveats(removals)
+
+
+def _print_caveats(removals: Removals) -> None:
+    for caveat in removals.caveats:
+        put(
+            console(),
+            str(caveat),
+            0,
+            style="bold red" if caveat.effect == "not_green" else "yellow",
+        )

@@ -1,0 +1,211 @@
+"""`ionian check SPEC`: explore a protocol exhaustively at a scope."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+import click
+
+from ionian.cli.model_checking.check_liveness import CheckCommand, progress_option
+from ionian.cli.model_checking.thorough import refuse_beside_thorough, showing_removed_rules
+from ionian.cli.shared.long_search import going_on, long_search_options, save_of
+from ionian.cli.shared.output import Output, output_options
+from ionian.cli.shared.search_options import (
+    property_option,
+    search_options,
+    settings_of,
+    start_of,
+    start_options,
+)
+from ionian.former.options import search_option
+from ionian.model_check.checking.check import check as run_check
+from ionian.model_check.checking.thorough import climb
+from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.prove.on_demand import prover
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.verdicts.verdict import words_of_start
+from ionian.proofs import SHIPPED
+from ionian.report.model_checking.check import print_result
+from ionian.report.model_checking.search_progress import expectation, live_progress
+from ionian.report.model_checking.thorough import print_climb, print_rung
+from ionian.report.shared.printing import console
+from ionian.spec.language import Protocol
+
+_TO_ESTIMATE = 20.0
+
+
+@click.command(cls=CheckCommand)
+@click.option(
+    "--watch",
+    is_flag=True,
+    expose_value=False,
+    help="Check again whenever the spec is saved, until Ctrl-C.",
+)
+@click.option(
+    "--thorough",
+    is_flag=True,
+    help="Explore the spec's ladder of scopes, which tests each of its rules. "
+    "Limits such as --max-time hold for each scope.",
+)
+@progress_option
+@search_options
+@click.option(
+    "--diagrams/--no-diagrams",
+    default=None,
+    help="Keep sets of states as decision diagrams, if the spec allows it (default: for a large "
+    "search without reductions).",
+)
+@search_option
+@click.option(
+    "--constraint",
+    "constraints",
+    multiple=True,
+    metavar="NAME",
+    help="Expand only states that satisfy a constraint of the spec.",
+)
+@property_option
+@click.option(
+    "--no-deadlock",
+    is_flag=True,
+    help="Let the protocol end in any state: do not check for deadlocks.",
+)
+@click.option(
+    "--unfair",
+    multiple=True,
+    metavar="ACTION",
+    help="For liveness: do not assume that this action happens in the end.",
+)
+@click.option(
+    "--no-walks",
+    is_flag=True,
+    help="Give a long search all the time. By default, random walks get a growing share of it, "
+    "to find deep violations.",
+)
+@start_options
+@long_search_options
+@click.option(
+    "--estimate",
+    is_flag=True,
+    help="Explore for 20 s, and say how long the whole search would take.",
+)
+@output_options
+@click.option(
+    "--print-code", is_flag=True, help="Print the generated code of the native engine, and stop."
+)
+def check(
+    *,
+    protocol: Protocol,
+    properties: tuple[str, ...],
+    from_file: str | None,
+    at: int | None,
+    estimate: bool,
+    print_code: bool,
+    output: Output,
+    **asked: Any,
+) -> int:
+    """Check every reachable state of a small cluster.
+
+    SPEC is a shipped spec (see `ionian list`) or path/to/file.py:ClassName. The size of the cluster
+    is its scope: `ionian check paxos --acceptors 3 --ballots 2 --values 2`. `ionian check SPEC
+    --help` lists the scope's options. If you give --without and no scope, the spec's ladder chooses
+    a scope that can show the rule.
+
+    Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
+    """
+    if DEADLOCK in properties and asked["eager"] is None and not (asked["cover"] or asked["boxes"]):
+        asked["eager"] = False  # a default must not stand in the way of what was asked
+    settings = settings_of(protocol, _beside_diagrams(asked, estimate))
+    if thorough := settings.pop("thorough"):
+        refuse_beside_thorough()
+    protocol = showing_removed_rules(
+        protocol, is_reduced=_has_default_reductions(protocol, settings)
+    )
+    if print_code:
+        _print_code(protocol, settings)
+        return 0
+    settings["deadlock"] = not settings.pop("no_deadlock")
+    start = start_of(protocol, from_file, at)
+    saved = save_of(settings.pop("save"), settings.pop("resume"))
+    settings["times_preparation"] = not estimate
+    settings["walks"] = not settings.pop("no_walks") and not estimate
+    if estimate and settings["max_time"] is None:
+        settings["max_time"] = _TO_ESTIMATE
+
+    def search(sized: Protocol) -> Result:
+        with live_progress(console(stderr=True)) as progress:
+            return run_check(
+                sized,
+                properties=properties or None,
+                start=start,
+                save=saved,
+                progress=progress,
+                prover=prover,
+                **settings,
+            )
+
+    if thorough:
+        found = climb(protocol, search, partial(print_rung, console()))
+        last = _prove(found.origin.spec) if found else ""
+        return output.finish(found.origin.protocol or protocol, found, print_climb, last)
+    result = search(protocol)
+    if from_file is not None:
+        bounds = replace(result.bounds, start=words_of_start(start, from_file))
+        result = replace(result, bounds=bounds)
+    return output.finish(protocol, result, print_result, _next(protocol, result, saved))
+
+
+def _print_code(protocol: Protocol, settings: Mapping[str, bool]) -> None:
+    from ionian.model_check.explore.search.program_source import source  # noqa: PLC0415  # only native runs need the compiler
+
+    chosen = ("symmetry", "eager", "cover", "boxes", "diagrams")
+    click.echo(source(protocol, *(settings[name] for name in chosen)))
+
+
+def _beside_diagrams(asked: dict[str, Any], estimate: bool) -> dict[str, Any]:
+    """--estimate and --no-boxes ask for a search over single states."""
+    if asked["diagrams"] is None and (estimate or asked["boxes"] is False):
+        return asked | {"diagrams": False}
+    return asked
+
+
+def _has_default_reductions(protocol: Protocol, settings: dict[str, Any]) -> bool:
+    """Whether a search has all reductions that the spec asks for. Covering belongs to `eager`."""
+    covers = settings["cover"] and settings["engine"] == "native"
+    covers = covers and (settings["boxes"] or settings["on"] is None)
+    return all(
+        covers if name == "eager" else settings.get(name, True)
+        for name in protocol.default_reductions
+    )
+
+
+def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
+    """The next useful command or option, if there is no counterexample."""
+    spec = result.origin.spec
+    if result.objection or (result.stopped_in_audit and not saved):
+        return ""
+    if result.verdict == "inconclusive" and saved:
+        return f"{expectation(result)}\n{going_on(saved)}"
+    if result.verdict == "inconclusive":
+        larger = (
+            "keep older states on disk: --save DIR"
+            if result.stopped.startswith("memory") and not (result.boxes or result.diagrams)
+            else f"sample long runs: ionian simulate {spec}"
+        )
+        return f"{expectation(result)}\nnext: choose a smaller scope, or {larger}"
+    without = result.origin.without
+    if result.untested_rules:
+        removed = "".join(f" --without {rule}" for rule in without)
+        return f"next: ionian check {shlex.quote(spec)} --thorough{removed}"
+    if without and spec in SHIPPED and Ladder.of(type(protocol)).showing(without) is None:
+        return f"next: ionian break {spec} --rule {without[0]}"
+    return _prove(spec)
+
+
+def _prove(spec: str) -> str:
+    return f"next: ionian prove {spec}, for clusters of any size" if spec in SHIPPED else ""

@@ -1,0 +1,82 @@
+"""`ionian check SPEC --progress`: test the theorems of progress in a small scope."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import click
+
+from ionian.cli.shared.files import json_option, write_json
+from ionian.cli.shared.output import full_option
+from ionian.cli.shared.search_options import property_option
+from ionian.cli.shared.watch import WatchableCommand
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.running.trace import spec_reference
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.report.shared.printing import console
+from ionian.shipped_proofs.liveness import SHIPPED, find_progress
+from ionian.spec.language import Protocol
+
+progress_option = click.option(
+    "--progress",
+    is_flag=True,
+    expose_value=False,
+    help="Test the theorems of `prove --progress` instead. This has options of its own.",
+)
+
+
+class CheckCommand(WatchableCommand):
+    """The command `check`. With `--progress`, another command runs in its place."""
+
+    def make_context(
+        self,
+        info_name: str | None,
+        args: list[str],
+        parent: click.Context | None = None,
+        **extra: Any,
+    ) -> click.Context:
+        """The theorems of a shipped spec stand in the class of their proof."""
+        # A spec's own sort or constant of this name comes with a number.
+        following = args[args.index("--progress") + 1 :] if "--progress" in args else None
+        if following is None or "".join(following[:1]).isdigit():
+            return super().make_context(info_name, args, parent, **extra)
+        reference, args = self._reference(click.Context(self), args), list(args)
+        if reference is not None and reference.replace("_", "-") in SHIPPED:
+            args[args.index(reference)] = spec_reference(find_progress(reference))
+        return _check_progress.make_context(info_name, args, parent, **extra)
+
+
+@click.command("check", cls=WatchableCommand)
+@progress_option
+@property_option
+@click.option(
+    "--max-states",
+    type=click.IntRange(min=1),
+    help="Only sample fair runs if the scope has more states (default: 10,000).",
+)
+@full_option
+@json_option
+def _check_progress(
+    *,
+    protocol: Protocol,
+    properties: tuple[str, ...],
+    max_states: int | None,
+    full: bool,
+    json_file: Path | None,
+) -> int:
+    """Test the theorems of progress in all fair runs of a small cluster.
+
+    This needs no stages and no lemmas, and does not check safety.
+
+    Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive.
+    """
+    from ionian.model_check.prove_liveness import checking  # noqa: PLC0415  # likewise
+    from ionian.report.proofs.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
+
+    with live_line(console(stderr=True), "exploring the scope") as show:
+        most = max_states or checking.MOST_STATES
+        result = checking.check_progress(protocol, properties, most, show)
+    write_json(json_file, result.to_json())
+    print_checked(console(), result, full)
+    return EXIT_STATUS[result.verdict]

@@ -1,0 +1,87 @@
+"""`ionian explore SPEC` and `ionian play raft`: a protocol in the browser, step by step."""
+
+from __future__ import annotations
+
+from typing import BinaryIO
+
+import click
+
+from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.extras import install_command
+from ionian.model_check.shared.process.progress import live_line
+from ionian.report.shared.printing import console
+from ionian.spec.language import IonianError, Protocol
+
+_PORT = 8270
+
+
+port_option = click.option(
+    "--port",
+    type=click.IntRange(1, 65535),
+    default=None,
+    help=f"Listen at this port (default: {_PORT}, or a free one).",
+)
+host_option = click.option(
+    "--host",
+    default="127.0.0.1",
+    show_default=True,
+    metavar="ADDRESS",
+    help="Listen here; 0.0.0.0 lets other machines in.",
+)
+
+
+@click.command(cls=SpecCommand)
+@click.option(
+    "--open",
+    "file",
+    type=click.File("rb"),
+    metavar="FILE",
+    help="Begin with a counterexample, a trace of an implementation, or a history.",
+)
+@host_option
+@port_option
+def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int | None) -> int:
+    """Explore a protocol in the browser, step by step.
+
+    You decide which node acts next and which message arrives. Each page says what is possible and
+    what is not, and why. A link is a state.
+    """
+    return _serve(protocol, host, port, "/", file)
+
+
+@click.command()
+@click.argument("spec", type=click.Choice(["raft"]))
+@host_option
+@port_option
+def play(*, spec: str, host: str, port: int | None) -> int:
+    """Learn Raft as a game: you are the network.
+
+    Ten short levels in the browser: elect a leader, then try to break the cluster.
+    """
+    protocol = find_protocol(spec)()
+    return _serve(protocol, host, port, f"/{protocol.ir.name}/play/1")
+
+
+def _serve(
+    protocol: Protocol, host: str, port: int | None, page: str, file: BinaryIO | None = None
+) -> int:
+    """Serve the pages until Ctrl-C, and print where they begin."""
+    try:
+        from ionian.explorer import files, server  # noqa: PLC0415  # an extra
+    except ModuleNotFoundError as error:
+        raise IonianError(
+            f"the explorer needs {error.name}: {install_command('explorer')}"
+        ) from None
+    site = server.Site(protocol)
+    if file is not None:
+        with live_line(console(stderr=True), f"opening {file.name}"):
+            page = site.open(file.name, file.read(files.LARGEST_FILE + 1))
+    listening = server.listen(host, (port,) if port else (_PORT, 0))
+    name = f"[{host}]" if ":" in host else host
+    click.echo(
+        f"{file.name if file else protocol.ir.name} is at "
+        f"http://{name}:{listening.getsockname()[1]}{page} (Ctrl-C ends it)"
+    )
+    server.serve(server.application(site, host), listening)
+    return 0

@@ -1,0 +1,70 @@
+"""`ionian export tla SPEC -o DIR`: a spec, at a scope, as a TLA+ module."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from ionian.cli.shared.command_kinds import SpecCommand, UsualCommand
+from ionian.model_check import tla
+from ionian.model_check.checking.refine import mapping_to
+from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process.files import check_writable, write_file
+from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.spec.language import IonianError, Protocol
+
+
+@click.group(cls=UsualCommand)
+def export() -> None:
+    """Write a spec in TLA+, for the model checker TLC."""
+
+
+@export.command("tla", cls=SpecCommand)
+@click.option(
+    "--symmetry/--no-symmetry",
+    default=False,
+    help="Let TLC count states that differ only by renaming nodes or values as one.",
+)
+@click.option(
+    "--refines", metavar="ABSTRACT", help="Let TLC also check that SPEC refines this spec."
+)
+@click.option(
+    "-o",
+    "--output",
+    type=click.Path(path_type=Path, file_okay=False),
+    required=True,
+    metavar="DIR",
+    help="Folder for the files.",
+)
+def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, output: Path) -> None:
+    """Write SPEC as a TLA+ module and a configuration for TLC.
+
+    Example: ionian export tla paxos -o out
+    """
+    mapping = None if refines is None else mapping_to(type(protocol), find_protocol(refines))
+    name = protocol.ir.name
+    with blaming_nesting(protocol.ir):
+        module, configuration = tla.export(protocol, symmetry, mapping)
+    texts = {f"{name}.tla": module, f"{name}.cfg": configuration}
+    if mapping is not None:
+        abstract, _ = abstraction(protocol, mapping.name)
+        if abstract.ir.name == name:
+            raise IonianError(
+                f"both specs are called {name}, and TLA+ needs two names; rename one of the classes"
+            )
+        texts[f"{abstract.ir.name}.tla"] = tla.abstract_module(abstract)
+    try:
+        output.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise IonianError(f"cannot create the folder {output}: {error.strerror}") from None
+    for file in texts:
+        check_writable(output / file)
+    for file, text in texts.items():
+        write_file(output / file, text)
+    click.echo(f"Wrote {', '.join(str(output / file) for file in texts)}")
+    click.echo(
+        f"To check {name} with TLC:\n"
+        f"  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
+    )

@@ -1,0 +1,118 @@
+"""`ionian induct SPEC`: test whether the invariants of a spec are inductive, with Z3."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Any
+
+import click
+
+from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.files import html_option, json_option, write_counterexample, write_json
+from ionian.cli.shared.output import stats_option
+from ionian.cli.shared.search_options import byte_size
+from ionian.former.options import NewerOption
+from ionian.model_check.bounded.induction import induct as run_induct
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.report.counterexamples.page import write_page
+from ionian.report.model_checking.bounded import print_induction
+from ionian.report.shared.printing import console
+from ionian.spec.language import Protocol
+
+
+@click.command(cls=SpecCommand)
+@click.option(
+    "--k",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    help="Number of consecutive states in which the invariants are assumed.",
+)
+@click.option(
+    "--property",
+    "properties",
+    multiple=True,
+    metavar="NAME",
+    help="Test only this property (may be repeated). All invariants are still assumed.",
+)
+@click.option(
+    "--slots",
+    type=click.IntRange(1, 1000),
+    default=4,
+    show_default=True,
+    help="Greatest number of members of a large set in the first state.",
+)
+@click.option(
+    "--max-time",
+    "--timeout",
+    "timeout",
+    cls=NewerOption,
+    type=click.FloatRange(min=0, min_open=True),
+    default=None,
+    metavar="SECONDS",
+    help="Stop after this time.",
+)
+@click.option(
+    "--max-memory",
+    callback=byte_size,
+    default="1GB",
+    show_default=True,
+    metavar="SIZE",
+    help="Memory of the search for the first state.",
+)
+@stats_option
+@html_option
+@json_option
+def induct(
+    *,
+    protocol: Protocol,
+    properties: tuple[str, ...],
+    stats: bool,
+    html_file: Path | None,
+    json_file: Path | None,
+    **settings: Any,
+) -> int:
+    """Test whether any step can break the invariants.
+
+    Invariants are inductive if every step from a state that satisfies all of them leads to another
+    such state. Then they hold in every reachable state of this scope.
+
+    If they are not, Z3 shows a step: a counterexample to induction. It is a violation only if its
+    first state is reachable, which `induct` tests.
+
+    Exit status: 0 inductive, 1 violated, 2 usage or spec error, 3 not inductive or stopped early.
+    """
+    report.follows = True
+    with live_line(console(stderr=True), "writing the formula") as show:
+        result = run_induct(
+            protocol,
+            properties=properties or None,
+            progress=lambda goal, word: show(f"{goal}: {word}"),
+            **settings,
+        )
+    write_json(json_file, result.to_json())
+    found = result.counterexample
+    if html_file is not None and found is not None:
+        trace = Trace(
+            Origin.of(protocol),
+            found.states[0],
+            tuple(zip(found.steps, found.states[1:], strict=False)),
+        )
+        reason: Json = {
+            "verdict": "NOT INDUCTIVE",
+            "name": found.goal,
+            "doc": "The first state may be unreachable.",
+            "values": [],
+        }
+        write_file(html_file, write_page(protocol, trace, reason=reason))
+    elif html_file is not None:
+        write_counterexample(
+            None, html_file, protocol, None if result.violation is None else result.violation.trace
+        )
+    print_induction(console(), result, stats)
+    return EXIT_STATUS[result.verdict]

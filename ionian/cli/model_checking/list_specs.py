@@ -1,0 +1,134 @@
+"""`ionian list`: the specs that come with Ionian, and the contents of one."""
+
+from __future__ import annotations
+
+import click
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
+from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
+from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.proofs import SHIPPED as PROVED
+from ionian.report.shared.printing import console, put
+from ionian.spec.language import Protocol, Scope
+from ionian.spec.language.errors import short_path
+from ionian.spec.language.types import closure
+
+_PROPERTIES = {
+    "invariant": "Invariants: true in every reachable state",
+    "action_property": "Action properties: true for every step",
+    "witness": "Witnesses: something that must be possible",
+    "eventually": "Liveness: what happens in the end",
+    "leads_to": "Liveness: what leads to what",
+    "infinitely_often": "Liveness: what happens again and again",
+    "eventually_always": "Liveness: what stays so in the end",
+    "may_end": "Where the protocol may end: no deadlock",
+    "constraint": "Constraints: bounds for a search, each used with --constraint NAME",
+}
+
+
+@click.command("list")
+@click.argument("spec", required=False)
+def list_specs(spec: str | None) -> None:
+    """List the specs, or show one in full.
+
+    Examples: ionian list, ionian list raft, ionian list path/to/my_protocol.py
+    """
+    out = console()
+    if spec is None:
+        _show_all(out)
+    else:
+        _show_one(out, spec, find_protocol(spec))
+
+
+def _show_all(out: Console) -> None:
+    """Print one line for each spec: its name, its purpose, and its default scope."""
+    for title, specs in GROUPS.items():
+        _heading(out, title)
+        for name, what in specs.items():
+            sizes = _sizes_in_use(find_protocol(name))
+            out.print(
+                Text(
+                    f"  {name:<15} {what:<26} "
+                    f"{' '.join(f'{sort}={size}' for sort, size in sizes.items())}"
+                ),
+                soft_wrap=True,
+            )
+    out.print()
+    put(out, "The last column is the default scope: the size of system that a check covers.", 0)
+    _next(out, {"ionian list raft": "show one spec in full", "ionian check raft": "check it"})
+
+
+def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:
+    """The default scope, without the sorts that only a switch brings into the states."""
+    whole, default = (closure(v.type for v in each.ir.variables) for each in (spec, spec()))
+    idle = [name for name, sort in spec.sort_names().items() if sort in {*whole} - {*default}]
+    sizes = (spec.default_scope or Scope()).sizes
+    return {name: size for name, size in sizes.items() if name not in idle}
+
+
+def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
+    """Print a whole spec, and the commands to try next.
+
+    Each step and property comes with its sentence, and the rules follow.
+    """
+    found = protocol.ir
+    _heading(out, f"{name}  ({short_path(found.place.file)}:{found.place.line})")
+    put(out, summary_of(found.doc), 2)
+    _section(
+        out, "Actions: the steps that the system can take", {a.name: a.doc for a in found.actions}
+    )
+    for kind, title in _PROPERTIES.items():
+        built_in = (
+            {TYPE_INVARIANT: "Every variable has a value of its type, within the scope."}
+            if kind == "invariant"
+            else {}
+        )
+        _section(out, title, {**built_in, **{p.name: p.doc for p in found.of_kind(kind)}})
+    switches = {f"{switch_option(name)} 1": doc for name, doc in found.switches}
+    _section(out, "Switches: parts that a search has only on request", switches)
+    _section(
+        out,
+        "Rules: to see what one prevents, remove it with --without RULE",
+        {rule: "" for _, rule in found.rules},
+    )
+    out.print()
+    sizes = (protocol.default_scope or Scope()).sizes
+    names = {**sizes, **protocol.scope_names()}
+    options = [f"{scope_option(name, protocol)} {sizes.get(name, 'N')}" for name in names]
+    put(out, f"Default scope: {' '.join(options)}", 0)
+    following = {f"ionian check {name}": "check it"}
+    if found.rules:
+        following[f"ionian break {name}"] = "see what each rule prevents"
+    for refinement in found.refinements:
+        following[f"ionian refine {name} {spec_reference(refinement.target)}"] = (
+            f"check that it refines {refinement.target.__name__}"
+        )
+    if name in PROVED:
+        following[f"ionian prove {name}"] = "prove it for clusters of any size"
+    _next(out, following)
+
+
+def _next(out: Console, commands: dict[str, str]) -> None:
+    """Print the next commands, one on each line."""
+    width = max(map(len, commands))
+    for position, (command, purpose) in enumerate(commands.items()):
+        out.print(
+            Text(f"{'' if position else 'Next:':<6}{command:<{width}}  {purpose}"), soft_wrap=True
+        )
+
+
+def _heading(out: Console, text: str) -> None:
+    out.print(Text(text, style="bold"), soft_wrap=True)
+
+
+def _section(out: Console, title: str, entries: dict[str, str]) -> None:
+    """Print a heading and a line for each entry. Prints nothing if there are no entries."""
+    if not entries:
+        return
+    out.print()
+    _heading(out, title)
+    for name, doc in entries.items():
+        put(out, f"{name}: {summary_of(doc)}" if doc else name, 2)

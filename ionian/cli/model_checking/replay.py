@@ -1,0 +1,87 @@
+"""`ionian replay FILE`: show a saved trace. CPython checks each step again."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+from rich.console import Console
+from rich.text import Text
+
+from ionian.cli.shared.broken_lemmas import dominoes_option, show_dominoes
+from ionian.cli.shared.files import html_option, write_counterexample
+from ionian.cli.shared.output import full_option
+from ionian.cli.shared.protocols import read_trace
+from ionian.model_check.explore.confirm.refinement import refused_images
+from ionian.model_check.shared.running.trace import Trace, first_wrong_step
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.shared.words.wording import counted
+from ionian.report.counterexamples.counterexample import (
+    print_explanation,
+    print_images,
+    print_trace,
+)
+from ionian.report.shared.printing import console, print_origin
+from ionian.spec.language import Protocol
+
+
+@click.command()
+@click.argument("file", type=click.Path())
+@full_option
+@dominoes_option
+@html_option
+def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None) -> int:
+    """Check a saved counterexample step by step, and show it.
+
+    FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
+    `ionian trace validate`.
+
+    Exit status: 0 the spec allows each step, and the end violates the property that the file names;
+    1 a step is not allowed, or the property is not violated; 2 usage error.
+    """
+    protocol, trace = read_trace(file)
+    wrong = first_wrong_step(protocol, trace)
+    out = console()
+    if wrong:
+        out.print(Text(f"{file}: {wrong}", style="bold red"), soft_wrap=True)
+        return 1
+    print_origin(out, trace.origin)
+    print_trace(out, trace, full=full)
+    out.print()
+    if trace.violates and not _shown(out, protocol, trace):
+        out.print(
+            Text(
+                f"{file}: each step is right, but the last state does not violate {trace.violates}",
+                style="bold red",
+            ),
+            soft_wrap=True,
+        )
+        return 1
+    show_dominoes(trace, dominoes)
+    write_counterexample(None, html_file, protocol, trace)
+    out.print(
+        Text(
+            f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, "
+            "each checked again",
+            style="green",
+        )
+    )
+    return 0
+
+
+def _shown(out: Console, protocol: Protocol, trace: Trace) -> bool:
+    """Print why the end of a trace violates its property or refinement mapping.
+
+    Returns False, and prints nothing, if it does not.
+    """
+    mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
+    if mapping is not None:
+        images = refused_images(protocol, mapping.name, trace)
+        if images:
+            print_images(out, mapping.target.__name__, trace, images)
+            out.print()
+        return bool(images)
+    if explanation := violation(protocol, trace.violates, trace):
+        print_explanation(out, explanation)
+        out.print()
+    return explanation is not None

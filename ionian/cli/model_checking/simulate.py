@@ -1,0 +1,86 @@
+"""`ionian simulate SPEC`: seeded random walks through a scope too large to explore."""
+
+from __future__ import annotations
+
+import click
+
+from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.output import Output, output_options
+from ionian.cli.shared.search_options import engine_option, property_option, workers_option
+from ionian.former.options import NewerOption
+from ionian.model_check.simulation.simulate import simulate as run_simulation
+from ionian.report.model_checking.check import print_simulation
+from ionian.report.model_checking.search_progress import live_progress
+from ionian.report.shared.printing import console
+from ionian.spec.language import Protocol
+
+
+@click.command(cls=SpecCommand)
+@engine_option
+@click.option(
+    "--seed",
+    type=int,
+    default=0,
+    show_default=True,
+    help="The same seed gives the same walks, on any number of cores.",
+)
+@click.option(
+    "--walks",
+    type=click.IntRange(min=1),
+    help="How many walks (default: 100, or as many as fit into --max-time).",
+)
+@click.option(
+    "--steps",
+    type=click.IntRange(min=1),
+    default=100,
+    show_default=True,
+    help="How long each walk is at most.",
+)
+@click.option(
+    "--uniform",
+    is_flag=True,
+    help="Give all possible actions the same probability, and do not prefer what is rare.",
+)
+@click.option(
+    "--max-time",
+    cls=NewerOption,
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="SECONDS",
+    help="Stop after this time, compiling included.",
+)
+@workers_option
+@property_option
+@output_options
+def simulate(
+    *,
+    protocol: Protocol,
+    engine: str,
+    seed: int,
+    walks: int | None,
+    steps: int,
+    uniform: bool,
+    max_time: float | None,
+    workers: int,
+    properties: tuple[str, ...],
+    output: Output,
+) -> int:
+    """Check random runs of a spec, also of large clusters.
+
+    Every property of SPEC is checked at every step. If no violation is found, there may still be
+    one in a run that was not tried. The walks prefer rare actions and rare values. The verdict
+    names the actions and witnesses that they did not reach.
+    """
+    with live_progress(console(stderr=True)) as progress:
+        result = run_simulation(
+            protocol,
+            engine=engine,
+            seed=seed,
+            walks=walks,
+            steps=steps,
+            uniform=uniform,
+            max_time=max_time,
+            workers=workers,
+            properties=properties or None,
+            progress=progress,
+        )
+    return output.finish(protocol, result, print_simulation)

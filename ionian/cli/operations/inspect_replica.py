@@ -1,0 +1,161 @@
+"""`ionian inspect`: the state of a replica's folder, or of a running node."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+import click
+import msgspec
+
+from ionian.cli.shared.files import json_option, write_json
+from ionian.former.options import NewerOption
+from ionian.impl.runtime.errors import REPLACE_IT, ReplicaError
+from ionian.impl.runtime.network.certificates import TLS
+from ionian.impl.runtime.network.discovery import visit
+from ionian.impl.runtime.network.endpoints import Endpoints, is_address
+from ionian.impl.runtime.replica.offline.inspecting import Contents, inspect_folder
+from ionian.impl.runtime.replica.status import Status
+from ionian.report.shared.printing import console, put
+from ionian.spec.language import IonianError
+
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+_SECONDS = 5.0
+_OF_SERVE = "raft"
+"""Where `ionian serve` keeps its replica within its data folder."""
+
+
+@click.command()
+@click.argument("target", metavar="FOLDER|ADDRESS")
+@click.option(
+    "--cert-file",
+    "--certificate",
+    "certificate",
+    cls=NewerOption,
+    type=_FILE,
+    help="For a node with TLS: a member's certificate.",
+)
+@click.option(
+    "--key-file", "--key", "key", cls=NewerOption, type=_FILE, help="The key of that certificate."
+)
+@click.option(
+    "--trusted-ca-file",
+    "--authority",
+    "authority",
+    cls=NewerOption,
+    type=_FILE,
+    help="The authority of the members.",
+)
+@click.option("--insecure", is_flag=True, help="Allow plain text beyond loopback.")
+@json_option
+def inspect(*, target: str, insecure: bool, json_file: Path | None, **files: Path | None) -> int:
+    """Show a replica's members, term, indexes and damage.
+
+    FOLDER is a replica's folder, or the data folder of `ionian serve`. Every byte is checked, and
+    nothing is changed or locked. ADDRESS is the HOST:PORT of a running node, as in `members`.
+
+    Exit status: 0 all is well; 1 the folder is damaged or diverged, or the node reports a problem;
+    2 usage error, or no answer.
+    """
+    path = Path(target)
+    try:
+        if path.is_dir():
+            contents = inspect_folder(path / _OF_SERVE if (path / _OF_SERVE).is_dir() else path)
+            lines = list(_of_folder(contents))
+            is_well = not contents.damage and contents.diverged_at is None
+            document = msgspec.to_builtins(contents)
+        elif is_address(target):
+            status = _ask(target, _tls(files), insecure)
+            lines, is_well = list(_of_node(status)), not _problem(status)
+            document = msgspec.to_builtins(status)
+        else:
+            raise IonianError(f"{target} is neither a folder nor an address like 127.0.0.1:7001")
+    except ReplicaError as error:
+        raise IonianError(str(error)) from None
+    write_json(json_file, document)
+    for line in lines:
+        put(console(), line, 0)
+    return 0 if is_well else 1
+
+
+def _tls(files: Mapping[str, Path | None]) -> TLS | None:
+    given = {name: file for name, file in files.items() if file is not None}
+    if given and len(given) < len(files):
+        raise IonianError("TLS needs all three of --cert-file, --key-file and --trusted-ca-file")
+    return TLS(**given) if given else None
+
+
+def _ask(address: str, tls: TLS | None, insecure: bool) -> Status:
+    try:
+        found = asyncio.run(visit(address, Endpoints(tls, insecure), _SECONDS))
+    except ValueError as error:
+        problem, has_fix, _ = str(error).partition("; pass tls=")
+        options = "--cert-file, --key-file and --trusted-ca-file"
+        fix = f"; pass {options}, or --insecure" if has_fix else ""
+        raise IonianError(problem + fix) from None
+    except ReplicaError as error:
+        fix = "name a running node as in `members`; if it uses TLS, pass a member's --cert-file"
+        raise IonianError(f"{error}; {fix}") from None
+    if found.status is None:
+        earlier = f"node {found.roster.node} at {address} runs an earlier release"
+        raise IonianError(f"{earlier}, which tells no status; inspect its folder")
+    try:
+        return msgspec.json.decode(found.status, type=Status)
+    except msgspec.DecodeError as error:
+        raise IonianError(f"{address} has sent an invalid status: {error}") from None
+
+
+def _of_folder(contents: Contents) -> Iterator[str]:
+    if (stored := contents.stored) is not None:
+        cluster = f" of the cluster {stored.cluster!r}" if stored.cluster else ""
+        vote = "no vote" if stored.voted_for is None else f"voted for node {stored.voted_for}"
+        yield f"node {stored.id}{cluster}: term {stored.term}, {vote}"
+        yield from _members(stored.members, stored.voters, {})
+        yield from _indexes(stored.snapshot_index, stored.last_index)
+    yield from (f"note: {note}" for note in contents.notes)
+    yield from (f"damage: {damage}" for damage in contents.damage or ["none"])
+    if contents.diverged_at is not None:
+        yield f"diverged: the node has differed from others at index {contents.diverged_at}"
+        yield "Start it while the others run, and with the same code as theirs."
+    if contents.damage:
+        yield f"The node cannot start. While a majority has its data, {REPLACE_IT}."
+
+
+def _of_node(status: Status) -> Iterator[str]:
+    leader = "no leader" if status.leader is None else f"node {status.leader} leads"
+    yield f"node {status.id}: {status.role}, term {status.term}, {leader}"
+    remarks = {node: f"answered {_ago(age)}" for node, age in status.answer_age.items()}
+    remarks |= {node: f"unreachable: {why}" for node, why in status.unreachable.items()}
+    yield from _members(status.members, status.voters, remarks | {status.id: "this node"})
+    yield from _indexes(status.snapshot_index, status.last_index)
+    yield f"committed up to {status.commit_index}, applied up to {status.applied_index}"
+    yield f"last sync: {_ago(status.sync_age)}; last snapshot: {_ago(status.snapshot_age)}"
+    yield f"problem: {_problem(status) or 'none'}"
+
+
+def _problem(status: Status) -> str:
+    if status.error:
+        return status.error
+    if status.leader is None:
+        return "the node knows no leader"
+    return "some members are unreachable" if status.unreachable else ""
+
+
+def _ago(seconds: float | None) -> str:
+    return "never since the start" if seconds is None else f"{seconds:.1f} s ago"
+
+
+def _members(
+    addresses: Mapping[int, str], voters: Sequence[int], remarks: Mapping[int, str]
+) -> Iterator[str]:
+    for node, address in sorted(addresses.items()):
+        role = "voter" if node in voters else "learner"
+        facts = [f"{role} {node}: {address or 'no address'}", remarks.get(node, "")]
+        yield ", ".join(filter(None, facts))
+
+
+def _indexes(snapshot_index: int, last_index: int) -> Iterator[str]:
+    yield f"snapshot: up to index {snapshot_index}" if snapshot_index else "snapshot: none"
+    is_empty = last_index <= snapshot_index
+    yield "log: no entries" if is_empty else f"log: indexes {snapshot_index + 1} to {last_index}"

@@ -1,0 +1,140 @@
+"""`ionian serve`: etcd's API on Ionian's Raft. The flags have etcd's names and variables."""
+
+from __future__ import annotations
+
+import logging
+import os
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any, TypeVar
+
+import click
+from click.core import ParameterSource
+
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
+from ionian.model_check.shared.process.extras import install_command
+from ionian.spec.language import IonianError
+
+F = TypeVar("F", bound=Callable[..., Any])
+
+_FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
+_FOLDER = click.Path(file_okay=False, path_type=Path)
+_EXTRA = (
+    "google",
+    "h11",
+    "hpack",
+    "ngh2",
+    "prometheus_client",
+    "sortedcontainers",
+    "starlette",
+    "uvloop",
+)
+
+
+def _flag(name: str, meaning: str, **details: Any) -> Callable[[F], F]:
+    """One of etcd's flags. `--data-dir` is also read from ETCD_DATA_DIR."""
+    variable = f"ETCD_{name.upper().replace('-', '_')}"
+    return click.option(f"--{name}", envvar=variable, help=meaning, **details)
+
+
+def _urls(name: str, meaning: str) -> Callable[[F], F]:
+    return _flag(name, meaning, metavar="URL" if "peer" in name else "URLS")
+
+
+def _file(name: str, meaning: str) -> Callable[[F], F]:
+    return _flag(name, meaning, type=_FILE)
+
+
+def _switch(name: str, meaning: str) -> Callable[[F], F]:
+    """Go's flags can also be written as `--name=true`."""
+    return _flag(name, meaning, type=bool, is_flag=False, flag_value=True, metavar="[=BOOL]")
+
+
+def _number(name: str, meaning: str, least: int, most: int) -> Callable[[F], F]:
+    return _flag(name, meaning, type=click.IntRange(least, most), metavar="N")
+
+
+def _overridden(context: click.Context) -> Iterator[str]:
+    """A warning for each variable whose flag is given, too."""
+    for option in context.command.params:
+        source = context.get_parameter_source(str(option.name))
+        if source is ParameterSource.COMMANDLINE and option.resolve_envvar_value(context):
+            yield f"{option.opts[0]} overrides the variable {option.envvar}, which has no effect"
+
+
+@click.command(cls=GroupedCommand)
+@click.option("--local", type=click.IntRange(1, 9), metavar="N", help="Run N members, to try them.")
+@_flag("name", "This member's name (default: default).", metavar="NAME")
+@_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
+@_urls("listen-client-urls", "For gRPC, JSON and monitoring (default: http://127.0.0.1:2379).")
+@_urls("advertise-client-urls", "The URLs announced to clients (default: the same).")
+@_urls(
+    "listen-client-http-urls",
+    "A second port, without gRPC (default: 2381 if the first is not set).",
+)
+@_urls("listen-metrics-urls", "For monitoring alone.")
+@_urls("listen-peer-urls", "For the other members.")
+@_urls("initial-advertise-peer-urls", "The URL announced to them (default: the same).")
+@_flag("initial-cluster", "All members at the first start.", metavar="NAME=URL,...")
+@_flag(
+    "initial-cluster-state", "Found a cluster, or join one.", type=click.Choice(["new", "existing"])
+)
+@_flag("initial-cluster-token", "Tells clusters apart.", metavar="TEXT")
+@_file("cert-file", "The certificate for https:// client URLs.")
+@_file("key-file", "The key of that certificate.")
+@_file("trusted-ca-file", "Serve only clients with a certificate from this authority.")
+@_switch("client-cert-auth", "Refuse to start without --trusted-ca-file.")
+@_file("peer-cert-file", "The certificate for https:// peer URLs.")
+@_file("peer-key-file", "The key of the peer certificate.")
+@_file("peer-trusted-ca-file", "The authority of the peers.")
+@_switch("peer-client-cert-auth", "Peers with TLS always check each other.")
+@click.option("--insecure", is_flag=True, help="Allow plain text beyond loopback.")
+@_number("election-timeout", "In milliseconds (default: 1000).", 10, 50_000)
+@_number("quota-backend-bytes", "For keys and history (default: 2 GiB).", 0, 2**40)
+@_number("max-request-bytes", "For one write (default: 1.5 MiB).", 1024, 4_000_000)
+@_number("max-txn-ops", "For one transaction (default: 128).", 1, 10_000)
+@_flag(
+    "auto-compaction-mode",
+    "Keep history by age (default), or by count.",
+    type=click.Choice(["periodic", "revision"]),
+)
+@_flag(
+    "auto-compaction-retention",
+    "Hours, a time like 30m, or revisions (default: 0, keep all).",
+    metavar="AMOUNT",
+)
+@click.option("--restore", type=_FILE, help="Found a cluster from `etcdctl snapshot save`.")
+@click.option("--record", type=_FOLDER, metavar="DIR", help="Write traces for `ionian trace`.")
+def serve(*, local: int | None, **options: Any) -> int:
+    """Serve etcd's API: locks, elections, configuration.
+
+    Without options, this is one durable member on 127.0.0.1:2379. It takes a part of etcd's flags,
+    and their variables, such as ETCD_NAME. See docs/how-to/serve-etcd-api.md.
+    """
+    if not HAS_FOLDERS:
+        raise IonianError(f"ionian serve cannot start: {NO_FOLDERS}")
+    try:
+        from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
+        from ionian.serve.start import flags, process, variables  # noqa: PLC0415  # an extra
+        from ionian.serve.start import local as several  # noqa: PLC0415  # an extra
+    except ModuleNotFoundError as error:
+        if str(error.name).partition(".")[0] not in _EXTRA:
+            raise
+        raise IonianError(f"ionian serve needs {error.name}: {install_command('serve')}") from None
+    given = flags.Flags(**{name: value for name, value in options.items() if value is not None})
+    context = click.get_current_context()
+    supported = [str(option.envvar) for option in context.command.params]
+    try:
+        for warning in (*variables.check(os.environ, supported), *_overridden(context)):
+            click.echo(f"warning: {warning}", err=True)
+        if local is not None:
+            several.run(several.configure_all(given, local), click.echo)
+            return 0
+        config = flags.configure(given)
+        ports = [f"gRPC at {url}" for url in config.client_urls]
+        ports += [f"HTTP at {url}" for url in (*config.http_urls, *config.metrics_urls)]
+        process.run(config, lambda: click.echo(f"ready: {', '.join(ports)}"), logging.INFO)
+    except StartError as error:
+        raise IonianError(str(error)) from None
+    return 0

@@ -1,0 +1,1 @@
+"""The commands that prove a spec or its code, and explain a proof."""

@@ -1,0 +1,279 @@
+"""`ionian prove SPEC`: prove a protocol for clusters of any size."""
+
+from __future__ import annotations
+
+import functools
+import os
+from collections import Counter
+from collections.abc import Callable, Mapping
+from itertools import pairwise
+from pathlib import Path
+from typing import Any
+
+import click
+
+from ionian.cli.proofs.suggest import suggest_lemmas
+from ionian.cli.proofs.why_answers import Explainer
+from ionian.cli.shared.broken_lemmas import show_dominoes
+from ionian.cli.shared.files import json_option, output_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.cli.shared.output import stats_option
+from ionian.cli.shared.search_options import byte_size
+from ionian.former.options import NewerOption, resume_option, smt_option
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.prover import Discharge, Limits
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.proofs import find_proof
+from ionian.report.proofs.proof import print_proof
+from ionian.report.shared.printing import console
+from ionian.shipped_proofs.named import prove_named
+
+_ALL_LEMMAS = "*"
+"""The value of `--why` if no name follows it."""
+
+
+class ProveCommand(GroupedCommand):
+    """The command for a spec.
+
+    With `impl` in place of the spec, `ionian prove impl` runs instead.
+    """
+
+    def make_context(
+        self,
+        info_name: str | None,
+        args: list[str],
+        parent: click.Context | None = None,
+        **extra: Any,
+    ) -> click.Context:
+        """Use the command `prove impl` if the first argument is `impl`."""
+        if any(pair in (("impl", "raft"), ("impl", "paxos")) for pair in pairwise(args[1:])):
+            raise click.UsageError("write `impl` first: `ionian prove impl NAME`, then the options")
+        if args[:1] != ["impl"]:
+            return super().make_context(info_name, args, parent, **extra)
+        from ionian.cli.proofs.prove_impl import prove_impl  # noqa: PLC0415  # another engine
+
+        return prove_impl.make_context(f"{info_name} impl", args[1:], parent, **extra)
+
+
+@click.command(cls=ProveCommand)
+@click.argument("spec")
+@click.option(
+    "--progress",
+    "of_progress",
+    is_flag=True,
+    help="Prove what happens in the end, instead of safety: for paxos, multi-paxos, raft or a "
+    "file. --lemma then names a theorem, and --why a stage.",
+)
+@click.option(
+    "--lemma",
+    "lemmas",
+    multiple=True,
+    metavar="NAME",
+    help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).",
+)
+@click.option(
+    "--why",
+    metavar="[NAME]",
+    is_flag=False,
+    flag_value=_ALL_LEMMAS,
+    help="Explain a name instead of proving, like `ionian why --full`. This also works with "
+    "--progress and --stats.",
+)
+@click.option(
+    "--action",
+    "actions",
+    multiple=True,
+    metavar="NAME",
+    help=(
+        "Check only the steps of this action (may be repeated). "
+        "`init` stands for the initial states, `implied` for what follows from the lemmas."
+    ),
+)
+@click.option(
+    "--without",
+    multiple=True,
+    metavar="NAME",
+    help="Remove a rule or a lemma (may be repeated), and show what is then left open.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(0, 2**31 - 1),
+    default=0,
+    show_default=True,
+    help="Random seed of the solver.",
+)
+@click.option(
+    "--timeout",
+    type=click.FloatRange(min=0, min_open=True),
+    default=Limits.timeout,
+    show_default=True,
+    help="Seconds for one query to the solver.",
+)
+@click.option(
+    "--workers",
+    "--jobs",
+    "jobs",
+    cls=NewerOption,
+    type=click.IntRange(min=1),
+    default=None,
+    help="Solver processes (default: one for each core).",
+)
+@click.option(
+    "--max-memory",
+    callback=byte_size,
+    metavar="SIZE",
+    help="Memory of all solvers together, e.g. 4GB.",
+)
+@stats_option
+@output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
+@click.option(
+    "--suggest",
+    "suggesting",
+    is_flag=True,
+    help="Search for the missing lemmas, print them, and prove the spec with them.",
+)
+@click.option(
+    "--candidates",
+    metavar="FILE",
+    help=(
+        "With --suggest: also try the lemmas of path/to/file.py:ClassName, "
+        "a class that extends SPEC's."
+    ),
+)
+@click.option(
+    "--max-time",
+    type=click.FloatRange(min=0, min_open=True),
+    metavar="SECONDS",
+    help="With --suggest: the time for the search and its last proof (default: 360).",
+)
+@json_option
+@resume_option
+@smt_option
+def prove(
+    *,
+    spec: str,
+    of_progress: bool,
+    lemmas: tuple[str, ...],
+    why: str | None,
+    actions: tuple[str, ...],
+    without: tuple[str, ...],
+    seed: int,
+    timeout: float,
+    jobs: int | None,
+    max_memory: int | None,
+    stats: bool,
+    graph_file: Path | None,
+    suggesting: bool,
+    candidates: str | None,
+    max_time: float | None,
+    json_file: Path | None,
+    smt_folder: Path | None,
+) -> int:
+    """Prove a spec for clusters of any size.
+
+    SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `durable-raft`, `any-raft`, `voting`,
+    or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
+    every lemma, and that every action preserves every lemma. Each such pair of an action and a
+    lemma is an obligation. A subclass of a shipped spec gets the lemmas of that spec's proof.
+
+    Where an obligation stays open, the report shows a step of a small cluster that breaks the
+    lemma. The state before that step may be unreachable, so an open obligation is not a violation.
+    Before PROVED, CPython searches small scopes for a violation.
+
+    To prove the code in impl/, see `ionian prove impl --help`.
+
+    Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only
+    for some actions (--action).
+    """
+    if candidates is not None and not suggesting:
+        raise click.UsageError("--candidates needs --suggest")
+    if max_time is not None and not suggesting:
+        raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
+    files = {"--graph": graph_file, "--smt": smt_folder}
+    parts = {"--lemma": lemmas, "--action": actions, "--without": without}
+    alone = Limits(timeout, seed, max_memory)
+    if of_progress:
+        others = {"--action": actions, **files, "--suggest": suggesting}
+        _refuse(others, "--progress proves whole theorems")
+    if why is not None:
+        others = {**parts, **files, "--suggest": suggesting}
+        _refuse(others, "--why explains one lemma of the whole proof")
+        return _explain(Explainer(spec, alone, stats, json_file), why, of_progress)
+    if suggesting:
+        reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
+        _refuse({**parts, **files, "--json": json_file}, reason)
+        return suggest_lemmas(spec, candidates, alone, max_time, stats)
+    workers = jobs or os.cpu_count() or 1
+    limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
+    if of_progress:
+        from ionian.cli.proofs.prove_liveness import prove_theorems  # noqa: PLC0415  # another engine
+
+        run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
+        return run(spec, theorems=lemmas, without=without, json_file=json_file)
+    proof = _prove_safety(spec, Selection(lemmas, actions), without, limits, workers)
+    write_json(json_file, proof.to_json())
+    if graph_file is not None or smt_folder is not None:
+        _write_files(proof, graph_file, smt_folder)
+    print_proof(console(), proof, stats)
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        show_dominoes(proof.cross_check.refutation.trace, None)
+    return EXIT_STATUS[proof.verdict]
+
+
+def _prove_safety(
+    spec: str, selection: Selection, without: tuple[str, ...], limits: Limits, jobs: int
+) -> Proof:
+    # The obligations of the lemmas that the proof has used may follow.
+    more_may_follow = bool(selection.lemmas) and not selection.actions
+    with live_line(console(stderr=True), "starting the solvers") as show:
+        return prove_named(
+            functools.partial(find_proof, spec),
+            selection=selection,
+            without=without,
+            limits=limits,
+            jobs=jobs,
+            progress=_counting(show, more_may_follow),
+        )
+
+
+def _explain(asked: Explainer, name: str, of_progress: bool) -> int:
+    if not of_progress:
+        return asked.list_names() if name == _ALL_LEMMAS else asked.explain(name)
+    from ionian.cli.proofs.prove_liveness import explain, list_stages  # noqa: PLC0415  # another engine
+
+    if name == _ALL_LEMMAS:
+        return list_stages(asked.spec, asked.json_file)
+    return explain(asked.spec, name, asked.limits, asked.json_file)
+
+
+def _refuse(options: Mapping[str, object], reason: str) -> None:
+    if given := [name for name, value in options.items() if value]:
+        raise click.UsageError(f"{reason}; leave out {' and '.join(given)}")
+
+
+def _counting(
+    show: Callable[[str], None], more_may_follow: bool
+) -> Callable[[Discharge, int], None]:
+    """A function that counts each outcome, and shows the totals."""
+    found = Counter[bool]()
+    more = "; more may follow" if more_may_follow else ""
+
+    def progress(outcome: Discharge, count: int) -> None:
+        if found.total() >= count and not more_may_follow:
+            found.clear()  # a second attempt, without some inherited lemmas
+        found[outcome.discharged] += 1
+        rest = f", {found[False]} open" if found[False] else more
+        show(f"{found[True]} of {count} obligations proved{rest}")
+
+    return progress
+
+
+def _write_files(proof: Proof, graph_file: Path | None, smt_folder: Path | None) -> None:
+    from ionian.former.proof_files import write_graph, write_queries  # noqa: PLC0415  # networkx takes long to import
+
+    if graph_file is not None:
+        write_graph(proof, graph_file)
+    if smt_folder is not None:
+        write_queries(proof, smt_folder)

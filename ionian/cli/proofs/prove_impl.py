@@ -1,0 +1,114 @@
+"""`ionian prove impl NAME`: prove that each call of an implementation follows its spec."""
+
+from __future__ import annotations
+
+import math
+import os
+from pathlib import Path
+
+import click
+
+from ionian.cli.shared.files import json_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
+from ionian.former.options import NewerOption
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
+from ionian.report.implementations.code_proof import (
+    CodeProofResult,
+    bars,
+    count_of,
+    print_code_proof,
+)
+from ionian.report.shared.printing import console
+
+_USUAL_JOBS = 3
+"""By default there are no more, because each takes about 300 MB."""
+_MOST_JOBS = 64
+
+
+class _Name(click.Choice[str]):
+    """The name of an implementation that has a proof."""
+
+    def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
+        """For the one that has none, the error says how to test it."""
+        if value.replace("_", "-") == "multi-paxos":
+            advice = "run `ionian refine impl multi-paxos`"
+            self.fail(f"multi-paxos has no proof of its code; {advice}", param, ctx)
+        return super().convert(value, param, ctx)
+
+
+@click.command("impl", cls=GroupedCommand)
+@click.argument("name", type=_Name(PROVABLE), metavar="NAME")
+@click.option(
+    "--nodes",
+    type=click.IntRange(SIZES[0], SIZES[-1]),
+    metavar="N",
+    help="Prove only this number of fixed members (default: any number).",
+)
+@click.option(
+    "--members",
+    is_flag=True,
+    help="Prove raft with membership changes among only --nodes ids (default: 3).",
+)
+@click.option(
+    "--workers",
+    "--jobs",
+    "jobs",
+    cls=NewerOption,
+    type=click.IntRange(1, _MOST_JOBS),
+    metavar="N",
+    help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",
+)
+@click.option("--fresh", is_flag=True, help="Ignore the cache, and prove everything again.")
+@click.option(
+    "--timeout",
+    type=click.FloatRange(0, 10**6, min_open=True),
+    default=Settings.timeout,
+    show_default=True,
+    metavar="SECONDS",
+    help="For one query to the solver.",
+)
+@click.option(
+    "--seed",
+    type=click.IntRange(min=0),
+    default=Settings.seed,
+    show_default=True,
+    metavar="K",
+    help="Chooses the paths that CPython replays.",
+)
+@click.option("--full", is_flag=True, help="Show all lemmas, unreached lines and doubts.")
+@json_option
+def prove_impl(
+    *,
+    name: str,
+    nodes: int | None,
+    members: bool,
+    jobs: int | None,
+    fresh: bool,
+    timeout: float,
+    seed: int,
+    full: bool,
+    json_file: Path | None,
+) -> int:
+    """Prove that an implementation follows its spec.
+
+    NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
+    any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
+    the invariant holds again. Code that no path reaches must belong to a named exclusion, except
+    with --nodes 1 or 2, and for raft with --nodes but without --members. A second run repeats only
+    what a change can reach. proofs/code/README.md has the argument.
+
+    Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
+    """
+    if math.isnan(timeout):  # no range excludes it
+        raise click.BadParameter("it must be a number above 0; got nan", param_hint="--timeout")
+    workers = jobs or min(os.cpu_count() or 1, _USUAL_JOBS)
+    settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
+    errors = console(stderr=True)
+    with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
+        proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress, members=members)
+    write_json(json_file, CodeProofResult(proof).to_json())
+    print_code_proof(console(), proof, full=full)
+    return EXIT_STATUS[proof.verdict]

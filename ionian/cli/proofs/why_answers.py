@@ -1,0 +1,174 @@
+"""The answers of `ionian why`: explains a property, a lemma, a rule, a definition or a run."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from rich.console import Console
+
+from ionian.cli.shared.files import write_json
+from ionian.model_check.explain_proofs.broken_lemmas import most_telling
+from ionian.model_check.explain_proofs.definitions import defined, defined_type
+from ionian.model_check.explain_proofs.property_summary import PropertyCard
+from ionian.model_check.prove.lemma_dependencies.needs import Needs
+from ionian.model_check.prove.lemma_dependencies.why import Why, why
+from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.solving.prover import Limits
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.proofs import SHIPPED, find_proof
+from ionian.report.counterexamples.broken_lemmas import print_dominoes
+from ionian.report.explanations.definition import print_definition, print_meanings
+from ionian.report.explanations.lemma import print_place_in_proof, print_why, print_why_briefly
+from ionian.report.explanations.lemma_list import lemmas_by_topic, print_lemmas, print_properties
+from ionian.report.explanations.property import (
+    print_paragraph,
+    print_property,
+    print_property_briefly,
+    print_story,
+)
+from ionian.report.explanations.rule import print_card, print_card_briefly
+from ionian.report.shared.printing import console, print_next_why
+from ionian.shipped_proofs.inherited import with_all_lemmas
+from ionian.shipped_proofs.properties import names_of, records_of
+from ionian.shipped_proofs.property_cards import property_cards
+from ionian.shipped_proofs.rules import runs
+from ionian.shipped_proofs.rules.card import card, dominoes_of, rule_names
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.values import rule_id
+
+
+@dataclass(frozen=True)
+class Explainer:
+    """Explains the names of one proof. Each method returns the exit status."""
+
+    spec: str
+    limits: Limits
+    stats: bool
+    json_file: Path | None
+    brief: bool = False
+    out: Console = field(default_factory=console)
+
+    @cached_property
+    def proof(self) -> type[Protocol]:
+        """The class, with inherited lemmas if they fit."""
+        return with_all_lemmas(find_proof(self.spec))
+
+    @property
+    def _is_shipped(self) -> bool:
+        return self.spec.replace("_", "-") in SHIPPED
+
+    def list_names(self) -> int:
+        """List what can be explained."""
+        proof = self.proof if self._is_shipped else provable_part(lambda: self.proof)
+        topics, rules = lemmas_by_topic(proof), rule_names(proof)
+        self._write({"topics": topics, "rules": rules})
+        print_names = print_properties if self.brief else print_lemmas
+        print_names(self.out, self.spec, topics, rules)
+        return 0
+
+    def explain(self, text: str) -> int:
+        """Explain what a name stands for. If it has several meanings, list them."""
+        meanings = names_of(self.proof).find(text)
+        if meanings[1:]:
+            self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
+            print_meanings(self.out, self.spec, text, meanings)
+            return 0
+        name = meanings[0].name
+        match meanings[0].kind:
+            case "property" if any(record.name == name for record in records_of(self.proof)):
+                return self._property(property_cards(self.proof)[name])
+            case "property" | "lemma":
+                return self._lemma(name)
+            case "rule":
+                return self._rule(name)
+            case "run":
+                return self._story(name)
+            case "type":
+                found = defined_type(self.proof, name)
+            case _:
+                found = defined(self.proof, name)
+        self._write(found.to_json())
+        print_definition(self.out, found)
+        return 0
+
+    def _property(self, shown: PropertyCard) -> int:
+        out, name = self.out, shown.record.name
+        with_lists = self.stats or not self._is_shipped
+        found = self._why(name) if with_lists or self.json_file else None
+        if found and self.json_file:
+            rules = list(dict.fromkeys((*found.rules, *map(rule_id, shown.record.rules))))
+            self._write({**found.to_json(), "rules": rules, "property": shown.to_json()})
+        if self.brief:
+            if shown.proof is not self.proof:
+                print_paragraph(out, self._about_the_base(shown))
+            print_property_briefly(out, shown)
+            return _status(found) if found else 0
+        print_property(out, shown, details=self.stats)
+        if shown.proof is not self.proof:
+            out.print()
+            print_paragraph(out, self._about_the_base(shown))
+        if found and with_lists:
+            out.print()
+            print_place_in_proof(out, found)
+        return _status(found) if found else 0
+
+    def _about_the_base(self, shown: PropertyCard) -> str:
+        text = f"This is the argument for {shown.spec}, which {self.spec} extends."
+        if not self._is_shipped:
+            return f"{text} It may not hold there; `ionian prove` checks that."
+        own = [run for run in runs.stored_for(self.proof) if run.spec != shown.spec]
+        rules = "; ".join(run.rule for run in own if run.violates == shown.record.name)
+        return f"{text} There the property also needs: {rules}." if rules else text
+
+    def _lemma(self, name: str) -> int:
+        found = self._why(name)
+        breaking = runs.breaking(self.proof, name) if self._is_shipped else {}
+        found = replace(found, rules=tuple(dict.fromkeys((*found.rules, *map(rule_id, breaking)))))
+        run = most_telling(breaking.values(), name, found.ledger)
+        self._write({**found.to_json(), "run": run and run.run_as_json()})
+        if self.brief:
+            print_why_briefly(self.out, found, records_of(self.proof))
+        else:
+            print_why(self.out, found, run, records_of(self.proof), stats=self.stats)
+        return _status(found)
+
+    def _why(self, name: str) -> Why:
+        with live_line(console(stderr=True), "looking at the proof"):
+            return why(lambda: self.proof, name, self.limits, is_shipped=self._is_shipped)
+
+    def _rule(self, name: str) -> int:
+        needs = Needs(self.proof)
+        found = card(needs, name)
+        fallen = dominoes_of(needs, found) if self._is_shipped else None
+        self._write({**found.to_json(), "dominoes": fallen and fallen.to_json()})
+        if self.brief:
+            print_card_briefly(self.out, found)
+        else:
+            print_card(self.out, found, fallen)
+        return 0
+
+    def _story(self, title: str) -> int:
+        out = self.out
+        for shown in property_cards(self.proof).values():
+            for story in shown.record.stories:
+                if story.title == title and (run := shown.run(story)):
+                    self._write(run.dominoes.run_as_json())
+                    if not self.brief:
+                        print_dominoes(out, run.dominoes)
+                        out.print()
+                    print_story(out, run, with_claims=False)
+                    print_next_why(out, shown.spec, rule_id(story.without))
+                    return 0
+        raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")
+
+    def _write(self, data: dict[str, Any]) -> None:
+        write_json(self.json_file, {"spec": self.proof.ir.name, **data})
+
+
+def _status(found: Why) -> int:
+    """The status of an open proof if an obligation that the answer has tried is open."""
+    return EXIT_STATUS["not_proved"] if found.open else 0

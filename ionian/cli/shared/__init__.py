@@ -1,0 +1,1 @@
+"""The options, inputs and outputs that commands share."""

@@ -1,0 +1,21 @@
+"""`--dominoes`: after a counterexample, the order in which the lemmas have turned false."""
+
+from __future__ import annotations
+
+import click
+
+from ionian.model_check.shared.running.trace import Trace
+from ionian.report.counterexamples.lemma_lookup import print_falls
+from ionian.report.shared.printing import console
+
+dominoes_option = click.option(
+    "--dominoes/--no-dominoes",
+    default=None,
+    help="Show in which order the lemmas turn false along a counterexample (default: on for a "
+    "spec of your own that has or inherits lemmas).",
+)
+
+
+def show_dominoes(trace: Trace | None, asked: bool | None) -> None:
+    """Print the falls along a run, as the option asks."""
+    print_falls(console(), trace, asked)

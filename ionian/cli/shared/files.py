@@ -1,0 +1,103 @@
+"""The output files of commands.
+
+Each is checked before the work begins, and then written completely or not at all.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from functools import reduce
+from pathlib import Path
+from typing import Any
+
+import click
+
+from ionian.former.json_keys import with_former_keys
+from ionian.model_check import __version__
+from ionian.model_check.shared.process.files import check_writable, is_special, write_file
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Trace
+from ionian.spec.language import IonianError, Protocol
+
+Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
+
+
+def together(*options: Decorator) -> Decorator:
+    """Several options as one decorator, in the order of the help."""
+    return lambda command: reduce(
+        lambda decorated, option: option(decorated), reversed(options), command
+    )
+
+
+def output_option(*names: str, help_text: str) -> Decorator:
+    """An option for an output file."""
+    return click.option(
+        *names, type=click.Path(path_type=Path), callback=writable, metavar="FILE", help=help_text
+    )
+
+
+def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> Path | None:
+    """Callback of an option for an output file.
+
+    Rejects a file that cannot be written, before the work begins.
+    """
+    if value is None:
+        return None
+    try:
+        check_writable(value)
+    except IonianError as error:
+        raise click.BadParameter(str(error), ctx, param) from None
+    taken = ctx.meta.setdefault("ionian.outputs", set())
+    if value.resolve() in taken and not is_special(value):
+        raise click.BadParameter(f"{value}: another option writes the same file", ctx, param)
+    taken.add(value.resolve())
+    return value
+
+
+json_option = output_option("--json", "json_file", help_text="Write the whole result.")
+html_option = output_option(
+    "--html", "html_file", help_text="Write the counterexample as a page for a browser."
+)
+result_options = together(
+    json_option,
+    output_option("--itf", "itf_file", help_text="Save the counterexample, in the format ITF."),
+    html_option,
+)
+
+
+def write_counterexample(
+    itf_file: Path | None, html_file: Path | None, protocol: Protocol, trace: Trace | None
+) -> None:
+    """Write a trace as ITF and as a page, if these files were requested.
+
+    If there is no trace, say that the files are unchanged.
+    """
+    for path in (itf_file, html_file):
+        if path is not None and trace is None:
+            click.echo(f"no counterexample: {path} is not written", err=True)
+    if itf_file is not None and trace is not None:
+        write_file(itf_file, itf.write(trace))
+    if html_file is not None and trace is not None:
+        from ionian.report.counterexamples.page import write_page  # noqa: PLC0415  # imported only if a page was requested
+
+        write_file(html_file, write_page(protocol, trace))
+
+
+JSON_FORMAT = 1
+"""The format of JSON results. It rises if a key changes its meaning, and not for a new key."""
+
+
+def write_json(path: Path | None, document: Mapping[str, Any] | list[Any]) -> None:
+    """Write a result or a list of results as JSON, if a file was requested."""
+    if path is not None:
+        stamped = (
+            [_stamped(result) for result in document]
+            if isinstance(document, list)
+            else _stamped(document)
+        )
+        write_file(path, json.dumps(stamped, indent=1) + "\n")
+
+
+def _stamped(result: Mapping[str, Any]) -> dict[str, Any]:
+    return {**with_former_keys(result), "version": __version__, "format_version": JSON_FORMAT}

@@ -1,0 +1,85 @@
+"""The options of `check` and `refine` for long searches: a folder, a cluster and a time limit."""
+
+from __future__ import annotations
+
+import shlex
+from pathlib import Path
+
+import click
+
+from ionian.cli.shared.files import together
+from ionian.model_check.explore.common.contract import FLEETS, Save
+from ionian.spec.language import IonianError
+
+_FOLDER = click.Path(path_type=Path, file_okay=False)
+long_search_options = together(
+    click.option(
+        "--save",
+        type=_FOLDER,
+        metavar="DIR",
+        help="Save the search in a new folder, so that it can go on after an early end.",
+    ),
+    click.option(
+        "--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."
+    ),
+    click.option(
+        "--on",
+        type=click.Choice(FLEETS),
+        help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/how-to/check-a-spec.md).",
+    ),
+    click.option(
+        "--max-time",
+        type=click.FloatRange(min=0, min_open=True),
+        metavar="SECONDS",
+        help="Stop after this time, compiling included.",
+    ),
+)
+
+
+def save_of(save: Path | None, resume: Path | None) -> Save | None:
+    """The folder of the search, if there is one."""
+    if save and resume:
+        raise IonianError(
+            "--save begins a search and --resume goes on with one; leave one of them out"
+        )
+    folder = resume or save
+    return Save(folder, resume=resume is not None) if folder else None
+
+
+def former_defaults(resume: Path | None) -> dict[str, object]:
+    """The scope and the reductions of a search that an earlier release saved.
+
+    That release may have had other defaults.
+    """
+    if resume is None:
+        return {}
+    from ionian.model_check.explore.search.storing.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
+
+    asked = asked_formerly(Save(resume))
+    sizes = {f"scope_{name}": size for name, size in asked.get("scope", {}).items()}
+    return sizes | {name: asked.get(name) for name in ("symmetry", "eager")}
+
+
+def going_on(saved: Save) -> str:
+    """The command that goes on with this search.
+
+    If it ended before it had written anything, that is the same command.
+    """
+    context = click.get_current_context()
+    words = [
+        word
+        for word in context.meta["words"]
+        if word != "--estimate" and not word.startswith(("--save=", "--resume="))
+    ]
+    for option in ("--save", "--resume"):
+        if option in words:
+            del words[words.index(option) : words.index(option) + 2]
+    return "next: " + shlex.join(
+        [
+            "ionian",
+            str(context.command.name),
+            *words,
+            "--resume" if saved.about.exists() else "--save",
+            str(saved.folder),
+        ]
+    )

@@ -1,0 +1,177 @@
+"""The options that searches share: the engine, the reductions, the limits and the start."""
+
+from __future__ import annotations
+
+import os
+import re
+from typing import Any
+
+import click
+
+from ionian.cli.shared.files import together
+from ionian.cli.shared.protocols import read_trace
+from ionian.model_check.explore.common.contract import ENGINES
+from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
+from ionian.model_check.shared.running.trace import (
+    Origin,
+    Trace,
+    first_wrong_step,
+)
+from ionian.spec.language import IonianError, Protocol
+
+# Each worker has its own buffers, some 100 MB.
+_MOST_WORKERS = 256
+
+
+def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
+    """Parse an option's amount of memory: 500MB, 4GB, 2GiB, or a plain number of bytes."""
+    if value is None:
+        return None
+    match = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT]?)(i?)B?", value, re.IGNORECASE)
+    if not match or float(match[1]) == 0:
+        raise click.BadParameter(
+            f"`{value}` is not an amount of memory; write e.g. 500MB or 4GB", ctx, param
+        )
+    return int(
+        float(match[1]) * (1024 if match[3] else 1000) ** " KMGT".index(match[2].upper() or " ")
+    )
+
+
+_CORES = min(os.cpu_count() or 1, _MOST_WORKERS)
+workers_option = click.option(
+    "--workers",
+    type=click.IntRange(1, _MOST_WORKERS),
+    default=_CORES,
+    help="Threads of the native engine (default: one for each core).",
+)
+engine_option = click.option(
+    "--engine",
+    type=click.Choice(ENGINES),
+    default="native",
+    show_default=True,
+    help="Compiled, or CPython itself (slow, exact).",
+)
+property_option = click.option(
+    "--property",
+    "properties",
+    multiple=True,
+    metavar="NAME",
+    help="Check only this property (may be repeated).",
+)
+boxes_option = click.option(
+    "--boxes/--no-boxes",
+    default=None,
+    help="Keep a set of local states for each node, if the spec allows it (default: on with "
+    "--cover). --no-boxes counts single states.",
+)
+search_options = together(
+    engine_option,
+    click.option(
+        "--symmetry/--no-symmetry",
+        default=None,
+        help="Treat states that differ only in the names of nodes or values as one.",
+    ),
+    click.option(
+        "--eager/--no-eager",
+        default=None,
+        help="Send messages as early as possible, and forget those that can have no effect.",
+    ),
+    click.option(
+        "--cover/--no-cover",
+        default=None,
+        help="Skip a state that was seen with more messages (default: on with --eager).",
+    ),
+    boxes_option,
+    click.option(
+        "--certify/--no-certify",
+        default=True,
+        help="Let a separate checker verify the result of a search that drops messages "
+        "(default: on).",
+    ),
+    workers_option,
+    click.option(
+        "--max-memory",
+        callback=byte_size,
+        metavar="SIZE",
+        help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory.",
+    ),
+    click.option(
+        "--max-depth",
+        type=click.IntRange(min=0),
+        default=None,
+        help="Explore at most this many steps from the start.",
+    ),
+)
+start_options = together(
+    click.option(
+        "--from",
+        "from_file",
+        type=click.Path(),
+        metavar="FILE",
+        help="Start at a state of the run that --itf has saved in FILE.",
+    ),
+    click.option(
+        "--at",
+        type=int,
+        metavar="STEP",
+        help="The step of that run after which to start (default: the last).",
+    ),
+)
+
+
+def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
+    """The settings of a search.
+
+    If the user has not chosen a reduction, the protocol's default is used, unless it conflicts with
+    another option.
+    """
+    symmetry, eager = asked["symmetry"], asked["eager"]
+    if symmetry is None:
+        symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
+    cover, boxes = cover_of(asked.get("cover"), asked.get("boxes")), asked.get("boxes")
+    if cover and (eager is False or asked["max_depth"] is not None):
+        other = "--no-eager" if eager is False else "--max-depth"
+        raise IonianError(
+            f"--{'boxes' if boxes else 'cover'} and {other} do not go together: "
+            "covering sends all messages at once. Leave one of them out."
+        )
+    eager = cover or eager
+    if eager is None:
+        eager = is_eager_by_default(protocol) and asked["max_depth"] is None
+    cover = eager if cover is None else cover
+    boxes = cover if boxes is None else boxes
+    return asked | {"symmetry": symmetry, "eager": eager, "cover": cover, "boxes": boxes}
+
+
+def cover_of(cover: bool | None, boxes: bool | None) -> bool | None:
+    """What the user says about covering. --boxes includes it."""
+    if boxes and cover is False:
+        raise IonianError(
+            "--boxes and --no-cover do not go together: boxes cover each other. "
+            "Leave one of them out."
+        )
+    return boxes or cover
+
+
+def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace | None:
+    """The trace from which a search starts, checked again.
+
+    Raises IonianError if it is not a trace of this protocol at this scope.
+    """
+    if from_file is None:
+        if at is not None:
+            raise IonianError(
+                "--at names a step of a saved run: give that run too, with --from FILE"
+            )
+        return None
+    origin, (_, trace) = Origin.of(protocol), read_trace(from_file)
+    if (trace.origin.spec, trace.origin.scope) != (origin.spec, origin.scope):
+        raise IonianError(
+            f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, "
+            f"not of {origin.spec} at {origin.scope}"
+        )
+    chosen = trace.until(len(trace.steps) if at is None else at)
+    wrong = first_wrong_step(protocol, chosen)
+    if wrong:
+        raise IonianError(f"{from_file}: {wrong}")
+    return chosen

@@ -1,0 +1,252 @@
+"""Writes a proof's ledger and its wrong steps anew: `python -m ionian.generate.proof_hints raft`.
+
+The ledger keeps a small support for each path of each obligation. A support of the present ledger
+stays if it still works quickly with every seed; otherwise a new one is searched. Then each lemma of
+a support gets a step that goes wrong without it, or is left out (`model_check/prove/lemma_dependencies/minimal.py`).
+Steps that CPython still confirms are kept, so a run goes on where the last one ran out of time.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from dataclasses import replace
+
+import click
+import z3
+
+from ionian.model_check.prove.counterexamples.cti_records import (
+    Question,
+    WrongStep,
+    inherited_steps,
+    steps_file_of,
+    steps_text,
+)
+from ionian.model_check.prove.hints.proof_hints import (
+    inherited_hints,
+    ledger_of,
+    ledger_text,
+    redundant,
+)
+from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
+from ionian.model_check.prove.lemma_dependencies.needs import Link, Needs
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.obligations import (
+    Obligation,
+    Query,
+    obligations_of,
+    untouched,
+)
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.shared.process.files import write_file
+from ionian.proofs import find_proof
+from ionian.spec.language import IonianError, Protocol
+
+QUICK, PATIENCE = 1.0, 2.0
+"""A support in the ledger is kept where it takes at most so many seconds (of the processor). Each
+attempt to leave a lemma out of a new one may take some seconds' steps of the solver, so the machine
+may be busy.
+"""
+SEEDS = 3
+"""A support becomes smaller only if it then serves with so many seeds."""
+
+
+class Search:
+    """Looks for supports that discharge a query quickly with each of several seeds."""
+
+    def __init__(self, prover: Prover, seeds: int) -> None:
+        self.prover, self.seeds = prover, seeds
+
+    def slowest(self, query: Query, support: Support, limit: float) -> float | None:
+        """The most processor seconds that a support takes with any seed.
+
+        Returns None if it fails with some seed.
+        """
+        limits, worst = self.prover.limits, 0.0
+        for seed in range(self.seeds):
+            self.prover.limits = replace(limits, seed=seed)
+            began = time.process_time()
+            discharged = (
+                self.prover.confirms(query, support, limit)
+                or self.prover.check(query, support, limit) == z3.unsat
+            )
+            worst = max(worst, time.process_time() - began)
+            if not discharged:
+                break
+        self.prover.limits = limits
+        return worst if discharged else None
+
+    def support(
+        self, query: Query, obligation: Obligation, known: Support | None
+    ) -> tuple[Support, float] | None:
+        """A quick support from which nothing can be left out, or else the quickest one.
+
+        Returns None if there is no support.
+        """
+        usable = {*self.prover.usable(obligation), *self.prover.encoding.totality}
+        if known is not None and set(known) <= usable:
+            seconds = self.slowest(query, known, PATIENCE)
+            if seconds is not None and seconds <= QUICK:
+                return known, seconds
+        best: tuple[Support, float] | None = None
+        for support in (
+            *self.prover.attempts(query, obligation, known),
+            self.prover.everything(obligation),
+        ):
+            if self.prover.check(query, support, self.prover.limits.timeout / 2) != z3.unsat:
+                continue
+            for candidate in dict.fromkeys(
+                (self.prover.minimal(query, support, PATIENCE), support)
+            ):
+                seconds = self.slowest(query, candidate, self.prover.limits.timeout)
+                if seconds is not None and (best is None or seconds < best[1]):
+                    best = candidate, seconds
+            if best is not None and best[1] <= QUICK:
+                break
+        return best
+
+    def discharge(self, obligation: Obligation, hint: Discharge | None) -> Discharge:
+        """An obligation's entry in the ledger."""
+        supports: list[Support] = []
+        seconds = 0.0
+        queries = self.prover.encoding.queries(obligation)
+        known = (
+            hint.support
+            if hint is not None and len(hint.support) == len(queries)
+            else (None,) * len(queries)
+        )
+        for query, support in zip(queries, known, strict=True):
+            found = self.support(query, obligation, support)
+            if found is None:
+                return Discharge(obligation, "unknown", seconds, tuple(supports))
+            supports.append(found[0])
+            seconds += found[1]
+        return Discharge(obligation, "unsat", seconds, tuple(supports))
+
+
+def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[Discharge]:
+    """The outcomes for a ledger.
+
+    A proof that extends another keeps only the hints that it needs, and does not inherit.
+    """
+    inherited = {obligation: hint.support for obligation, hint in inherited_hints(protocol).items()}
+    needless = untouched(protocol) if inherited else frozenset()
+    return [
+        f
+        for f in outcomes
+        if f.obligation not in needless and inherited.get(f.obligation) != f.support
+    ]
+
+
+def find_supports(needs: Needs, search: Search) -> list[Discharge]:
+    """Give each obligation a support that works. Returns the outcomes of those that stay open."""
+    hints, needs.outcomes = needs.outcomes, {}
+    still_open = []
+    for obligation in obligations_of(needs.protocol):
+        found = search.discharge(obligation, hints.get(obligation))
+        if found.discharged:
+            needs.outcomes[obligation] = found
+        else:
+            still_open.append(found)
+        if not found.discharged or found.seconds > 1:
+            click.echo(
+                f"{obligation.action}/{obligation.lemma}: {found.result}, {found.seconds:.1f} s, "
+                f"{sum(map(len, found.support))} lemmas"
+            )
+    return still_open
+
+
+def all_links(needs: Needs) -> list[Link]:
+    """Each use of a lemma by an obligation of another one."""
+    return [needs.link(o, lemma) for o in needs.outcomes for lemma in needs.used_by(o)]
+
+
+def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[str]:
+    """Find wrong steps, in the cheapest cluster first.
+
+    Yields the name of each part that is done.
+    """
+    examples = {name: needs.example(name) for name in needs.stated}
+    for number, sizes in enumerate(minimizer.ladder):
+        for link in all_links(needs):
+            minimizer.show(link.obligation, link.lemma, [sizes])
+        yield ", ".join(f"{name}={size}" for name, size in sizes.items())
+        if may_drop and not number:
+            for link in all_links(needs):
+                # A smaller support may have made the lemma necessary.
+                if not minimizer.show(link.obligation, link.lemma, [sizes]):
+                    minimizer.drop(link.obligation, link.lemma)
+            yield "smaller supports"
+    for name, example in examples.items():
+        if example is None or example is not needs.example(name):
+            minimizer.illustrate(name)
+    yield "examples"
+    shown = {step.question.rule for step in needs.without_rules()}
+    for rule, _ in needs.protocol.ir.rules:
+        if rule not in shown:
+            minimizer.remove(rule)
+    yield "rules"
+
+
+def steps_to_keep(needs: Needs) -> list[WrongStep]:
+    """The steps of all links, examples and rules, except those that the proof inherits."""
+    direct = [Question(link.obligation, (link.lemma,)) for link in all_links(needs)]
+    found = [*map(needs.step, direct), *map(needs.example, needs.stated), *needs.without_rules()]
+    steps = {step.question: step.as_data() for step in found if step is not None}
+    inherited = inherited_steps(needs.protocol)
+    return [step for step in steps.values() if step not in inherited]
+
+
+@click.command()
+@click.argument("spec")
+@click.option(
+    "--seeds",
+    type=click.IntRange(min=1),
+    default=1,
+    show_default=True,
+    help="A support must serve with seeds 0, 1, ...",
+)
+@click.option(
+    "--seconds",
+    type=click.IntRange(min=0),
+    default=600,
+    show_default=True,
+    help="Processor time for steps and smaller supports.",
+)
+@click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
+def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
+    """Find the supports of SPEC's obligations, and the steps that need them.
+
+    The command writes both files.
+    """
+    try:
+        protocol = find_proof(spec)
+        check_provable(protocol)
+        needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
+    except IonianError as error:
+        raise click.UsageError(str(error)) from None
+    still_open = [] if only_steps else find_supports(needs, Search(prover, seeds))
+    end = time.process_time() + seconds
+    minimizer = Minimizer(needs, prover, lambda: time.process_time() > end, max(seeds, SEEDS))
+    for part in find_steps(needs, minimizer, may_drop=not only_steps):
+        # Write after each part, so that an interrupt loses little.
+        if not only_steps:
+            outcomes = worth_keeping(protocol, [*needs.outcomes.values(), *still_open])
+            write_file(ledger_of(protocol), ledger_text(protocol, outcomes, prover.limits.seed))
+        write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
+        links = all_links(needs)
+        click.echo(
+            f"{part}: {sum(link.needed for link in links)} of {len(links)} uses of a lemma are "
+            "shown to be needed"
+        )
+    if unused := redundant(protocol, needs.outcomes):
+        click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
+    if not only_steps:
+        click.echo(
+            f"{ledger_of(protocol)}: "
+            f"{len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
+        )
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,1 @@
+"""Assertions for users' tests. They fail with the report of the command."""

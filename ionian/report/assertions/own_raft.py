@@ -1,0 +1,39 @@
+"""`assert_conforms(MyNode)`, for the tests of your own Raft."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ionian.conformance.campaign import SEEDS, Campaign
+from ionian.conformance.own_raft import Node
+from ionian.conformance.own_raft.loading import reference_to
+from ionian.conformance.own_raft.runs import runs_of
+from ionian.report.implementations.conformance import text
+from ionian.spec.language.errors import IonianError
+
+
+def assert_conforms(
+    make_node: Callable[..., Node] | str,
+    *,
+    seeds: int = SEEDS,
+    nodes: int | None = None,
+    progress: bool = False,
+) -> Campaign:
+    """Check a Raft as `ionian refine impl` does with these options, and return the result.
+
+    Raises AssertionError with the whole report unless the Raft conforms, and IonianError for a slip
+    in the adapter. The result's `caveats` say what was not covered.
+    """
+    __tracebackhide__ = True
+    reference = reference_to(make_node) if callable(make_node) else make_node
+    if not isinstance(reference, str) or ":" not in reference:
+        raise IonianError(f'pass the class of your node, or "adapter.py:Node"; got {make_node!r}')
+    campaign = Campaign(runs_of(reference, progress), nodes)
+    with campaign.subject.surroundings():
+        campaign.go(range(seeds))
+        report = campaign.objection if campaign.failure is None else text(campaign.failure)
+    if campaign.stopped:
+        raise KeyboardInterrupt
+    if not campaign:
+        raise AssertionError(f"{reference}: {campaign.verdict} (seed {campaign.seed})\n\n{report}")
+    return campaign

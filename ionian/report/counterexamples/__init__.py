@@ -1,0 +1,1 @@
+"""Shows a run of a spec, in the terminal and as a page."""

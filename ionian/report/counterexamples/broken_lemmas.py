@@ -1,0 +1,46 @@
+"""Prints the order in which the lemmas fall along a run."""
+
+from __future__ import annotations
+
+from rich.console import Console
+
+from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.words.wording import abridged, summary_of
+from ionian.report.shared.printing import put
+
+_MOST_ASIDE = 2
+
+
+def print_dominoes(out: Console, found: Dominoes) -> None:
+    """Print a line for each step with a fall. The lemmas that lead to the property come first."""
+    if found.falls:
+        put(out, "The lemmas turn false in this order:", 0, style="bold")
+    elif found.is_whole:
+        put(out, "No lemma turns false in this run.", 0)
+    chain = found.chain()
+    for step, names in found.by_step().items():
+        leading = [name for name in names if name in chain] if chain[1:] else names
+        aside = ", ".join(abridged([name for name in names if name not in leading], _MOST_ASIDE))
+        text = "; ".join(filter(None, (", ".join(leading), aside and f"also {aside}")))
+        put(out, f"step {step:>2}  {text}", 9, first=2)
+    if not found.is_whole:
+        step = len(found.run.steps) + 1
+        put(out, f"The proof's history cannot follow step {step}; later falls are unknown.", 0)
+
+
+def print_first_wrong_step(out: Console, found: Dominoes) -> None:
+    """Print the first step that breaks a lemma, and what that lemma says."""
+    if not found.falls:
+        return
+    first = found.first()
+    where = "The initial state is wrong already"
+    if first.step:
+        run = found.run
+        step, after = run.steps[first.step - 1]
+        caption = Lanes(found.proof).caption(step, run.states[first.step - 1], after, run.initial)
+        action = "" if caption.startswith(step.action) else f" ({step.action})"
+        where = f"First wrong step: {first.step}, {' '.join(caption.split())}{action}"
+    put(out, where, 0, style="bold")
+    says = next(summary_of(p.doc) for p in found.proof.ir.properties if p.name == first.lemma)
+    put(out, f"It breaks {first.lemma}{f': {says}' if says else '.'}", 0, first=2)

@@ -1,0 +1,222 @@
+"""Draws behaviours in lanes, in the terminal and in HTML.
+
+The page of a run and the explorer both use the HTML.
+"""
+
+from __future__ import annotations
+
+import textwrap
+from abc import ABC, abstractmethod
+from collections.abc import Callable, Sequence
+from html import escape
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.shared.explaining.columns import Diagram, Row, for_ever
+from ionian.report.shared.terminal import TextConsole
+
+_CAUSES = 3
+_CAPTION = 34
+"""The least number of columns for a caption beside the lanes."""
+_REASON = 18
+"""The number of lines that notes, reason and verdict may need."""
+
+
+class DrawingConsole(TextConsole, ABC):
+    """A console that has a better form for lanes than lines of text."""
+
+    @abstractmethod
+    def draw_lanes(self, found: Diagram) -> None:
+        """Show the lanes after all that was printed so far."""
+
+
+def print_lanes(out: Console, found: Diagram) -> None:
+    """Print one line for each step, which says what happened.
+
+    Each node has a lane that shows its state whenever the state changes.
+    """
+    if isinstance(out, DrawingConsole):
+        out.draw_lanes(found)
+        return
+    widths = [
+        max(map(len, column)) + 2
+        for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)
+    ]
+    if sum(widths) + _CAPTION > out.width:
+        # The terminal is too narrow for all lanes. Show each step only with the state of its own
+        # node.
+        widths = []
+    header = "".join(
+        f" {name:<{width - 1}}" for name, width in zip(found.lanes, widths, strict=bool(widths))
+    )
+    out.print(Text(f"step {header} what happens", style="bold"))
+    before: tuple[str, ...] = ("",) * len(found.lanes)
+    for row in found.rows:
+        lanes = Text(f"{'↻' if found.repeats(row) else ' '}{row.number:>3} ")
+        for lane, width in enumerate(widths):
+            changed = row.cells[lane] != before[lane]
+            lanes.append("●" if row.acting == lane else " ", style="bold")
+            lanes.append(
+                f"{row.cells[lane] if changed else '│':<{width - 1}}",
+                style="bold" if changed else "dim",
+            )
+        beside = (
+            f"   {found.lanes[row.acting]}: {row.cells[row.acting]}"
+            if not widths and row.acting is not None
+            else ""
+        )
+        _beside(out, lanes, row.caption + beside)
+        if row.note:
+            _beside(out, Text(" " * len(lanes)), f"^ with the rule: {row.note}", "yellow")
+        before = row.cells
+    if widths and out.is_terminal and len(found.rows) + _REASON > out.height:
+        out.print(Text(f"     {header}", style="bold"))  # the first line will scroll off the screen
+    if found.loop is not None:
+        out.print(Text(f"     then {for_ever(found.loop, len(found.rows) - 1)}"), soft_wrap=True)
+    # Print the legend after the rows, so that it is still on the screen.
+    if found.legend and widths:
+        for line in textwrap.wrap(
+            f"key: {found.legend}", out.width, subsequent_indent="  ", break_on_hyphens=False
+        ):
+            out.print(Text(line, style="dim"), soft_wrap=True)
+
+
+def _beside(out: Console, lanes: Text, text: str, style: str = "") -> None:
+    """Print a text to the right of the lanes, wrapped there."""
+    for line in textwrap.wrap(
+        text,
+        max(out.width - len(lanes) - 1, _CAPTION // 2),
+        subsequent_indent="  ",
+        drop_whitespace=True,
+        break_on_hyphens=False,
+    ):
+        out.print(lanes + Text(f" {line}", style=style), soft_wrap=True)
+        lanes = Text(" " * len(lanes))
+
+
+def readable(caption: str) -> str:
+    """A caption for a page: an arrow for `->`."""
+    return " ".join(caption.replace("->", "→").split())
+
+
+def lanes_in_html(
+    found: Diagram,
+    link: Callable[[int], str] | None,
+    chosen: int | None = None,
+    beside: Sequence[str] = (),
+) -> str:
+    """The lanes as an HTML table, for which `style.css` has the style.
+
+    `link` gives the address of the state after a step; None makes no links. `chosen` is the step
+    that the page shows. `beside` has an implementation's events, from step 1 on.
+    """
+    elsewhere = bool(found.lanes) and any(row.acting is None for row in found.rows[1:])
+    names = [*found.lanes, *(["other"] if elsewhere else [])]
+    head = "".join(f'<th scope="col">{escape(name)}</th>' for name in names)
+    events = {
+        number: f'<span class="event">{escape(text)}</span>'
+        for number, text in enumerate(beside, start=1)
+        if text
+    }
+    rows = "".join(
+        _row(
+            found,
+            row,
+            len(names),
+            link(row.number) if link else "",
+            row.number == chosen,
+            events.get(row.number, ""),
+        )
+        for row in found.rows
+    )
+    legend = f"<caption>{escape(found.legend)}</caption>" if found.legend else ""
+    return (
+        f'<table class="lanes">{legend}<thead><tr><th scope="col">step</th>{head}<th '
+        f'scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
+    )
+
+
+def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
+    """The steps to look at in a counterexample.
+
+    These are the last steps that a removed rule would have prevented, and the step that breaks the
+    property.
+    """
+
+    def step(number: int, word: str = "step") -> str:
+        return f'<a href="{escape(link(number))}">{word} {number}</a>'
+
+    def item(row: Row) -> str:
+        sent = f" (sent in {step(row.sent)})" if row.sent else ""
+        heard = [r for r in found.rows[: row.number] if r.sent and r.acting == row.acting]
+        if heard and not row.sent and row.acting is not None:
+            sent = (
+                f", after the message “{escape(readable(heard[-1].caption))}” "
+                f"({step(heard[-1].number)})"
+            )
+        verb = (
+            "have changed this step"
+            if not row.note.startswith(("not possible", "no effect"))
+            else "have prevented this"
+        )
+        says = f" The removed rule would {verb}." * bool(
+            row.note
+        ) + " This breaks the property." * (row is found.rows[-1])
+        return (
+            f"<li>{step(row.number, 'Step')}: "
+            f"<b>{escape(readable(row.caption))}</b>{sent}.{says}</li>"
+        )
+
+    noted = [row for row in found.rows[:-1] if row.note][-_CAUSES:]
+    return f'<ul class="causes">{"".join(map(item, [*noted, found.rows[-1]]))}</ul>'
+
+
+def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event: str) -> str:
+    """A step: its number, what changes in each lane, and what happens."""
+    before = found.rows[row.number - 1].cells if row.number else ("",) * len(row.cells)
+    acting = (row.acting if row.acting is not None else lanes - 1) if row.number else None
+    sender = found.rows[row.sent].acting if row.sent else None
+    wires = (
+        _wires(lanes - 1 if sender is None else sender, acting)
+        if row.sent and acting is not None
+        else {}
+    )
+    states = [*row.cells, *[""] * (lanes - len(row.cells))]
+    cells = "".join(
+        f'<td class="{wires.get(lane, "")}">{_cell(text, before, lane, lane == acting)}</td>'
+        for lane, text in enumerate(states)
+    )
+    far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
+    note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
+    current = ' aria-current="step"' if chosen else ""
+    caption = escape(readable(row.caption))
+    if address:
+        caption = f'<a class="row" href="{escape(address)}"{current}>{caption}</a>'
+    what = f"{event}{caption}{far}{note}"
+    return (
+        f'<tr><th scope="row">{"↻ " * found.repeats(row)}{row.number}</th>{cells}<td '
+        f'class="what">{what}</td></tr>'
+    )
+
+
+def _cell(text: str, before: tuple[str, ...], lane: int, acting: bool) -> str:
+    """The state of a lane if it has changed, else a dot if the step happens there."""
+    if text and text != before[lane]:
+        return (
+            f'<b class="cell{" acting" if acting else ""}" '
+            f'title="{escape(text)}"><span>{escape(text)}</span></b>'
+        )
+    return '<b class="dot"></b>' if acting else ""
+
+
+def _wires(sender: int, receiver: int) -> dict[int, str]:
+    """The classes of the cells that a message crosses.
+
+    It leaves the sender's lane and ends in the receiver's.
+    """
+    if sender == receiver:
+        return {}
+    first, last = sorted((sender, receiver))
+    leaves, arrives = ("to-right", "from-left") if sender < receiver else ("to-left", "from-right")
+    return dict.fromkeys(range(first + 1, last), "across") | {sender: leaves, receiver: arrives}

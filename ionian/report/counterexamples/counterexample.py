@@ -1,0 +1,146 @@
+"""Prints a run of a spec, and why it violates a property or a refinement."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Sequence
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.shared.explaining.columns import diagram, for_ever
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.report.counterexamples.columns import print_lanes
+from ionian.report.shared.printing import print_judgement, put
+from ionian.spec.language import State, Step
+
+_SHORT = 24
+
+
+def print_end(
+    out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; "
+) -> None:
+    """Print the end of a report: the counterexample, if there is one, then the verdict."""
+    if result.trace is not None and result.explanation is not None:
+        out.print()
+        print_counterexample(out, result.trace, result.explanation, full=full)
+    out.print()
+    print_judgement(out, result, found, joint)
+
+
+def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
+    """Print a behaviour in lanes. `full` shows all variables that each step changes."""
+    if full or trace.origin.protocol is None:
+        print_steps(out, "initial state", [step for step, _ in trace.steps], trace.states)
+        if trace.loop is not None:
+            put(out, f"then {for_ever(trace.loop, len(trace.steps))}", 6)
+    else:
+        print_lanes(out, diagram(trace.origin.protocol, trace))
+
+
+def print_steps(
+    out: Console,
+    start: str,
+    steps: Sequence[Step],
+    states: Sequence[State],
+    matters: Collection[str] | None = None,
+) -> None:
+    """Print the first state, then each step with its changes.
+
+    If the last step has no value, there is no state after it.
+
+    `matters` names the variables of the first state that are shown first; the others follow,
+    marked. None for no such order.
+    """
+    out.print(Text(f"   0  {start}", style="bold"))
+    others = [name for name, _ in states[0].items() if matters is not None and name not in matters]
+    for heading, names in (
+        ("", [name for name, _ in states[0].items() if name not in others]),
+        ("not read by this step or property:", others),
+    ):
+        if heading and names:
+            put(out, heading, 6, style="dim")
+        for line in repr(
+            State(tuple(names), tuple(states[0][name] for name in names))
+        ).splitlines():
+            put(out, line, 8, style="dim" if heading else "")
+    for position, step in enumerate(steps, start=1):
+        put(out, f"{position:>4}  {step}", 6, first=0, style="bold")
+        if position < len(states):
+            for line in states[position - 1].diff(states[position]) or ["(nothing changes)"]:
+                put(out, line, 8)
+
+
+def print_counterexample(
+    out: Console, trace: Trace, explanation: Explanation, *, full: bool = False
+) -> None:
+    """Print a behaviour, then the violated property, the conjunct that fails, and its values."""
+    print_trace(out, trace, full=full)
+    out.print()
+    print_explanation(out, explanation)
+
+
+def print_explanation(out: Console, found: Explanation) -> None:
+    """Print a violated property.
+
+    The text has its meaning, the failing conjunct with its place, and the values that falsify it.
+    """
+    put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
+    put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
+    if found.given:
+        put(out, f"given: {' and '.join(found.given)}", 2)
+    shown = found.facts()
+    short = [text for text in shown if len(text) <= _SHORT]
+    if short:
+        put(out, ", ".join(short), 2)
+    for text in shown:
+        if text not in short:
+            put(out, text, 2)
+    if difference := _difference(found):
+        put(out, difference, 2)
+
+
+def _difference(found: Explanation) -> str:
+    """For two records that should be equal and are so in part: what differs.
+
+    In a small scope, two writes often carry the same value.
+    """
+    values = dict(found.values)
+    sides = [
+        re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, ""))
+        for side in found.conjunct.split(" == ")
+    ]
+    if len(sides) != 2 or sides[0] is None or sides[1] is None or sides[0][1] != sides[1][1]:
+        return ""
+    one, other = (side[2].split(", ") for side in sides if side)
+    same = [field for field in one if field in other]
+    different = [field.partition("=")[0] for field in one if field not in other]
+    return (
+        f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, "
+        f"both have {', '.join(same)}."
+        if same
+        else ""
+    )
+
+
+def print_images(out: Console, abstract: str, trace: Trace, images: tuple[State, ...]) -> None:
+    """Print the last step of a trace as the abstract protocol sees it, which forbids it.
+
+    A trace without steps shows its initial state instead.
+    """
+    what = (
+        f"No step of {abstract} does what step {len(trace.steps)} does to its state"
+        if images[1:]
+        else f"{abstract} does not start in this state"
+    )
+    put(out, f"{what}:", 0, style="bold")
+    print_change(out, *images)
+
+
+def print_change(out: Console, before: State, after: State | None = None) -> None:
+    """Print what changes between two states, or all of a single state."""
+    for line in repr(before).splitlines() if after is None else before.diff(after):
+        put(out, line, 2)

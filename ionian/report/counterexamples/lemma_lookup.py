@@ -1,0 +1,51 @@
+"""Decides whether dominoes follow a counterexample. Z3 is imported only if there are lemmas."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from rich.console import Console
+
+from ionian.model_check.shared.running.trace import Trace, shipped_name
+from ionian.proofs import SHIPPED
+from ionian.report.shared.printing import put
+from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language.errors import is_shipped
+
+if TYPE_CHECKING:
+    from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+
+
+def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
+    """Print the falls along a run. Unless the user has `asked`, only if they tell something new."""
+    if trace is None or trace.origin.protocol is None or asked is False:
+        return
+    spec = type(trace.origin.protocol)
+    if not asked and (is_shipped(spec.ir.place.file) or trace.loop is not None):
+        return
+    try:
+        found = _along(spec, trace)
+    except IonianError as error:  # the verdict stands, whatever is wrong with the proof
+        if asked:
+            put(out, f"no dominoes: {error}", 0, style="yellow")
+        return
+    from ionian.report.counterexamples import broken_lemmas as report  # noqa: PLC0415  # imports Z3
+
+    if asked or any(fall.lemma != trace.violates for fall in found.falls):
+        report.print_dominoes(out, found)
+        report.print_first_wrong_step(out, found)
+
+
+def _along(spec: type[Protocol], trace: Trace) -> Dominoes:
+    """Raises IonianError if there are no lemmas for this run."""
+    may_inherit = any(shipped_name(base) in SHIPPED for base in spec.__mro__)
+    if not may_inherit and not any(stated.topic for stated in spec.ir.properties):
+        raise IonianError(
+            f"{spec.ir.name} has no lemmas; docs/how-to/prove-a-spec.md shows how to add some"
+        )
+    from ionian.shipped_proofs.inherited import dominoes_along  # noqa: PLC0415  # imports Z3
+
+    found = dominoes_along(trace)
+    if found is None:
+        raise IonianError("the lemmas do not fit this run; `ionian prove` says why")
+    return found

@@ -1,0 +1,215 @@
+"""A trace as an HTML page.
+
+It shows the steps in lanes, the state beside them, and why the last step violates a property.
+
+The page needs no network: `page.html` is the template with its script, `columns.py` draws the steps,
+and the states are put into it as JSON.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import Any
+
+from ionian.model_check.explore.confirm.refinement import refused_images
+from ionian.model_check.shared.explaining.columns import Diagram, diagram, for_ever
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.verdict import confirm
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
+from ionian.report.implementations.recording import Recording, renamed
+from ionian.spec.language import Protocol, State, ir
+from ionian.spec.language.types import RecordType, SetType
+from ionian.spec.language.values import Map, SparseMap, show, sort_key
+
+_TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
+
+
+def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
+    """The HTML page of a trace.
+
+    The trace must be a behaviour of the protocol whose end violates the property that it names.
+
+    `reason` explains an error at the end that is not a violated property: `verdict`, `name`, `doc`
+    (a sentence) and `values` (lines).
+    """
+    shown = diagram(protocol, trace)
+    return _page(_data(protocol, trace, shown), shown, reason)
+
+
+def write_recording(recording: Recording) -> str:
+    """The HTML page of an implementation's run.
+
+    It shows the events beside the steps of the spec, and then the divergence.
+    """
+    shown, end = diagram(recording.protocol, recording.trace), recording.divergence
+    reason: Json = None
+    if end is not None:
+        values = [
+            f"{name} {spec}" + (f" (implementation: {own})" if own not in ("", spec) else "")
+            for name, spec, own in end.values
+        ]
+        reason = {
+            "verdict": recording.verdict,
+            "name": recording.subject,
+            "doc": end.reason,
+            "values": [f"{end.event.place}: {end.event.summary}", *values],
+        }
+    data, shown = renamed(
+        (_data(recording.protocol, recording.trace, shown), shown), recording.names
+    )
+    return _page(data, shown, reason, recording.beside())
+
+
+def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[str] = ()) -> str:
+    link = "#{}".format
+    parts = {
+        "style": _STYLE.read_text(encoding="utf-8"),
+        "causes": causes_in_html(shown, link) if data["reason"] and shown.loop is None else "",
+        "lanes": lanes_in_html(shown, link, beside=beside),
+        # Within a script element, only "<" could end the script.
+        "trace": json.dumps(
+            {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")
+        ).replace("<", "\\u003c"),
+    }
+    return re.sub(r"{{(\w+)}}", lambda part: parts[part[1]], _TEMPLATE.read_text(encoding="utf-8"))
+
+
+def _data(protocol: Protocol, trace: Trace, shown: Diagram) -> dict[str, Json]:
+    """The data of the page.
+
+    Each state has only what its step changed, so that a long run stays small.
+    """
+    calls = ["", *(str(step) for step, _ in trace.steps)]
+    before = (None, *trace.states)
+    rows: list[Json] = [
+        {
+            "caption": readable(row.caption),
+            "call": call,
+            "sent": row.sent,
+            "changes": list(_changes(protocol.ir, old, new)),
+        }
+        for row, call, old, new in zip(shown.rows, calls, before, trace.states, strict=False)
+    ]
+    return {
+        **trace.origin.to_json(),
+        "without": [dict(protocol.ir.rules).get(rule, rule) for rule in trace.origin.without],
+        "reason": _reason(protocol, trace),
+        "variables": [_variable(v, trace.initial[v.name]) for v in protocol.ir.variables],
+        "rows": rows,
+    }
+
+
+def _reason(protocol: Protocol, trace: Trace) -> Json:
+    """The property that the end of the trace violates, and the values that show it.
+
+    None if there is no violation.
+    """
+    if not trace.violates:
+        return None
+    mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
+    if mapping is not None:
+        return _refinement_reason(
+            mapping.target.__name__, trace, refused_images(protocol, mapping.name, trace)
+        )
+    _, found = confirm(protocol, trace.violates, trace)
+    return {
+        "name": found.property,
+        "doc": summary_of(found.doc)
+        + (
+            "" if trace.loop is None else f" In this run, {for_ever(trace.loop, len(trace.steps))}."
+        ),
+        "false": found.conjunct,
+        "place": found.conjunct_place,
+        "given": list(found.given),
+        "values": list[Json](found.facts()),
+    }
+
+
+def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -> Json:
+    """The forbidden last step, or initial state, as the abstract protocol sees it."""
+    name = f"refinement of {abstract}"
+    if not trace.steps:
+        return {
+            "name": name,
+            "doc": f"{abstract} does not start in this state.",
+            "values": [repr(images[0])],
+        }
+    before, after = images
+    doc = f"Step {len(trace.steps)} is not a step of {abstract}."
+    return {
+        "name": name,
+        "doc": doc,
+        "values": [f"{abstract} before: {before!r}", f"{abstract} after: {after!r}"],
+    }
+
+
+def _variable(variable: ir.Variable, value: Any) -> Json:
+    """A variable's name and meaning.
+
+    For a map, also the names of its keys: one list for each key sort.
+    """
+    keys = (
+        [key if isinstance(key, tuple) else (key,) for key, _ in value.items()]
+        if _is_table(value)
+        else []
+    )
+    labels: list[Json] = [
+        list(dict.fromkeys(map(show, column))) for column in zip(*keys, strict=True)
+    ]
+    return {
+        "name": variable.name,
+        "doc": variable.doc,
+        "history": variable.kind == "history",
+        "keys": labels,
+        "members": _has_members(variable),
+    }
+
+
+def _has_members(variable: ir.Variable) -> bool:
+    """Whether a variable is a set whose members need one line each, like messages."""
+    return isinstance(variable.type, SetType) and isinstance(variable.type.of, RecordType)
+
+
+def _changes(protocol: ir.ProtocolIR, before: State | None, after: State) -> Iterator[Json]:
+    """The differences between two states, or the whole state if there is no `before`.
+
+    Each is `[variable, entry, value]`, or `[variable, 0, added, removed]` for a set.
+    """
+    for number, variable in enumerate(protocol.variables):
+        new = after[variable.name]
+        old = None if before is None else before[variable.name]
+        if before is not None and new == old:
+            continue
+        if _has_members(variable):
+            yield [
+                number,
+                0,
+                _members(new - (old or frozenset())),
+                _members((old or frozenset()) - new),
+            ]
+            continue
+        entries = _entries(new)
+        for entry, (value, earlier) in enumerate(
+            zip(entries, [None] * len(entries) if before is None else _entries(old), strict=True)
+        ):
+            if before is None or value != earlier:
+                yield [number, entry, show(value)]
+
+
+def _entries(value: Any) -> list[Any]:
+    """The values of a map in the order of its keys. For any other value, a list of this value."""
+    return [entry for _, entry in value.items()] if _is_table(value) else [value]
+
+
+def _is_table(value: object) -> bool:
+    """A sparse map has other keys in each state, so the page shows it as one value."""
+    return isinstance(value, Map) and not isinstance(value, SparseMap)
+
+
+def _members(members: frozenset[Any]) -> Json:
+    return [show(member) for member in sorted(members, key=sort_key)]

@@ -1,0 +1,41 @@
+"""The reports of `ionian why` for a definition, and for words with several meanings."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from rich.console import Console
+
+from ionian.model_check.explain_proofs.definitions import Defined
+from ionian.model_check.explain_proofs.names import Meaning
+from ionian.report.explanations.rule import print_source
+from ionian.report.shared.printing import print_next_why, put
+from ionian.spec.language.values import rule_id
+
+
+def print_definition(out: Console, found: Defined) -> None:
+    """Print a definition in words and in Python, then its rules and its users."""
+    for text in found.texts:
+        put(out, f"{found.name}  ({text.place})", 0, style="bold")
+        for paragraph in filter(None, text.doc.split("\n\n")):
+            put(out, " ".join(paragraph.split()), 0, first=2)
+        out.print()
+        print_source(out, text.source.splitlines())
+        out.print()
+    if found.is_history:
+        put(out, "This is a history variable: it records what happened, and no guard reads it.", 0)
+    if found.rules:
+        put(out, f"rules: {'; '.join(found.rules)}", 0)
+    if found.used_by:
+        put(out, f"used by: {', '.join(found.used_by)}", 0)
+
+
+def print_meanings(out: Console, spec: str, text: str, meanings: Sequence[Meaning]) -> None:
+    """Print what some words may stand for, each with its sentence."""
+    put(out, f"`{text}` leads to {len(meanings)} names:", 0, style="bold")
+    for meaning in meanings:
+        name = f'"{meaning.name}"' if " " in meaning.name else meaning.name
+        put(out, f"{name} ({meaning.kind}){': ' if meaning.says else ''}{meaning.says}", 0)
+    first = meanings[0]
+    name = rule_id(first.name) if first.kind == "rule" else first.name
+    print_next_why(out, spec, name)

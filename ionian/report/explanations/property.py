@@ -1,0 +1,141 @@
+"""The report of `ionian why PROPERTY`: the argument, its rules, and a run without one."""
+
+from __future__ import annotations
+
+import textwrap
+from collections.abc import Sequence
+from itertools import zip_longest
+from pathlib import PurePath
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.explain_proofs.property_summary import PropertyCard, StoryRun
+from ionian.model_check.shared.words.wording import listed
+from ionian.report.shared.printing import print_next_why, put
+from ionian.spec.language import ir
+from ionian.spec.language.errors import short_path, shown_place
+from ionian.spec.language.values import rule_id
+
+_NARROWEST = 16
+"""The least number of columns for the text in a table."""
+
+
+def print_property_briefly(out: Console, card: PropertyCard) -> None:
+    """Print a property and its argument, with the lemmas of each claim."""
+    _print_statement(out, card)
+    for number, claim in enumerate(card.record.argument, start=1):
+        lemmas = f" [{', '.join(claim.lemmas)}]" if claim.lemmas else ""
+        put(out, f"{number}. {claim.says}{lemmas}", 1, first=0)
+    put(out, "--full adds the rules, their code, and a run without one of them", 0, style="dim")
+
+
+def _print_statement(out: Console, card: PropertyCard) -> None:
+    record = card.record
+    place = shown_place(card.place.file, card.place.line)
+    put(out, f"{record.title} ({record.paper}; {place})", 0, style="bold")
+    put(out, record.says, 0, first=2)
+    out.print()
+    print_paragraph(out, record.idea)
+    out.print()
+
+
+def print_property(out: Console, card: PropertyCard, *, details: bool = False) -> None:
+    """Print a property's record. `details` adds the further lemmas and runs."""
+    record = card.record
+    _print_statement(out, card)
+    _print_argument(out, card)
+    if details:
+        _print_details(out, card)
+    out.print()
+    _print_rules(out, card)
+    for story in record.stories if details else record.stories[:1]:
+        if run := card.run(story):
+            out.print()
+            print_story(out, run)
+    out.print()
+    _print_next(out, card)
+
+
+def print_paragraph(out: Console, text: str) -> None:
+    """Print a text whose lines all begin at the margin."""
+    put(out, text, -2, first=0)
+
+
+def _print_argument(out: Console, card: PropertyCard) -> None:
+    rows = [["", "the argument, claim by claim", "paper", "its lemma"]]
+    for number, claim in enumerate(card.record.argument, start=1):
+        paper = claim.paper.replace(", ", ",\n")
+        rows.append([f"{number}", claim.says, paper, "\n".join(claim.lemmas) or "none"])
+    _print_table(out, rows, wrapped=1)
+
+
+def _print_details(out: Console, card: PropertyCard) -> None:
+    for number, claim in enumerate(card.record.argument, start=1):
+        if claim.helped_by or claim.detail:
+            lemmas = f"See {listed(claim.helped_by)}." if claim.helped_by else ""
+            put(out, " ".join(filter(None, (f"More on {number}:", claim.detail, lemmas))), 0)
+
+
+def _print_rules(out: Console, card: PropertyCard) -> None:
+    record = card.record
+    places = {rule: card.places_of(rule) for rule in record.rules}
+    folders = {PurePath(short_path(p.file)).parent for each in places.values() for p in each.code}
+    folder = f"{folders.pop().as_posix()}/" if len(folders) == 1 else ""
+    rows = [["for", "the rule", "spec line", f"code {folder}"]]
+    for rule, found in places.items():
+        numbers = [str(place.line) for place in found.spec]
+        lines = ",\n".join(",".join(numbers[at : at + 2]) for at in range(0, len(numbers), 2))
+        claims = ",".join(map(str, record.claims_with(rule)))
+        code = "\n".join(place.removeprefix(folder) for place in _by_file(found.code))
+        rows.append([claims, f'"{rule}"', lines or "assumed", code])
+    if places:
+        _print_table(out, rows, wrapped=1)
+    if record.builds_on:
+        put(out, f"The argument also uses the rules of {listed(record.builds_on)}.", 0)
+    if record.in_code is not None:
+        near = ", ".join(_by_file(card.places_of(record.in_code.near).code))
+        put(out, f"Code: {record.in_code.says}{f' ({near})' if near else ''}.", 0)
+
+
+def _by_file(places: Sequence[ir.Place]) -> list[str]:
+    lines: dict[str, list[str]] = {}
+    for place in places:
+        lines.setdefault(PurePath(short_path(place.file)).as_posix(), []).append(str(place.line))
+    return [f"{file}:{','.join(numbers)}" for file, numbers in lines.items()]
+
+
+def print_story(out: Console, run: StoryRun, *, with_claims: bool = True) -> None:
+    """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
+    put(out, f"{run.heading}:", 0, style="bold")
+    rows = [["step", *run.lanes, "what happens", "what turns false"]]
+    for scene in run.scenes:
+        false = scene.turns_false.replace(", ", ",\n")
+        rows.append([f"{scene.step:>4}", *scene.cells, scene.says, false])
+    _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.lanes) + 1)
+    put(out, f"key: {run.legend}", 0, style="dim")
+    if run.story.moral:
+        print_paragraph(out, run.story.moral)
+
+
+def _print_next(out: Console, card: PropertyCard) -> None:
+    record = card.record
+    removed = record.stories[0].without
+    names = [claim.lemmas[0] for claim in record.argument if removed in claim.rules]
+    names += [story.title or rule_id(story.without) for story in record.stories[1:]]
+    others = [name for name in names if name != record.name] or [rule_id(removed)]
+    for name in filter(None, others):
+        print_next_why(out, card.spec, name)
+
+
+def _print_table(out: Console, rows: Sequence[Sequence[str]], wrapped: int) -> None:
+    """Print rows under their heading. The column `wrapped` gets the room that the others leave."""
+    widths = [max(map(len, "\n".join(column).split("\n"))) for column in zip(*rows, strict=True)]
+    room = out.width - sum(widths) + widths[wrapped] - 2 * (len(widths) - 1)
+    widths[wrapped] = min(widths[wrapped], max(room, _NARROWEST))
+    for row in rows:
+        cells = [cell.split("\n") for cell in row]
+        cells[wrapped] = textwrap.wrap(row[wrapped], widths[wrapped], break_on_hyphens=False)
+        for parts in zip_longest(*cells, fillvalue=""):
+            line = "  ".join(map(str.ljust, parts, widths)).rstrip()
+            out.print(Text(line, style="bold" if row is rows[0] else ""), soft_wrap=True)

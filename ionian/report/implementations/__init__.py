@@ -1,0 +1,1 @@
+"""The reports on refinement tests, traces, histories and simulated clusters."""

@@ -1,0 +1,239 @@
+"""The report of `ionian prove impl`."""
+
+from __future__ import annotations
+
+import io
+import time
+from collections import Counter
+from dataclasses import dataclass
+from typing import Any
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
+from ionian.folders import path_of
+from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import abridged, counted, duration, number
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
+from ionian.report.notebook.cell import Cell
+from ionian.report.shared.printing import console, put, verdict_line
+
+_BAR = 20
+_MOST_DOUBTS = 3
+_MOST_ALIKE = 2
+"""Of the lines of a counterexample that have the same label."""
+_LABEL = 9
+
+
+@dataclass(frozen=True, repr=False)
+class CodeProofResult(Judged):
+    """The result of `prove_impl`. It is true only if the verdict is `proved`.
+
+    Attributes:
+        proof: The prover's own record. Its fields may change between releases.
+    """
+
+    proof: CodeProof
+
+    @property
+    def verdict(self) -> str:
+        """`proved`, `refuted` or `inconclusive`."""
+        return self.proof.verdict
+
+    def to_json(self) -> dict[str, Any]:
+        """The data that `ionian prove impl --json` writes."""
+        python = reproduction(self.proof) if self.proof.refuted else None
+        return self.proof.to_json() | {"reproduction": python}
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the proof has assumed, skipped or never reached."""
+        return self.proof.caveats
+
+    def __str__(self) -> str:
+        """What the command prints."""
+        text = io.StringIO()
+        print_code_proof(console(text), self.proof)
+        return text.getvalue()
+
+    def _repr_html_(self) -> str:
+        """The report, for the cell of a notebook."""
+        cell = Cell()
+        print_code_proof(cell, self.proof)
+        return cell.html()
+
+    def __repr__(self) -> str:
+        """One line, which pytest shows when an assertion fails."""
+        refuted = self.proof.refuted
+        example = refuted and refuted.counterexample
+        reason = example.claim.sentence if example else self.proof.objection
+        return f"<{_place(self.proof)}: {'; '.join(filter(None, [self.verdict, reason]))}>"
+
+
+def bars(proof: CodeProof) -> Text:
+    """A bar of progress, with the first call that is not done."""
+    done, count, waiting = len(proof.outcomes), len(proof.subject.obligations), proof.unfinished
+    bar = ("#" * (_BAR * done // count)).ljust(_BAR, ".")
+    next_call = f"; next: {waiting[0].name}" if waiting else ""
+    seconds = time.perf_counter() - proof.began
+    return Text(f"[{bar}] {done} of {count}{next_call}\n{seconds:.0f} s so far", style="dim")
+
+
+def count_of(proof: CodeProof) -> Text:
+    """The progress in one line, for an output that is no terminal."""
+    return Text(f"{len(proof.outcomes)} of {len(proof.subject.obligations)} obligations done")
+
+
+def print_code_proof(out: Console, proof: CodeProof, *, full: bool = False) -> None:
+    """Print the result. Without `full`, it fits a small terminal."""
+    if proof.refuted is not None:
+        _print_counterexample(out, proof, proof.refuted, full)
+    elif proof:
+        _print_scope(out, proof, full)
+    else:
+        _print_doubts(out, proof, full)
+
+
+def _place(proof: CodeProof) -> str:
+    return path_of(proof.subject.package)
+
+
+def _command(proof: CodeProof) -> str:
+    """With the options that a later run needs to reuse this one."""
+    words = ["ionian prove impl", proof.subject.name]
+    if proof.subject.nodes != DEFAULT_NODES:
+        words.append(f"--nodes {proof.subject.nodes}")
+        words += ["--members"] if proof.subject.has_changes else []
+    if proof.settings.seed != Settings.seed:
+        words.append(f"--seed {proof.settings.seed}")
+    if proof.settings.timeout != Settings.timeout:
+        words.append(f"--timeout {proof.settings.timeout:g}")
+    return " ".join(words)
+
+
+# --- Proved
+
+
+def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
+    subject, outcomes = proof.subject, proof.outcomes
+    special = {ANY_SIZE: "any number of nodes", 1: "a cluster of 1 node"}
+    who = special.get(subject.nodes, f"each of {subject.nodes} nodes")
+    if subject.has_changes:
+        who = "any number of ids" if subject.nodes == ANY_SIZE else counted(subject.nodes, "id")
+    if proof.needs_a_size:
+        who = f"at most {proof.nodes} ids"
+    out.print(verdict_line(proof.verdict, f"{_place(proof)} follows {subject.spec}, for {who}"))
+    if subject.has_changes:
+        put(out, "with membership changes, but without leases, under the assumptions below", 0)
+    for doubt in proof.needs_a_size[: None if full else 1]:
+        put(out, f"{doubt.place}: {doubt.reason}", 0, style="bold")
+    put(out, f"covered: {subject.covers}", 0)
+    if subject.nodes == 1:
+        put(out, "a single node exchanges no message, so this says little about a cluster", 2)
+    paths = counted(sum(outcome.paths for outcome in outcomes), "path")
+    put(out, f"{counted(len(outcomes), 'obligation')}, {paths}, {duration(proof.seconds)}", 2)
+    if reused := sum(outcome.is_reused for outcome in outcomes):
+        put(out, f"{reused} from an earlier run: no change reaches them (--fresh repeats them)", 2)
+    replays = counted(sum(outcome.replays for outcome in outcomes), "path")
+    compared = number(sum(outcome.compared for outcome in outcomes))
+    put(out, f"CPython replayed {replays}, and compared the results of {compared}", 2)
+    put(out, "assumed:", 0)
+    of_spec, *others = (caveat for caveat in proof.caveats if caveat.kind == "assumed")
+    put(out, str(of_spec), 2)
+    if full:
+        put(out, ", ".join(proof.lemmas), 4)
+    for assumption in others:
+        put(out, str(assumption), 2)
+    for caveat in proof.caveats:
+        if caveat.kind == "skipped":
+            put(out, f"{caveat.what}: {'; '.join(caveat.names)}", 0)
+    _print_unreached(out, proof, full)
+
+
+def _print_unreached(out: Console, proof: CodeProof, full: bool) -> None:
+    counts = {file: len(lines) for file, lines in proof.unreached.items()}
+    total = sum(counts.values()) + sum(map(len, proof.reached.values()))
+    head = f"no path reaches {number(sum(counts.values()))} of {counted(total, 'line')}"
+    if not counts:
+        put(out, f"some path reaches each of the {counted(total, 'line')}", 0)
+    elif proof.excluded is None:
+        put(out, f"{head}; full reach is not required in this scope", 0)
+    else:
+        put(out, f"{head}; each belongs to a limit above", 0)
+    if full:
+        for words, files in (proof.excluded or {"": proof.unreached}).items():
+            if words:
+                put(out, words, 2)
+            for file, lines in files.items():
+                put(out, f"{file}: {line_ranges(lines)}", 4 if words else 2)
+    elif counts:
+        put(out, f"next: {_command(proof)} --full (lists these lines)", 0)
+
+
+def line_ranges(lines: list[int]) -> str:
+    """Sorted numbers of lines, as in `3-5, 9`."""
+    runs: list[range] = []
+    for line in lines:
+        start = runs.pop().start if runs and runs[-1].stop == line else line
+        runs.append(range(start, line + 1))
+    return ", ".join(f"{run[0]}-{run[-1]}" if len(run) > 1 else str(run[0]) for run in runs)
+
+
+# --- Refuted
+
+
+def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full: bool) -> None:
+    example = outcome.counterexample
+    assert example is not None, "it is refuted"
+    put(out, "This Python repeats the call:", 0, style="bold")
+    for line in reproduction(proof).splitlines():
+        out.print(line, soft_wrap=True)
+    out.print()
+    seen = Counter[str]()
+    for label, text in example.lines:
+        seen[label] += 1
+        if full or label == "call" or seen[label] <= _MOST_ALIKE:
+            _print_labelled(out, label, text)
+        elif seen[label] == _MOST_ALIKE + 1:
+            _print_labelled(out, label, "... (--full shows all)")
+    claim = example.claim
+    put(out, f"This claim fails: {claim.sentence}", 0, style="bold")
+    rule = f'the spec\'s rule "{claim.rule}"' if claim.rule else ""
+    if rule or claim.place:
+        put(out, ", ".join(filter(None, [rule, claim.place])), 2)
+    put(out, "The first state satisfies the invariant, but it may be unreachable.", 0)
+    where = f"node {outcome.refuted_node} of {proof.nodes}: {outcome.name}"
+    out.print(verdict_line(proof.verdict, f"{_place(proof)} at {where}"))
+    put(out, f"next: ionian refine impl {proof.subject.name} (looks for a run that goes wrong)", 0)
+
+
+def _print_labelled(out: Console, label: str, text: str) -> None:
+    first, *others = text.splitlines() or [""]
+    put(out, f"{label:<{_LABEL}}{first}", _LABEL, first=0)
+    for line in others:
+        put(out, line, _LABEL)
+
+
+# --- Inconclusive
+
+
+def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
+    doubts = list(proof.doubts.items())
+    shown = doubts if full else doubts[:_MOST_DOUBTS]
+    for doubt, outcomes in shown:
+        put(out, ": ".join(filter(None, [doubt.place, doubt.reason])), 0, style="bold")
+        calls = list(dict.fromkeys(f"`{outcome.name}`" for outcome in outcomes))
+        if calls:
+            put(out, f"in {', '.join(calls if full else abridged(calls, 2))}", 2)
+        if calls or doubt == shown[-1][0]:  # all unreached lines have the same advice
+            put(out, f"to do: {doubt.advice}", 2)
+    if not full and len(doubts) > _MOST_DOUBTS:
+        put(
+            out, f"{counted(len(doubts) - _MOST_DOUBTS, 'more doubt')}: {_command(proof)} --full", 0
+        )
+    out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
+    if proof.stopped:
+        put(out, f"next: {_command(proof)} (continues with the open obligations)", 0)

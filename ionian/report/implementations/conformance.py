@@ -1,0 +1,381 @@
+"""The report of `ionian refine impl` on a run that diverges from the spec."""
+
+from __future__ import annotations
+
+import io
+import re
+import traceback
+from collections.abc import Iterator, Sequence
+from itertools import groupby
+
+from rich.console import Console
+
+from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
+from ionian.conformance.oracles.describe import capitalized, name_nodes
+from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.own_raft.runs import output_of
+from ionian.conformance.own_raft.values import is_users
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.replay import Effect, Play, as_call
+from ionian.impl import paxos, raft
+from ionian.model_check.shared.explaining.refusal import Refusal
+from ionian.model_check.shared.words.wording import counted, number, summary_of
+from ionian.model_check.traces.reasons import guard_text
+from ionian.report.implementations.recording import (
+    SHOWN_STEPS,
+    Divergence,
+    Event,
+    Recording,
+    renamed,
+)
+from ionian.report.shared.printing import console, put
+from ionian.spec.language.errors import shown_place
+
+SCREEN = 23
+"""Lines of a small terminal, without the next prompt."""
+_FRAME = 9
+"""Lines for headings, the reason, the verdict and the next command."""
+_FEWEST_EVENTS, _MOST_EVENTS = 3, 8
+"""The number of lines for the last events. Earlier events are only counted."""
+_DIFFERENCES = 2
+_FRAMES = 3
+_PRINTED = 3
+
+
+def text(failure: Failure) -> str:
+    """The whole report of a failing run, as text."""
+    file = io.StringIO()
+    print_failure(
+        console(file, width=120),
+        failure,
+        full=True,
+    )
+    return file.getvalue()
+
+
+def recording_of(failure: Failure, subject: str) -> Recording:
+    """A failing run beside the steps of its spec."""
+    error, trace, effects = (
+        failure.error,
+        failure.play.behaviour(SHOWN_STEPS),
+        failure.play.effects(),
+    )
+    events = list(_events(effects, set(trace.lines)))
+    if isinstance(error, RefinementViolation):
+        event = next(
+            (
+                event
+                for event, effect in zip(events, effects, strict=True)
+                if effect.number >= error.number
+            ),
+            events[-1],
+        )
+        values = tuple(dict.fromkeys(difference.columns() for difference in error.differences))
+        end = Divergence(
+            event,
+            f"{capitalized(reason_of(error))}.",
+            error.reason.rule if error.reason else "",
+            values,
+        )
+    else:
+        end = Divergence(events[-1], f"{type(error).__name__}: {name_nodes(str(error))}")
+    names = {f"a{n}": f"n{n}" for n in range(1, failure.play.nodes + 1)}
+    return Recording(
+        "DIVERGES",
+        subject,
+        trace,
+        tuple(events[line - 1] for line in trace.lines),
+        names,
+        renamed(end, names),
+    )
+
+
+def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
+    """The events of a run.
+
+    The spec takes its step only with the disk write, so each event also names the last ones before
+    it at its node.
+    """
+    earlier: dict[int | None, list[str]] = {}
+    for line, effect in enumerate(effects, start=1):
+        texts = earlier.setdefault(effect.event.host if effect.event else None, [])
+        summary = "; ".join(dict.fromkeys([*texts[1 - _FEWEST_EVENTS :], str(effect)]))
+        yield Event(
+            f"event {line}",
+            summary,
+            "  # ".join(filter(None, (as_call(effect.move), effect.comment()))),
+        )
+        if line in with_steps:
+            texts.clear()
+        elif not effect.is_minor():
+            texts.append(str(effect))
+
+
+def print_failure(
+    out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS
+) -> None:
+    """Print a failing run: its last events, the error after them, and the reason.
+
+    `full` prints the whole run as Python, and all differences.
+    """
+    error = failure.error
+    _print_output(out, output_of(failure.play), full=full)
+    if failure.duty is not None:
+        code = failure.duty.__code__
+        put(
+            out,
+            f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: "
+            f"{summary_of(failure.duty.__doc__ or '')}",
+            0,
+        )
+    if failure.global_state:
+        put(out, f"All clusters of this seed share {failure.global_state}.", 0)
+        most_events = min(most_events, _FEWEST_EVENTS)
+    if full:
+        _print_code(out, failure)
+    elif failure.play.moves:
+        _print_events(out, failure, most_events)
+    if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
+        put(out, "clients are served until this happens:", 2)
+        for line in error.since:
+            put(out, line, 4)
+    out.print()
+    if isinstance(error, Stuck):
+        _print_stuck(out, failure.play, error)
+        return
+    if not isinstance(error, RefinementViolation):
+        _print_error(out, error)
+        return
+    if full:
+        _print_state(out, failure, error)
+    else:
+        _print_evidence(out, error)
+    put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
+
+
+def _print_output(out: Console, lines: Sequence[str], *, full: bool) -> None:
+    shown = lines if full else lines[-_PRINTED:]
+    if shown:
+        part = "" if len(shown) == len(lines) else " last (--full shows more)"
+        put(out, f"In this run, the nodes printed{part}:", 0, style="bold")
+    for line in shown:
+        put(out, line if full else line[: out.width - 2], 2)
+
+
+def _print_code(out: Console, failure: Failure) -> None:
+    put(out, "The run as Python; paste it to step through the implementation:", 0, style="bold")
+    for line in failure.as_code().splitlines():
+        out.print(line, soft_wrap=True)
+
+
+def _print_events(out: Console, failure: Failure, most: int) -> None:
+    """Print the last events up to the one that diverges. Equal events in a row take one line."""
+    effects = failure.play.effects()
+    if isinstance(failure.error, RefinementViolation):
+        effects = [effect for effect in effects if effect.number <= failure.error.number]
+    notable = [
+        effect
+        for effect in effects
+        if effect is effects[-1]
+        or not effect.is_minor()
+        or (failure.minimal and effect.move[0] == "lose")
+    ]
+    groups = [list(same) for _, same in groupby(notable, key=str)]
+    room, shown, events = (
+        min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))),
+        list[str](),
+        0,
+    )
+    play = failure.play
+    settings = [
+        item
+        for item in play.settings.items()
+        if item[0] not in (*play.make.brisk, *play.make.needed)
+    ]
+    limits = [move[1:] for move in play.moves if move[0] == "limit"]
+    unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
+    while groups and room > bool(unusual):
+        same = groups.pop()
+        events += len(same)
+        shown.append(f"{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
+        room -= 1 + len(shown[-1]) // (out.width - 4)
+    length = len(failure.play.moves)
+    whole = (
+        f"shortened from {number(failure.length)} events to {number(length)}"
+        if length < failure.length
+        else counted(length, "event")
+    )
+    whole += " (fewer may do)" if failure.duty is None and not failure.minimal else ""
+    part = (
+        f", of which {number(events)} {'is' if events == 1 else 'are'} shown"
+        if events < length
+        else ""
+    )
+    put(out, f"The run, {whole}{part}:", 0, style="bold")
+    if unusual:
+        put(out, f"with {', '.join(unusual)}", 2)
+    if groups:
+        put(out, "...", 2)
+    for line in reversed(shown):
+        put(out, line, 2)
+
+
+def describe_setting(name: str, value: object) -> str:
+    """A setting of a run. A limit without a name is called by its digits."""
+    return f"{value} in place of {name}" if name.isdigit() else f"{name}={value!r}"
+
+
+def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
+    """Print the state of a cluster that serves no clients.
+
+    Also name the event after which it could not recover, and say who waits for what.
+    """
+    _section(out, "The nodes then:", error.nodes)
+    out.print()
+    if error.timeouts:  # the timers are a likelier cause than any single event
+        put(out, f"{error.timeouts}.", 0)
+    elif not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
+        put(out, f"The cluster could recover until this event: {play.effects()[decisive]}.", 0)
+    put(out, f"{capitalized(name_nodes(str(error)))}.", 0, style="bold")
+
+
+def _print_error(out: Console, error: Exception) -> None:
+    """Print the exception that the implementation raised, and its place."""
+    rejected = isinstance(error, (paxos.MessageError, raft.MessageError))
+    if not rejected:
+        frames = [
+            frame
+            for frame in traceback.extract_tb(error.__traceback__)
+            if not shown_place(frame.filename, 0).startswith("conformance/")
+        ]
+        while frames[1:] and not is_users(frames[0].filename):
+            del frames[0]  # how the event got to the node says nothing
+        for frame in frames[-_FRAMES:]:
+            put(
+                out,
+                f"{shown_place(frame.filename, frame.lineno or 0)}, in {frame.name}: {frame.line}",
+                2,
+            )
+    head = (
+        "A node rejected a message that no correct node sends"
+        if rejected
+        else f"The implementation raised {type(error).__name__}"
+    )
+    put(out, f"{head}: {name_nodes(str(error))}", 0, style="bold")
+
+
+def _evidence_lines(error: Exception, width: int) -> int:
+    """How many lines are printed between the events and the reason."""
+    file = io.StringIO()
+    if isinstance(error, RefinementViolation):
+        _print_evidence(console(file, width=width), error)
+    return file.getvalue().count("\n")
+
+
+def _print_evidence(out: Console, d: RefinementViolation) -> None:
+    """Print the differences, and the guard that forbids them."""
+    differences = list(dict.fromkeys(map(str, d.differences)))
+    refusal = decisive_refusal(d)
+    if refusal is None and d.reason is None and not d.note:
+        del differences[:1]  # the reason already shows it
+    _section(out, "After the last event:", differences, _DIFFERENCES)
+    if refusal is not None:
+        _section(out, f"The spec forbids it at {refusal.place}:", _guard(refusal))
+    words = _words(d, [*differences[:_DIFFERENCES], *(_guard(refusal) if refusal else [])])
+    if words:
+        put(out, f"where {'; '.join(words)}", 2)
+    beside_the_spec = bool(d.note and d.reason and not differences)
+    if refusal is None and (beside_the_spec or not d.note):
+        _print_rule(out, d)
+    if differences or refusal is not None or d.place or beside_the_spec:
+        out.print()
+
+
+def _print_rule(out: Console, d: RefinementViolation) -> None:
+    """Print the place where the spec differs, and its rule.
+
+    For divergences that no guard forbids.
+    """
+    if d.place:
+        put(out, f"The spec changes {d.differences[0].variable} at {d.place}", 0)
+    if d.reason is not None and d.reason.rule:
+        put(out, f"Rule: {d.reason.rule}", 0)
+
+
+def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None:
+    """Print all that the checker knows about the event.
+
+    Events have the numbers of the run's lines.
+    """
+    lines = {
+        effect.number: line
+        for line, effect in enumerate(failure.play.effects(), 1)
+        if effect.event is not None
+    }
+    put(
+        out,
+        f"Event {lines.get(d.number, d.number)} of {len(failure.play.moves)}: "
+        f"{name_nodes(d.event)}",
+        0,
+        style="bold",
+    )
+    _section(
+        out,
+        "Earlier events that this disk write makes visible:",
+        [
+            re.sub(r"(?<=^event )\d+", lambda found: str(lines.get(int(found[0]), found[0])), line)
+            for line in d.since
+        ],
+    )
+    _section(
+        out,
+        "The state, from the spec's before the event to the implementation's after it:",
+        d.changes,
+    )
+    _section(out, "Steps of the spec that come nearest:", d.steps)
+    _section(
+        out,
+        "What still differs then:" if d.steps else "What differs:",
+        list(dict.fromkeys(map(str, d.differences))),
+    )
+    for refusal in (
+        *d.refusals,
+        *d.false_helpers,
+        *(step.refusal for step in d.close if step.refusal is not None),
+    ):
+        _section(out, f"The spec refuses {refusal.step} at {refusal.place}:", _guard(refusal))
+    if decisive_refusal(d) is None and not (d.note and d.differences):
+        _print_rule(out, d)
+    _section(
+        out,
+        "Steps that the spec allows instead:",
+        [f"{n.step}, which changes {', '.join(n.changes)}" for n in d.close if n.refusal is None],
+    )
+    out.print()
+
+
+def _guard(r: Refusal) -> list[str]:
+    """A guard that fails, and its values."""
+    given = f" where {' and '.join(r.given)}" if r.given else ""
+    values = ", ".join(f"{name} = {value}" for name, value in r.values)
+    return [f"{guard_text(r.conjunct)}{given} is false", *([f"with {values}"] if values else [])]
+
+
+def _words(d: RefinementViolation, lines: Sequence[str]) -> list[str]:
+    """The meaning of the spec's ballots and values that some lines name."""
+    shown = "\n".join(lines)
+    named = set(re.findall(r"\bballot=\d+|\bv\d+\b", shown)) | {
+        f"ballot={b}" for b in re.findall(r"\b(?:b|m\.ballot) = (\d+)", shown)
+    }
+    return [f"{word} is {meaning}" for word, meaning in d.words.items() if word in named]
+
+
+def _section(out: Console, head: str, lines: Sequence[str], most: int = 1_000) -> None:
+    if not lines:
+        return
+    put(out, head, 0)
+    for line in lines[:most]:
+        put(out, name_nodes(line), 2)
+    if len(lines) > most:
+        put(out, f"... and {len(lines) - most} more", 2)

@@ -1,0 +1,178 @@
+"""The report on a history.
+
+It shows an order of the operations, the response that does not fit, and the verdict.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+
+from rich.console import Console
+
+from ionian.model_check.histories.checker import INTERRUPTED, Result, final_state
+from ionian.model_check.histories.explain import NonLinearizable
+from ionian.model_check.histories.first_value import UNOBSERVED
+from ionian.model_check.histories.history import Operation, Value, shown
+from ionian.model_check.histories.models import Model
+from ionian.model_check.shared.words.wording import abridged, counted, duration, number
+from ionian.report.implementations.files import print_file_caveats
+from ionian.report.shared.printing import print_verdict_on_file, put
+
+_LAST = 5
+"""The number of operations that are shown from an order."""
+_MOST_LISTED = 3
+"""Values and pending operations that are listed."""
+
+
+def print_result(out: Console, result: Result, *, with_coverage: bool = False) -> None:
+    """Print the report on one history. It ends with the verdict and its caveats."""
+    if result.violation is not None:
+        print_violation(out, result, result.violation)
+    print_verdict(out, result, with_coverage=with_coverage)
+
+
+def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) -> None:
+    """Print the verdict and its caveats."""
+    count, name = counted(len(result.history.operations), "operation"), result.history.file
+    time, caveats = duration(result.seconds), result.caveats
+    if result.verdict == "linearizable":
+        where = f"{name}: clients saw one consistent {result.model.title}"
+    elif result.objection and caveats[0].kind == "skipped" and result.history.open_line:
+        where = f"{name}: a violation rests on the last line alone"
+    elif result.objection and caveats[0].kind == "assumed":
+        where = f"{name}: a valid order exists, but on a doubtful assumption"
+    elif result.objection:
+        where = f"{name}: {result.objection}; each operation failed or got no reply"
+        caveats = caveats[1:]
+    elif result.verdict == "undecided":
+        where = f"{name}: {result.stopped}; no violation found in {time}"
+    else:
+        where = f"{name}: {count} ({time})"
+        where += f"; {_not_located(result)}" if result.stopped else ""
+    print_verdict_on_file(out, result.verdict, where)
+    print_file_caveats(out, (caveat for caveat in caveats if caveat.kind == "skipped"))
+    if with_coverage and result:
+        print_coverage(out, [result])
+    print_file_caveats(out, (caveat for caveat in caveats if caveat.kind != "skipped"))
+
+
+def print_coverage(out: Console, results: Sequence[Result]) -> None:
+    """Print what was checked in the histories that are linearizable."""
+    outcomes = [operation.outcome for result in results for operation in result.history.operations]
+    time = duration(sum(result.seconds for result in results))
+    covered = f"covered: {counted(len(outcomes), 'operation')} in {time}"
+    if unknown := outcomes.count("unknown"):
+        both = "both cases were allowed: effect or no effect"
+        covered += f"; {number(unknown)} had no reply, so {both}"
+    put(out, covered, 0)
+
+
+def print_location(out: Console, result: Result) -> None:
+    """Print the violation after its verdict, or why it was not located."""
+    if result.violation is not None:
+        out.print()
+        print_violation(out, result, result.violation)
+        return
+    put(out, _not_located(result), 0)
+    if result.stopped != INTERRUPTED:
+        put(out, "next: to locate it, allow more time with --max-time SECONDS", 0)
+
+
+def _not_located(result: Result) -> str:
+    return f"the violation was not located: {result.stopped}"
+
+
+def print_violation(out: Console, result: Result, violation: NonLinearizable) -> None:
+    """Print the response that does not fit, and the reason.
+
+    An order of the operations before that response comes first.
+    """
+    operation, model = violation.operation, violation.model
+    reason = ""
+    if violation.orders:
+        order = violation.orders[0]
+        value = final_state(order, model)
+        _print_order(
+            out, order, value, "" if operation.key is None else f" of key {shown(operation.key)}"
+        )
+        _print_alternatives(out, result, violation)
+        reason = f": {model.refusal(value, operation)}"
+        out.print()
+    put(out, f"{_placed(operation)} does not fit{reason}.", 0, style="bold")
+    if UNOBSERVED in reason:
+        put(
+            out,
+            f'"{UNOBSERVED}" stands for what the key held before the history began. '
+            "No value fits here.",
+            0,
+        )
+    put(out, "The history is linearizable up to this response, and not with it.", 0)
+    out.print()
+
+
+def is_about_first_value(violation: NonLinearizable) -> bool:
+    """Whether the response does not fit its key's first value, which nothing had changed yet."""
+    return any(all(violation.model.only_observes(o) for o in order) for order in violation.orders)
+
+
+def _print_order(out: Console, order: Sequence[Operation], value: Value, of_key: str) -> None:
+    """Print the end of an order, and the value after it."""
+    if not order:
+        put(out, f"At first the value{of_key} is {shown(value)}.", 0)
+        return
+    last = f", the last {_LAST} of {len(order)}" if len(order) > _LAST else ""
+    put(out, f"A valid order of the operations so far{last}:", 0)
+    for operation in order[-_LAST:]:
+        put(out, _placed(operation), 2)
+    put(out, f"Then the value{of_key} is {shown(value)}.", 0)
+
+
+def _print_alternatives(out: Console, result: Result, violation: NonLinearizable) -> None:
+    """Print the values after other orders, and the operations that could have come next."""
+    others = [shown(final_state(order, violation.model)) for order in violation.orders[1:]]
+    if others:
+        put(
+            out,
+            f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. "
+            "The response does not fit there either.",
+            0,
+        )
+    pending = [_placed(operation) for operation in _pending(result, violation, violation.orders[0])]
+    if pending:
+        put(
+            out,
+            f"Pending at that time, and of no help: {', '.join(abridged(pending, _MOST_LISTED))}.",
+            0,
+        )
+
+
+def _placed(operation: Operation) -> str:
+    """An operation with its client and its place in the file."""
+    return f"{operation} ({operation.place})"
+
+
+def _pending(
+    result: Result, violation: NonLinearizable, order: Iterable[Operation]
+) -> list[Operation]:
+    """The other operations that could have come next.
+
+    They had been invoked, and are not in the order.
+    """
+    # In an order, a pending operation has an unknown result, so it is another object with the same
+    # line and time.
+    placed, model, last = {(o.line, o.invoked) for o in order}, result.model, violation.operation
+    return [
+        o
+        for o in result.history.operations
+        if (o.line, o.invoked) not in placed
+        and o is not last
+        and o.key == last.key
+        and _is_pending(o, last, model)
+    ]
+
+
+def _is_pending(operation: Operation, last: Operation, model: Model) -> bool:
+    happens = operation.outcome == "ok" or (
+        operation.outcome == "unknown" and operation.function != model.read
+    )
+    return happens and last.returned is not None and operation.invoked <= last.returned

@@ -1,0 +1,349 @@
+"""The report of `ionian refine impl NAME --against REV`."""
+
+from __future__ import annotations
+
+import io
+import textwrap
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from itertools import groupby
+from pathlib import PurePosixPath
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.conformance.campaign import Campaign
+from ionian.conformance.refactor_check.coverage.reach import Gap
+from ionian.conformance.refactor_check.differential.behaviour import Example
+from ionian.conformance.refactor_check.proof import Proof, Status
+from ionian.conformance.refactor_check.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
+from ionian.conformance.refactor_check.runner import Way
+from ionian.conformance.refactor_check.stages import Rung
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import abridged, counted, duration, listed, number
+from ionian.report.implementations.code_proof import line_ranges
+from ionian.report.implementations.conformance import SCREEN, describe_setting, print_failure
+from ionian.report.shared.caveats import uncovered
+from ionian.report.shared.printing import console, put, verdict_line
+
+_LABEL = 11
+_MOST_EVENTS = 8
+_MOST_GAPS = 4
+_NEVER = {None: "never runs", True: "is never true", False: "is never false"}
+
+
+@dataclass(frozen=True)
+class Context:
+    """What the plain command knows."""
+
+    command: str
+    """The plain command, without seeds."""
+    divergence: str
+    """What is wrong with the run that fails; empty if none does."""
+
+
+def check_refactor(
+    campaign: Campaign,
+    revision: str,
+    must_be_same: bool,
+    seeds: Iterable[int],
+    progress_of_runs: Callable[[Campaign], Text],
+    *,
+    may_skip: bool = False,
+) -> Refactor:
+    """Make the check, and print each rung as it ends."""
+
+    def line(now: Campaign | Proof) -> Text:
+        if isinstance(now, Campaign):
+            return progress_of_runs(now)
+        return Text(f"the runs are done; {now.proved} of {now.obligations} obligations are proved")
+
+    def report(now: Rung) -> None:
+        put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
+
+    err = console(stderr=True)
+    with live(err, line, "reading both versions") as progress:
+        refactor = Refactor(campaign, revision, must_be_same=must_be_same, on_rung=report)
+        refactor.go(seeds, progress, may_skip=may_skip)
+    return refactor
+
+
+def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: bool) -> None:
+    """Print the four answers and the verdict. Without `full`, they fit a small terminal."""
+    if refactor.ladder.is_unjudged:
+        put(out, f"not covered: {'; '.join(uncovered(refactor.caveats))}", 0)
+        same = f"{refactor.campaign.subject.place} has the same code as {refactor.revision}"
+        out.print(verdict_line(refactor.verdict, f"{same} ({duration(refactor.seconds)})"))
+        return
+    # Lists give way, so that the verdict and all four answers stay on the screen.
+    room = _MOST_EVENTS
+    report = _Report(refactor, context, None if full else room)
+    while not full and room > 1 and (excess := _height(report.print_all, out.width) - SCREEN) > 0:
+        room = max(1, room - excess)
+        report = _Report(refactor, context, room)
+    report.print_all(out)
+
+
+def _height(show: Callable[[Console], None], width: int) -> int:
+    text = io.StringIO()
+    trial = console(text)
+    trial.width = width
+    show(trial)
+    return text.getvalue().count("\n")
+
+
+class _Report:
+    """The report, with at most `room` items in each list. None shows all, and cuts no line."""
+
+    def __init__(self, refactor: Refactor, context: Context, room: int | None) -> None:
+        self._refactor, self._context, self._room = refactor, context, room
+        self._campaign, self._caveats = refactor.campaign, refactor.caveats
+        self._is_brief = room is not None and self._campaign.failure is not None
+        """A run that diverges needs most of the screen."""
+
+    def print_all(self, out: Console) -> None:
+        parts = {
+            "Behaviour": self._behaviour(),
+            "Proof": self._proof(),
+            "Runs": self._runs(),
+            "Reach": self._reach(),
+        }
+        for label, (first, *others) in parts.items():
+            put(out, f"{label:<{_LABEL}}{first}", _LABEL - 2, first=0)
+            for line in [] if self._is_brief else others:
+                self._print_detail(out, line)
+        if (failure := self._campaign.failure) is not None:
+            # One line may go to the settings.
+            print_failure(out, failure, full=self._room is None, most_events=1 + (self._room or 0))
+        else:
+            put(out, f"not covered: {'; '.join(self._not_covered())}", 0)
+        out.print(verdict_line(self._refactor.verdict, self._conclusion()))
+        if command := self._next():
+            out.print(f"next: {command}", soft_wrap=True)
+
+    def _names(self, what: str) -> list[str]:
+        return [name for caveat in self._caveats if caveat.what == what for name in caveat.names]
+
+    def _print_detail(self, out: Console, text: str) -> None:
+        """If the screen is short of room, a long text is cut."""
+        parts = [f"  {text}"]
+        if self._room is not None:
+            most = {1: 1, _MOST_EVENTS: 4}.get(self._room, 2)
+            parts = textwrap.wrap(
+                parts[0], out.width, subsequent_indent=" " * 6, max_lines=most, placeholder=" ..."
+            )
+        for part in parts:
+            out.print(Text(part), soft_wrap=True)
+
+    # --- Behaviour
+
+    def _behaviour(self) -> Iterator[str]:
+        behaviour, revision = self._refactor.behaviour, self._refactor.revision
+        # A scripted run may start a second cluster.
+        differing = min(behaviour.differing, self._campaign.runs)
+        compared = max(self._campaign.runs - behaviour.obstacles.total(), differing)
+        runs = counted(compared, "run")
+        if defaults := self._refactor.changed_defaults:
+            changes = [f"{d.option} from {d.old} to {d.new}" for d in defaults]
+            yield f"changed default{'s' if changes[1:] else ''} in Config: {', '.join(changes)}"
+        if differing:
+            hint = "; --full shows one" if self._is_brief else ""
+            yield f"differs from {revision} in {number(differing)} of {runs}{hint}"
+        elif compared:
+            rest = behaviour.obstacles.total() if self._is_brief else 0
+            hint = f"; {number(rest)} not compared" if rest else ""
+            yield f"no output differs from {revision} in {runs}{hint}"
+        else:
+            yield f"no run could be compared with {revision}"
+        for reason, count in behaviour.obstacles.most_common(self._room and 1):
+            yield f"{counted(count, 'run')} could not be compared: {reason}"
+        if behaviour.examples:
+            yield from self._example(behaviour.examples[0])
+
+    def _example(self, example: Example) -> Iterator[str]:
+        if not example.is_repeatable:
+            yield f"the last of {counted(example.length, 'event')} in one of them:"
+            yield f"  {example.difference.event}"
+        elif self._room is None:
+            yield "one of them, shortened, as Python:"
+            yield from (f"  {line}" for line in example.play.as_code().splitlines() if line)
+        else:
+            yield from _last_events(example, self._room)
+        yield f"old: {example.difference.contrast.old}"
+        yield f"new: {example.difference.contrast.new}"
+
+    # --- Proof
+
+    def _proof(self) -> Iterator[str]:
+        proof, place = self._refactor.proof, self._campaign.subject.place
+        obligations = counted(proof.obligations, "obligation")
+        size = "any size" if proof.any_size else counted(proof.nodes, "node")
+        match proof.status:
+            case Status.MISSING:
+                yield f"{place} has no proof of its code"
+            case Status.NOT_NEEDED:
+                yield f"not repeated: the code of {place} has not changed"
+            case Status.STOPPED if self._campaign.failure is not None:
+                yield "not finished, because a run diverges"
+            case Status.STOPPED:
+                yield f"stopped after {counted(proof.proved, 'obligation')}"
+            case Status.PROVED if self._is_brief:
+                left_out = listed(abridged(self._names(LEFT_OUT_OF_PROOF), 1))
+                yield f"proved for {size}, but it leaves out {left_out}"
+            case Status.PROVED:
+                yield f"proved for {size}: {obligations}"
+                yield _repeated(proof.obligations, proof.reused)
+                yield f"it leaves out {', '.join(self._names(LEFT_OUT_OF_PROOF))}"
+            case Status.REFUTED:
+                assert proof.refutation is not None
+                yield f"refuted at {proof.refutation.call}"
+                yield f"broken: {proof.refutation.claim}"
+            case Status.NOT_APPLICABLE:
+                yield "does not apply to this code, so the rest decides"
+            case Status.OPEN if proof.proved == proof.obligations:
+                yield "open, because unreached code belongs to no exclusion"
+            case Status.OPEN:
+                yield f"{proof.obligations - proof.proved} of {obligations} are open"
+        if proof.status in (Status.NOT_APPLICABLE, Status.OPEN):
+            for doubt in proof.doubts[: self._room and 1]:
+                yield ": ".join(filter(None, [doubt.place, doubt.reason]))
+                yield f"to do: {doubt.advice}"
+
+    # --- Runs
+
+    def _runs(self) -> Iterator[str]:
+        campaign = self._campaign
+        runs = counted(campaign.runs, "run")
+        if campaign.failure is not None:
+            yield f"the new code diverges after {runs}"
+        else:
+            match = "matches" if campaign.runs == 1 else "match"
+            yield f"{runs} {match} {campaign.spec_file}, {counted(campaign.events, 'event')}"
+        if earlier := campaign.runs - self._refactor.ladder.ways[Way.FRESH]:
+            yield f"{number(earlier)} of them were checked earlier, and are the same with this code"
+        for caveat in self._caveats:
+            if caveat.kind == "assumed":
+                yield f"note: {caveat}"
+
+    # --- Reach
+
+    def _reach(self) -> Iterator[str]:
+        refactor, reach = self._refactor, self._refactor.reach
+        gaps = refactor.counted_gaps
+        exempt = [gap for gap in reach.gaps if gap.exemption]
+        if refactor.ladder.has_failed:
+            yield "not measured, because the runs have ended early"
+            return
+        if gaps:
+            yield f"no run or proof reached {counted(len(gaps), 'changed line')}:"
+            shown = gaps[: self._room and min(self._room, _MOST_GAPS)]
+            yield from map(_gap, shown)
+            if gaps[len(shown) :]:
+                yield f"also {self._places(gaps[len(shown) :])}"
+            if refactor.proof.status is Status.PROVED and any(g.has_new_threshold for g in gaps):
+                yield "a new threshold needs a run, because the proof leaves out progress"
+        elif reach.statements:
+            changed = counted(reach.statements, "changed statement")
+            if reach.branches:
+                changed += f" and {counted(reach.branches, 'branch', 'branches')}"
+            yield f"{changed}: {'all that count' if exempt else 'all'} reached"
+            if reach.only_proved:
+                yield f"{number(reach.only_proved)} of them only by the proof"
+        else:
+            yield self._without_new_statements()
+        for reason in sorted({gap.exemption for gap in exempt}):
+            places = self._places([gap for gap in exempt if gap.exemption == reason])
+            yield f"not reached, but only for {reason}: {places}"
+        yield self._extent()
+
+    def _without_new_statements(self) -> str:
+        if not self._refactor.changed_files:
+            return f"no code of {self._campaign.subject.place} has changed"
+        renames = len(self._refactor.changes.renames.names)
+        return "no statement is new" + (f"; {counted(renames, 'name')} changed" if renames else "")
+
+    def _places(self, gaps: Sequence[Gap]) -> str:
+        """Such as `log.py:3-5, 9; core.py:7`."""
+        shown = gaps[: self._room and 2 * self._room]
+        places = []
+        for (file, is_old), same in groupby(shown, key=lambda gap: (gap.file, gap.is_removed)):
+            name = file if self._room is None else PurePosixPath(file).name
+            lines = line_ranges(sorted({gap.line for gap in same}))
+            places.append(f"{'old ' * is_old}{name}:{lines}")
+        more = len(gaps) - len(shown)
+        return "; ".join(places) + (f" and {number(more)} more" if more else "")
+
+    def _extent(self) -> str:
+        extent = self._refactor.behaviour.extent
+        cluster = f"cluster {counted(max(self._campaign.sizes, default=0), 'node')}"
+        if not extent.log:
+            return f"largest {cluster}"
+        log, lag = (counted(count, "entry", "entries") for count in (extent.log, extent.lag))
+        return f"largest log {log}, lag {lag}, {cluster}"
+
+    # --- The end
+
+    def _not_covered(self) -> Iterator[str]:
+        if others := self._names(OTHER_FILES):
+            yield f"changes in {listed(others if self._room is None else abridged(others, 1))}"
+        yield from uncovered(self._caveats)
+
+    def _conclusion(self) -> str:
+        refactor, place = self._refactor, self._campaign.subject.place
+        match refactor.verdict:
+            case "diverges":
+                return self._context.divergence
+            case "refuted":
+                return f"a call of {place} breaks a claim of the proof"
+            case "differs":
+                return f"{place} does not behave as at {refactor.revision}"
+            case "inconclusive":
+                return refactor.objection
+        behaviour = "and behaves as before" if refactor.is_same else "but was not fully compared"
+        if refactor.behaviour.differing or refactor.changed_defaults:
+            behaviour = "but behaves differently"
+        return f"{place} matches the spec, {behaviour} ({duration(refactor.seconds)})"
+
+    def _next(self) -> str:
+        refactor, context = self._refactor, self._context
+        if self._room is None:
+            return ""
+        if refactor.verdict == "diverges":
+            return f"{context.command} --seed {self._campaign.seed} --full (this run as Python)"
+        if refactor.proof.status in (Status.REFUTED, Status.OPEN):
+            option = "" if refactor.proof.any_size else f" --nodes {refactor.proof.nodes}"
+            return f"ionian prove impl {self._campaign.subject.name}{option} (shows the details)"
+        if self._room < _MOST_EVENTS or refactor.behaviour.examples:
+            return "add --full to see all, and each run as Python"
+        if refactor.counted_gaps and not self._campaign.stopped:
+            return "test these lines yourself, or try more --seeds"
+        return ""
+
+
+def _last_events(example: Example, room: int) -> Iterator[str]:
+    play = example.play
+    effects = play.effects()
+    notable = [effect for effect in effects if effect is effects[-1] or not effect.is_minor()]
+    groups = [list(same) for _, same in groupby(notable, key=str)]
+    length = len(play.moves)
+    shortened = f"shortened from {number(example.length)} events to {number(length)}"
+    size = shortened if length < example.length else f"of {counted(length, 'event')}"
+    yield f"a run {size}{', which ends' if groups[room:] else ''}:"
+    settings = [item for item in play.settings.items() if item[0] not in play.make.brisk]
+    limits = [move[1:] for move in play.moves if move[0] == "limit"]
+    if unusual := [describe_setting(name, value) for name, value in (*settings, *limits)]:
+        yield f"  with {', '.join(unusual)}"
+    for same in groups[-room:]:
+        yield f"  {same[0]}" + (f", {len(same)} times" if same[1:] else "")
+
+
+def _repeated(obligations: int, reused: int) -> str:
+    if not reused:
+        return "all were proved now: no earlier proof in the cache still holds"
+    return f"{obligations - reused} were repeated; no change reaches the {reused} in the cache"
+
+
+def _gap(gap: Gap) -> str:
+    removed = ", now removed," if gap.is_removed else ""
+    never = "has a bound that never takes effect" if gap.is_bound else _NEVER[gap.outcome]
+    return f"{gap.file}:{gap.line}{removed} {never}: {gap.text}"

@@ -1,0 +1,1 @@
+"""The reports of searches in a finite scope."""

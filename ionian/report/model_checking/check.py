@@ -1,0 +1,336 @@
+"""The reports of `check`, `refine` and `simulate`: what was searched, and with which result."""
+
+from __future__ import annotations
+
+from rich.console import Console
+from rich.table import Table
+from rich.text import Text
+
+from ionian.model_check.explore.choose.entries import ONE_PROCESS
+from ionian.model_check.explore.common.contract import Figures
+from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.confirm.refinement import RefinementResult
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.explaining.columns import for_ever
+from ionian.model_check.shared.process.progress import announced
+from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
+from ionian.model_check.simulation.simulate import Simulation
+from ionian.report.counterexamples.counterexample import print_end, print_images, print_trace
+from ionian.report.shared.printing import console, print_judgement, print_origin, put
+
+BOX = "sets of states; --no-boxes counts single states"
+CERTIFIED = "; certified"
+_LIKELY = 1e-6
+"""If the probability of a fingerprint collision is at least this, the verdict names it."""
+_MANY = 10**8
+"""A search of more states than this should use wide fingerprints."""
+
+
+def print_result(out: Console, result: Result, *, full: bool = False, stats: bool = False) -> None:
+    """Print the report of a check: what was searched, the counterexample, and last the verdict.
+
+    `full` shows all variables of a counterexample, `stats` the counts behind the verdict.
+    """
+    print_origin(out, result.origin)
+    put(out, _searched(result), 0, style="dim")
+    if result.no_diagrams == ONE_PROCESS:
+        put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
+    if result.proved and result.found_nothing:
+        put(out, f"shown by Z3, to keep the reductions: {', '.join(result.proved)}", 0, style="dim")
+    print_warnings(out, result)
+    if stats:
+        _print_reductions(out, result)
+        _print_audit(out, result)
+        _print_coverage(out, result)
+        _print_constraints(out, result)
+        put(out, _figures(result), 0)
+    if result.trace is None and result.unjudged is not None:
+        out.print()
+        print_trace(out, result.unjudged, full=full)
+    print_end(out, result, _where(result), full=full, joint="; but ")
+
+
+def _searched(result: Result) -> str:
+    """What the search covered, in one sentence."""
+    bounds = result.bounds
+    found = [_states(result)]
+    # The depth of covering leaves out the steps that only send, so it is not the length of a run.
+    if not result.cover and not result.depths_are_bounds:
+        found.append(f"up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}")
+    elif bounds.start:
+        found.append(f"from {bounds.start}")
+    if result.scope_ends:
+        found.append(
+            f"{number(result.scope_ends)} of them {'end' if result.scope_ends > 1 else 'ends'} "
+            "only because of the scope"
+        )
+    if result.endless_ends:
+        found.append(
+            f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends "
+            f"{'it' if result.endless_ends == 1 else 'them'}"
+        )
+    if bounds.max_depth is not None:
+        found.append(f"at most {bounds.max_depth} steps deep")
+    if bounds.actions:
+        found.append(f"only {len(bounds.actions)} of the actions")
+    if bounds.constraints:
+        many = f"{len(bounds.constraints)} constraints (--stats explains them)"
+        which = many if bounds.constraints[1:] else bounds.constraints[0]
+        found.append(f"only through states that satisfy {which}")
+    if result.collision_chance > _LIKELY:
+        wider_prints = (
+            " (--save DIR uses wider fingerprints)"
+            if result.distinct_states > _MANY and result.fingerprint_bits == 64
+            else ""
+        )
+        found.append(
+            f"probability of a fingerprint collision {result.collision_chance:.1g}{wider_prints}"
+        )
+    if result.trace is not None:
+        # The search needs fewer states with one value, but a run is clearer with a value for each
+        # request.
+        wider = result.trace.origin.scope.sizes
+        found += [
+            f"the run is shown with {counted(wider[name], name)}"
+            for name, size in result.origin.scope.sizes.items()
+            if wider[name] != size
+        ]
+    return ", ".join([*found, duration(result.total_seconds)])
+
+
+def _states(result: Result) -> str:
+    """The number of states, and whether it is less than that of all reachable states."""
+    if result.boxes:
+        return f"{kept(result)} ({BOX})"
+    if result.diagrams:
+        return f"{kept(result)}{' after reductions' * bool(result.ignored)} (in diagrams)"
+    return f"{kept(result)} after reductions" if reductions(result) else kept(result)
+
+
+def kept(result: Result) -> str:
+    """What a search has kept, with its unit."""
+    count = result.distinct_states
+    return counted(count, "box", "boxes") if result.boxes else counted(count, "state")
+
+
+def reductions(result: Result) -> list[str]:
+    """The reductions that were used, in words."""
+    history = [f"unread history ignored ({', '.join(result.ignored)})"] if result.ignored else []
+    return [
+        *["symmetry"] * result.symmetry,
+        *["partial-order reduction, dead messages dropped"] * result.eager,
+        *["covering (depths leave out steps that only send)"] * (result.cover and not result.boxes),
+        *["covering, boxes (depths count only the steps between boxes)"] * result.boxes,
+        *history,
+    ]
+
+
+def _print_reductions(out: Console, result: Result) -> None:
+    if used := reductions(result):
+        put(out, f"reductions: {', '.join(used)}", 0, style="dim")
+    if result.certified:
+        put(out, f"certificate: checked in {duration(result.certify_seconds)}", 0, style="dim")
+    if result.loose:
+        loose = ", ".join(result.loose)
+        put(out, f"the boxes also hold unreachable states; loose: {loose}", 0, style="dim")
+    if result.no_boxes:
+        put(out, f"no boxes: {result.no_boxes}", 0, style="dim")
+    if result.no_diagrams not in ("", ONE_PROCESS):
+        put(out, f"no diagrams: {result.no_diagrams}", 0, style="dim")
+    if result.depths_are_bounds:
+        put(out, "depths are lower bounds: they leave out steps of a single node", 0, style="dim")
+
+
+def _print_audit(out: Console, result: Result | Simulation) -> None:
+    """Say that CPython has repeated a sample of a native search."""
+    if result.audited_states and EXIT_STATUS[result.verdict] == 0:
+        states = counted(result.audited_states, "state")
+        put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
+
+
+def print_warnings(out: Console, result: Figures) -> None:
+    """Print the warnings of a search or of random walks."""
+    for warning in result.warnings:
+        is_on_screen = out.is_terminal and console(stderr=True).is_terminal and warning in announced
+        if not is_on_screen:
+            put(out, f"warning: {warning}", 0, style="yellow")
+
+
+def _print_coverage(out: Console, result: Figures) -> None:
+    """Print how often each action was evaluated and enabled, and how many new states it led to.
+
+    Then the witnesses that were reached.
+    """
+    table = Table(box=None, pad_edge=False)
+    table.add_column("action", overflow="fold")
+    in_boxes = isinstance(result, Result) and result.boxes
+    in_sets = in_boxes or (isinstance(result, Result) and result.diagrams)
+    only = "enabled in boxes" if in_boxes else "enabled"
+    for heading in (only,) if in_sets else ("evaluated", "enabled", "new states"):
+        table.add_column(heading, justify="right")
+    for name, count in result.coverage.items():
+        counts = [count.enabled] if in_sets else [count.evaluated, count.enabled, count.new]
+        table.add_row(Text(name), *map(number, counts))
+    out.print()
+    out.print(table)
+    if reached := [
+        f"{name} (depth {depth})" for name, depth in result.witnesses.items() if depth is not None
+    ]:
+        put(out, f"witnesses reached: {', '.join(reached)}", 0)
+
+
+def _print_constraints(out: Console, result: Result) -> None:
+    """Print what each constraint of the search means."""
+    if result.origin.protocol is not None:
+        for constraint in result.origin.protocol.ir.of_kind("constraint"):
+            if constraint.name in result.bounds.constraints:
+                put(
+                    out,
+                    f"constraint {constraint.name}: "
+                    f"{summary_of(constraint.doc) or 'not documented'}",
+                    0,
+                )
+
+
+def _figures(result: Result) -> str:
+    unit = "boxes" if result.boxes else "states"
+    compiled = (
+        f"compiling {duration(result.compile_seconds)}, " if result.engine == "native" else ""
+    )
+    rate = (
+        f" ({number(round(result.distinct_states / result.seconds))} {unit}/s)"
+        if result.seconds >= 0.01
+        else ""
+    )
+    chance = result.collision_chance
+    collision = (
+        f"{unit} compared in full"
+        if chance == 0
+        else f"probability of a fingerprint collision: {chance:.1e}"
+    )
+    return (
+        f"{number(result.distinct_states)} distinct {unit}, {number(result.generated_states)} "
+        f"generated, depth {result.depth}; "
+        f"{compiled}exploring {duration(result.seconds)}{rate}, memory {in_bytes(result.memory)}; "
+        f"{collision}"
+    )
+
+
+def _where(result: Result) -> str:
+    """The meaning of the verdict."""
+    if result.trace is not None and result.trace.loop is not None:
+        return (
+            f"{result.property}: after {counted(result.trace.loop, 'step')}, "
+            f"{for_ever(result.trace.loop, len(result.trace.steps))}"
+        )
+    if result.trace is not None:
+        return (
+            f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
+        )
+    own = [
+        name
+        for name in result.properties
+        if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)
+    ]
+    states = "state within the bounds above" if result.bounds else "reachable state of this scope"
+    groups = ((own, states), (result.temporal, "fair run"))
+    checked = ", and ".join(
+        f"{counted(len(names), 'property', 'properties')}, in every {where}"
+        for names, where in groups
+        if names
+    )
+    if not checked:
+        checked = (
+            f"no deadlock in any {states}"
+            if result.properties == (DEADLOCK,)
+            else "no error was found, but the spec has no property to check"
+        )
+    if result.certified and result.temporal:
+        return f"{checked}; safety is certified"
+    return checked + CERTIFIED * result.certified
+
+
+def _shortest(result: Result) -> str:
+    """Whether a shorter counterexample may exist."""
+    if result.found_by_walk:
+        return "; a random walk found this run, so it may not be the shortest"
+    protocol = result.origin.protocol
+    if (
+        result.eager
+        and protocol
+        and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
+    ):
+        return "; --no-eager finds the shortest run"
+    if result.eager or result.bounds.constraints or result.bounds.actions:
+        return "; a shorter run may exist"
+    # A limit of the depth does not matter: the search is breadth-first.
+    return (
+        f", the fewest from {result.bounds.start}"
+        if result.bounds.start
+        else ", the fewest possible"
+    )
+
+
+def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:
+    """Print what was compared, the counterexample, and the verdict.
+
+    The last step of the counterexample is also shown in the abstract protocol.
+    """
+    print_origin(out, result.origin)
+    depth = (
+        "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
+    )
+    steps = "all their steps" if result.boxes else counted(result.transitions, "step")
+    compared = f"{steps} compared with {result.abstract}"
+    put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
+    print_warnings(out, result)
+    if stats:
+        _print_reductions(out, result)
+        _print_audit(out, result)
+        put(out, f"{result.engine} engine, mapping `{result.mapping}`, depth {result.depth}", 0)
+    out.print()
+    if result.trace is not None:
+        print_trace(out, result.trace, full=full)
+        out.print()
+        print_images(out, result.abstract, result.trace, result.images)
+        out.print()
+    if result.trace is not None:
+        print_judgement(
+            out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}"
+        )
+        return
+    where = f"in every reachable state of this scope{depth}"
+    found = f"every step is a step of {result.abstract} or a stutter, {where}"
+    found += CERTIFIED * result.certified
+    print_judgement(out, result, found, "; but ")
+
+
+def print_simulation(
+    out: Console, result: Simulation, *, full: bool = False, stats: bool = False
+) -> None:
+    """Print the report of random walks. The options are those of `print_result`."""
+    print_origin(out, result.origin)
+    walked = (
+        f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, "
+        f"{counted(result.distinct_states, 'state')}"
+    )
+    put(
+        out,
+        f"{walked}, seed {result.seed}, {duration(result.compile_seconds + result.seconds)}",
+        0,
+        style="dim",
+    )
+    print_warnings(out, result)
+    if stats:
+        _print_audit(out, result)
+        _print_coverage(out, result)
+    print_end(out, result, _after_walks(result), full=full)
+
+
+def _after_walks(result: Simulation) -> str:
+    """The meaning of the verdict on random walks."""
+    if result.trace is not None:
+        return f"{result.property} in walk {result.walks}; a shorter run may exist"
+    return "in these walks"

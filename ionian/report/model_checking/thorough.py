@@ -1,0 +1,76 @@
+"""The report of `check --thorough`."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable
+from functools import partial
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.checking.thorough import Climb
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.words.wording import counted, duration, number
+from ionian.report.model_checking.check import BOX, CERTIFIED, print_result, reductions
+from ionian.report.shared.printing import print_judgement, put
+from ionian.spec.language import Rung
+
+_WIDEST_SCOPE = 31
+"""With wider headings, a row must be tighter to fit into 80 columns."""
+
+
+def print_rung(out: Console, climb: Climb, rung: Rung) -> None:
+    """Print the row of the rung that has just ended. The first row comes with the headings."""
+    names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
+    headings = {name: scope_option(name).removeprefix("--") for name in names}
+    result = climb.results[-1]
+    is_tight = len("  ".join(headings.values())) > _WIDEST_SCOPE
+    row = partial(_row, " " if is_tight else "  ")
+    unit = "boxes" if result.boxes else "states"
+    if len(climb.results) == 1:
+        removed = [word for rule in climb.origin.without for word in ("--without", rule)]
+        put(out, shlex.join([climb.origin.spec, "--thorough", *removed]), 0, style="bold")
+        out.print(row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
+    sizes = (f"{rung.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
+    tests = f", tests {counted(len(rung.shows), 'new rule')}" if rung.shows else ""
+    if is_tight and rung.shows:
+        tests = f", {counted(len(rung.shows), 'rule')}"
+    verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
+    if result.boxes != climb.results[0].boxes:
+        verdict += f" (counts {unit})"
+    seconds = duration(result.total_seconds)
+    out.print(row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
+
+
+def _row(gap: str, sizes: Iterable[str], states: str, seconds: str, verdict: str) -> Text:
+    return Text(gap.join([*sizes, f"{states:>11}", f"{seconds:>7}", verdict]))
+
+
+def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool = False) -> None:
+    """Print what follows the rows. A rung that is not green gets its whole report."""
+    for rung, result in zip(climb.ladder.rungs, climb.results, strict=False):
+        if stats or result.verdict != "holds":
+            out.print()
+            if stats and rung.shows:
+                put(out, f"for the rules: {climb.ladder.written(rung.shows)}", 0)
+            print_result(out, result, full=full, stats=stats)
+    if climb.trace is not None:
+        return
+    green = climb.green
+    if any(result.boxes for result in green):
+        put(out, f"boxes are {BOX}", 0, style="dim")
+    elif any(map(reductions, green)):
+        put(out, "states are counted after reductions", 0, style="dim")
+    for warning in dict.fromkeys(text for result in green for text in result.warnings):
+        put(out, f"warning: {warning}", 0, style="yellow")
+    out.print()
+    print_judgement(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
+
+
+def _meaning(climb: Climb) -> str:
+    ladder = climb.ladder
+    found = f"in every reachable state of {counted(len(ladder.rungs), 'scope')}"
+    if ladder.spec.ir.rules and not ladder.on_no_rung and not climb.origin.without:
+        return f"{found}; the spec's ladder has one for each named rule"
+    return found

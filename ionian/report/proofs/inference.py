@@ -1,0 +1,82 @@
+"""The report of `ionian prove --suggest`: lemmas to paste, and the prover's verdict on them."""
+
+from __future__ import annotations
+
+import inspect
+import sys
+from pathlib import Path
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.infer_lemmas.inference import Inference
+from ionian.model_check.infer_lemmas.lemmas import Draft
+from ionian.model_check.shared.words.wording import counted, duration
+from ionian.report.model_checking.cross_check import print_refutation, refuted
+from ionian.report.proofs.proof import print_proof
+from ionian.report.shared.printing import print_verdict, put
+from ionian.spec import language
+
+
+def print_inference(out: Console, found: Inference, stats: bool = False) -> None:
+    """Print the lemmas that were found, and what they prove."""
+    if found.cross_check is not None and found.cross_check.refutation is not None:
+        print_refutation(out, found.cross_check.refutation)
+        why = "no lemma can prove it"
+        print_verdict(out, found.verdict, refuted(found.cross_check.refutation, why))
+        return
+    if found.tested:
+        where = f"{counted(found.states, 'state')} of {counted(found.scopes, 'small scope')}"
+        tested = f"{counted(found.tested, 'clause')} tested in {where}, {duration(found.seconds)}"
+        put(out, tested, 0, style="dim")
+    _print_draft(out, found.draft, complete=found.proof is not None)
+    if found.proof is not None:
+        print_proof(out, found.proof, stats)
+        return
+    put(out, f"the search gave up: {found.stopped}", 0, style="yellow")
+    print_verdict(out, found.verdict, f"still open: {', '.join(found.open)}")
+    put(
+        out,
+        "next: run it without --suggest to see a step that the proof cannot exclude",
+        0,
+        style="dim",
+    )
+
+
+def _print_draft(out: Console, draft: Draft, complete: bool) -> None:
+    _print_guesses(out, draft, complete)
+    if complete and not draft.body and not draft.kept:
+        put(out, "The proof needs no further lemma.", 0)
+    if not draft.body:
+        return
+    what = "completes the proof" if complete else "is proved, but is not enough"
+    put(out, f"This {what}. Paste it into {draft.spec.__name__} or a subclass:", 0)
+    out.print()
+    out.print(Text(draft.body), soft_wrap=True)
+    _print_imports(out, draft)
+    out.print()
+
+
+def _print_guesses(out: Console, draft: Draft, complete: bool) -> None:
+    """Say which of the user's guesses stay in their class."""
+    name = draft.spec.__name__
+    if draft.kept:
+        put(out, f"Keep these candidates in {name}: {', '.join(draft.kept)}", 0)
+    if draft.dropped and complete:  # else a further lemma may still make them useful
+        put(out, f"Remove these from {name}: {', '.join(sorted(draft.dropped))}", 0)
+
+
+def _print_imports(out: Console, draft: Draft) -> None:
+    """Name what the lemmas need, and the spec's file lacks or uses for something else."""
+    module = vars(sys.modules[draft.spec.__module__])
+    needed = {name: getattr(language, name) for name in draft.functions}
+    needed |= {cls.__name__: cls for cls in (*draft.classes, *draft.order)}
+    if taken := [name for name, value in needed.items() if module.get(name, value) is not value]:
+        clash = f"The spec's file has another meaning for {', '.join(taken)}"
+        put(out, f"{clash}: rename that, or put the subclass into a new file.", 0)
+        module = {name: value for name, value in module.items() if name not in taken}
+    if functions := [name for name in draft.functions if name not in module]:
+        out.print(Text(f"It needs: from ionian import {', '.join(functions)}"), soft_wrap=True)
+    for cls in dict.fromkeys((*draft.classes, *draft.order)):
+        if cls.__name__ not in module:
+            put(out, f"Also import {cls.__name__}, from {Path(inspect.getfile(cls)).name}", 0)

@@ -1,0 +1,385 @@
+"""The report of `ionian prove`: what is proved and assumed.
+
+For an open obligation, a step in a small cluster shows why it is open.
+"""
+
+from __future__ import annotations
+
+import shlex
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.interpreted.cross_check import Refutation
+from ionian.model_check.prove.hints.proof_hints import solver_version
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    INITIATION,
+    Obligation,
+)
+from ionian.model_check.prove.result import Proof, scope_of
+from ionian.model_check.prove.solving.finite_models import SmallStep
+from ionian.model_check.prove.solving.prover import Discharge
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
+from ionian.proofs import SHIPPED, module_of
+from ionian.report.model_checking.bounded import print_counterexample_to_induction
+from ionian.report.model_checking.cross_check import (
+    MISSED,
+    print_cross_check,
+    print_refutation,
+    refuted,
+)
+from ionian.report.shared.caveats import meaning, routine_lines
+from ionian.report.shared.printing import print_verdict, put
+from ionian.shipped_proofs.inherited import unproved
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import short_path, shown_place
+
+_MARKS = {
+    "unsat": ("·", "green"),
+    "sat": ("x", "bold red"),
+    "unknown": ("?", "bold yellow"),
+    "not tried": ("-", "dim"),
+}
+_SLOWEST, _LISTED = 3, 8
+
+
+def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
+    """Print the report of a proof.
+
+    `stats` adds the table of obligations and the solver's figures.
+    """
+    out.print(Text(proof.protocol.ir.name, style="bold"))
+    if proof.inherited and (lemmas := _inherited_lemmas(proof)):
+        put(
+            out, f"with {counted(len(lemmas), 'lemma')} from the proof of {proof.inherited.name}", 0
+        )
+    if stats and proof.outcomes:
+        _print_stats(out, proof)
+    done = (
+        f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} "
+        "obligations proved"
+    )
+    put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
+    if proof.verdict == "proved":
+        print_cross_check(out, proof.cross_check, stats)
+        _print_extent(out, proof)
+    caveats = proof.caveats
+    for line in routine_lines(caveats):
+        put(out, line, 0)
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        print_refutation(out, proof.cross_check.refutation)
+    command = "" if proof.verdict == "violated" else print_open(out, proof)
+    if _inherited_lemmas(proof) and proof.open and proof.verdict != "violated":
+        removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
+        own = proof.inherited.own if proof.inherited else proof.protocol
+        thorough = " --thorough" if Ladder.of(own).rungs else ""
+        search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
+        command = f"to look for a run that goes wrong: {search}"
+    if proof.without_lemmas and proof.open:
+        command = f"to see what the lemma is for: --why {proof.without_lemmas[0]}"
+    if proof.verdict == "partly_proved":
+        command = "to check all actions, and the lemmas that this needs: leave out --action"
+    out.print()
+    print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
+    for following in filter(None, (command, _find_lemmas(proof))):
+        out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
+
+
+def _inherited_lemmas(proof: Proof) -> tuple[str, ...]:
+    return proof.inherited.lemmas_in(proof.protocol) if proof.inherited else ()
+
+
+def _change(proof: Proof, action: str) -> str:
+    """Where a variant has changed the step of an open obligation, if it has."""
+    place = proof.inherited.change_of(action) if proof.inherited else None
+    return f" (changed at {_place(place)})" if place else ""
+
+
+def _find_lemmas(proof: Proof) -> str:
+    """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
+    if proof.verdict != "not_proved" or proof.without or proof.without_lemmas or proof.stopped:
+        return ""
+    if lemmas := _inherited_lemmas(proof):
+        lost = unproved(proof).difference(lemmas)
+        if lost and lost <= {mapping.name for mapping in proof.protocol.ir.refinements}:
+            names = "".join(f'"{name}", ' for name in sorted(lost)).rstrip()
+            return f"since only a refinement is lost: dropped_refinements = ({names})"
+        return "if there is none: add or restate a lemma (docs/how-to/write-a-variant.md)"
+    obligations = [found.obligation for found in proof.open]
+    facts = arithmetic_of(proof.protocol)
+    if any(each.action == INITIATION or each.lemma in facts for each in obligations):
+        return ""
+    return f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
+
+
+def _reference(protocol: type[Protocol]) -> str:
+    """A proof's class, as a command names it."""
+    return shlex.quote(f"{short_path(protocol.ir.place.file)}:{protocol.ir.name}")
+
+
+def _print_extent(out: Console, proof: Proof) -> None:
+    """Print what is proved."""
+    protocol, selected = proof.protocol, proof.selection.lemmas
+    if selected:
+        needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected, [DEFINED]))
+        put(
+            out,
+            f"proved: {', '.join(selected)}"
+            + (f", and {counted(needed, 'lemma')} that this needs" if needed else ""),
+            0,
+        )
+    else:
+        own = [
+            p.name
+            for p in protocol.ir.properties
+            if p.kind in ("invariant", "action_property") and not p.topic
+        ]
+        refined = [
+            f"refinement of {mapping.target.__name__}" for mapping in protocol.ir.refinements
+        ]
+        put(out, f"properties: {', '.join([*own, *refined])}", 0)
+    if protocol.ir.switches:
+        put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
+    if facts := arithmetic_of(protocol):
+        put(out, f"by arithmetic: {', '.join(facts)}", 0)
+
+
+def print_open(out: Console, proof: Proof) -> str:
+    """Print the open obligations, then a step of a small cluster that shows why.
+
+    Returns the command that searches for the step's first state.
+    """
+    tried = [found for found in proof.open if found.result != "not tried"]
+    for found in tried[:_LISTED]:
+        changed = _change(proof, found.obligation.action)
+        put(out, f"open: {_what_is_open(proof, found)}{changed}", 0, style="yellow")
+    if len(tried) > _LISTED:
+        put(
+            out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow"
+        )
+    for found in tried:
+        if found.counterexample is not None:
+            out.print()
+            return _print_small_step(
+                out, proof.protocol, proof.without, found.obligation, found.counterexample
+            )
+    if tried:
+        stated: dict[str, ir.Property | ir.Refinement] = {
+            r.name: r for r in proof.protocol.ir.refinements
+        }
+        stated.update({p.name: p for p in proof.protocol.ir.properties})
+        for name in dict.fromkeys(
+            f.obligation.lemma for f in tried[:_LISTED] if f.obligation.lemma in stated
+        ):
+            out.print()
+            put(out, f"{name}  ({_place(stated[name].place)})", 0, style="bold")
+            put(out, summary_of(stated[name].doc), 2)
+        return _run_without(proof.protocol, proof.without)
+    return ""
+
+
+def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
+    """The command that shows what a removed rule prevents.
+
+    Empty for a spec that is not shipped, and if no rule was removed.
+    """
+    shipped = [name for name in SHIPPED if protocol.__module__ == module_of(name)]
+    if not (without and shipped):
+        return ""
+    return f"to see a run that goes wrong: ionian break {shipped[0]} --rule {min(without)}"
+
+
+def _what_is_open(proof: Proof, found: Discharge) -> str:
+    """An open obligation as a sentence. If the solver did not decide, also what to do."""
+    action, lemma = found.obligation.action, found.obligation.lemma
+    mapping = next((m for m in proof.protocol.ir.refinements if m.name == lemma), None)
+    if lemma == DEFINED:
+        what = (
+            f"{'a property' if action == IMPLICATION else action} evaluates an undefined "
+            "expression; add a guard or a lemma"
+        )
+    elif mapping is not None:
+        abstract = mapping.target.__name__
+        what = (
+            f"an initial state is not one of {abstract}"
+            if action == INITIATION
+            else f"{action} takes a step that {abstract} does not have"
+        )
+    elif action == INITIATION:
+        what = f"{lemma} is false in an initial state"
+    elif lemma in arithmetic_of(proof.protocol):
+        what = f"{lemma} is false for some sets or numbers"
+    elif action == IMPLICATION:
+        what = f"{lemma} does not follow from the lemmas and the theorems before it"
+    else:
+        what = f"{action} does not preserve {lemma}"
+    if found.result != "unknown":
+        return what
+    late = found.reason in {"", "timeout", "canceled", "max. resource limit exceeded"}
+    why = (
+        f"within {proof.limits.timeout:g} s; allow more with --timeout, or"
+        if late
+        else f"({found.reason});"
+    )
+    return f"perhaps {what}: not decided {why} add a lemma that this step needs"
+
+
+def _print_small_step(
+    out: Console,
+    protocol: type[Protocol],
+    without: frozenset[str],
+    obligation: Obligation,
+    step: SmallStep,
+) -> str:
+    """Print a counterexample to induction.
+
+    Returns the next command: it shows a run that goes wrong, or searches for the first state.
+    """
+    found = step.counterexample(protocol, without)
+    word = (
+        f"{obligation.action} does not preserve" if found.steps else "This state does not satisfy"
+    )
+    start = (
+        "an initial state"
+        if obligation.action == INITIATION
+        else "a state that satisfies all lemmas"
+    )
+    start += f" ({', '.join(f'{name}={size}' for name, size in step.sizes.items())})"
+    print_counterexample_to_induction(out, protocol.ir, found, start, word)
+    if not found.steps:
+        return ""
+    if broken := _run_without(protocol, without):
+        return broken
+    sizes = "".join(f" {scope_option(name, protocol)} {size}" for name, size in step.sizes.items())
+    removed = "".join(f" --without {rule}" for rule in sorted(without))
+    asked = "" if found.explanation is None else f" --property {obligation.lemma}"
+    return (
+        "to see whether state 0 can be reached: "
+        f"ionian induct {_reference(protocol)}{sizes}{removed}{asked}"
+    )
+
+
+def _meaning(proof: Proof) -> str:
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        return refuted(
+            proof.cross_check.refutation, _why_refuted(proof, proof.cross_check.refutation)
+        )
+    if proof.stopped and not proof.open:
+        return f"{proof.stopped} before CPython had searched small scopes"
+    if proof.stopped:
+        return f"{proof.stopped} with {counted(len(proof.open), 'obligation')} open"
+    if proof.open:
+        shown = any(
+            f.counterexample is not None and f.counterexample.found["steps"] for f in proof.open
+        )
+        return _what_stays_open(proof) + (" (a bug only if state 0 is reachable)" if shown else "")
+    if proof.selection.actions:
+        return _part(proof)
+    return f"{'without this rule, ' if proof.without else ''}for {scope_of(proof.protocol)}"
+
+
+def _why_refuted(proof: Proof, found: Refutation) -> str:
+    if proof.open:
+        return "no lemma can complete the proof"
+    if isinstance(found.trace.origin.protocol, proof.protocol):
+        return MISSED
+    return "the run needs a switch that the proof leaves off"
+
+
+def _what_stays_open(proof: Proof) -> str:
+    """The number of open obligations.
+
+    If a selected lemma only needs a lemma that is open: their names.
+    """
+    unproved = dict.fromkeys(f.obligation.lemma for f in proof.open)
+    selected = proof.selection.lemmas
+    if not selected or DEFINED in unproved or not unproved.keys().isdisjoint(selected):
+        return f"{counted(len(proof.open), 'obligation')} open"
+    return (
+        f"{' and '.join(selected)} would follow from other lemmas, but {' and '.join(unproved)} "
+        f"{'is' if len(unproved) == 1 else 'are'} not proved"
+    )
+
+
+def _part(proof: Proof) -> str:
+    """What is proved if only some actions were checked."""
+    actions = dict.fromkeys(f.obligation.action for f in proof.outcomes)
+    steps = [name for name in actions if name not in (INITIATION, IMPLICATION)]
+    subjects = (["initial state"] if INITIATION in actions else []) + (
+        [f"step of {' or '.join(steps)}"] if steps else []
+    )
+    if not subjects:
+        return (
+            f"{' and '.join(proof.selection.lemmas) or 'every theorem'} follows from the lemmas, "
+            "which were not checked"
+        )
+    return (
+        f"no {' and no '.join(subjects)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
+    )
+
+
+def _place(place: ir.Place) -> str:
+    return shown_place(place.file, place.line)
+
+
+# --- The tables behind the verdict
+
+
+def _print_stats(out: Console, proof: Proof) -> None:
+    """Print the table of obligations, with one line for each lemma and one column for each action.
+
+    Then the solver's figures.
+    """
+    results = {(f.obligation.action, f.obligation.lemma): f.result for f in proof.outcomes}
+    actions, lemmas = (
+        dict.fromkeys(action for action, _ in results),
+        dict.fromkeys(lemma for _, lemma in results),
+    )
+    width = max(map(len, lemmas))
+    out.print()
+    out.print(
+        Text(
+            f"{'':{width}}  " + " ".join(f"{n:>2}" for n in range(1, len(actions) + 1)), style="dim"
+        ),
+        soft_wrap=True,
+    )
+    for lemma in lemmas:
+        marks = (
+            Text(*_MARKS[results[action, lemma]]) if (action, lemma) in results else Text(" ")
+            for action in actions
+        )
+        line = Text(f"{lemma:{width}}   ") + Text("  ").join(marks)
+        line.rstrip()
+        out.print(line, soft_wrap=True)
+    put(out, "actions: " + ", ".join(f"{n} {a}" for n, a in enumerate(actions, start=1)), 0)
+    put(
+        out,
+        "· proved, x a counterexample to induction exists, ? not decided, - not tried",
+        0,
+        style="dim",
+    )
+    out.print()
+    queries = sum(len(f.support) for f in proof.outcomes if f.discharged)
+    put(
+        out,
+        f"{number(queries)} queries proved; seed {proof.limits.seed}, "
+        f"at most {proof.limits.timeout:g} s for each",
+        0,
+    )
+    slowest = sorted(
+        (f for f in proof.outcomes if f.result != "not tried"), key=lambda f: -f.seconds
+    )[:_SLOWEST]
+    if slowest:
+        put(
+            out,
+            "slowest: "
+            + ", ".join(
+                f"{f.obligation.action}/{f.obligation.lemma} {duration(f.seconds)}" for f in slowest
+            ),
+            0,
+        )

@@ -1,0 +1,1 @@
+"""The console, verdicts and caveats of all reports."""

@@ -1,0 +1,117 @@
+"""What all reports share: the console, wrapped text, the verdict and the next command."""
+
+from __future__ import annotations
+
+import shlex
+import textwrap
+from typing import IO
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged
+from ionian.report.shared.caveats import meaning, routine_lines
+from ionian.report.shared.terminal import TextConsole
+
+_COLOURS = {0: "green", 1: "red", 3: "yellow"}
+"""The colour of a verdict, by its exit status."""
+
+
+def console(
+    file: IO[str] | None = None, *, stderr: bool = False, width: int | None = None
+) -> Console:
+    """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
+    # In a notebook, rich would write into the cell instead of the file, and would force colours.
+    return TextConsole(
+        file=file,
+        stderr=stderr,
+        width=width,
+        force_jupyter=False,
+        force_terminal=None if file is None else file.isatty(),
+        highlight=False,
+        markup=False,
+        emoji=False,
+        soft_wrap=False,
+    )
+
+
+def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
+    """Print an indented text.
+
+    It is wrapped at the console's width, and the lines after the first are indented further.
+    """
+    start = " " * (indent if first is None else first)
+    wrapped = textwrap.wrap(
+        text,
+        out.width,
+        initial_indent=start,
+        subsequent_indent=" " * (indent + 2),
+        break_on_hyphens=False,
+        drop_whitespace=True,
+    )
+    for line in wrapped or [""]:
+        out.print(Text(line, style=style), soft_wrap=True)
+
+
+def print_judgement(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
+    """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
+    caveats = result.caveats
+    print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))
+    for line in routine_lines(caveats):
+        put(out, line, 0, style="dim")
+
+
+def print_verdict(out: Console, verdict: str, where: str) -> None:
+    """Print a verdict with its meaning, wrapped between words."""
+    for line in verdict_line(verdict, where).wrap(out, out.width):
+        line.rstrip()
+        out.print(line)
+
+
+def print_origin(out: Console, origin: Origin) -> None:
+    """Print what was checked, as arguments for a command."""
+    _print_command(out, shlex.join(origin.arguments()), "bold")
+
+
+def _print_command(out: Console, command: str, style: str) -> None:
+    """Print a command so that it can be copied: a long one continues after a backslash."""
+    lines = textwrap.wrap(
+        command,
+        out.width - 2,
+        subsequent_indent="  ",
+        break_on_hyphens=False,
+        break_long_words=False,
+    )
+    out.print(Text(" \\\n".join(lines), style=style), soft_wrap=True)
+
+
+def print_next(out: Console, text: str) -> None:
+    """Print the next useful command, if there is one."""
+    for line in text.splitlines():
+        if line.startswith("next: ionian "):
+            _print_command(out, line, "dim")
+        else:
+            put(out, line, 0, style="dim")
+
+
+def verdict_line(verdict: str, where: str) -> Text:
+    """The last line of a report."""
+    colour = "red" if verdict == "not_proved" else _COLOURS[EXIT_STATUS[verdict]]
+    return Text(verdict.replace("_", " ").upper(), style=f"bold {colour}") + Text(
+        f"  {where}", style="not bold default"
+    )
+
+
+def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
+    """Print a verdict that names a file.
+
+    In a terminal it is wrapped between words; elsewhere it stays one line, for `grep`.
+    """
+    out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)
+
+
+def print_next_why(out: Console, spec: str, name: str) -> None:
+    """Print the command that explains a name. `why` looks in Raft's proof first."""
+    options = [] if spec == "raft" else ["--spec", spec]
+    print_next(out, f"next: {shlex.join(['ionian', 'why', name, *options])}")

@@ -1,0 +1,30 @@
+"""Finds the class with the theorems of progress that a command names."""
+
+from __future__ import annotations
+
+import importlib
+
+from ionian.model_check.shared.loading.specs import SHIPPED as SPECS
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Protocol, SpecError
+
+SHIPPED = {"paxos": "PaxosProgress", "multi-paxos": "MultiPaxosProgress", "raft": "RaftProgress"}
+"""The spec's name, and the class."""
+_MODULES = {
+    "paxos": "ionian.proofs.paxos.liveness",
+    "multi-paxos": "ionian.proofs.paxos.multi_paxos.liveness",
+    "raft": "ionian.proofs.raft.liveness.proof",
+}
+
+
+def find_progress(reference: str) -> type[Protocol]:
+    """The protocol with its theorems of progress that SPEC names."""
+    name = reference.replace("_", "-")
+    if name in SHIPPED:
+        module = importlib.import_module(_MODULES[name])
+        found: type[Protocol] = getattr(module, SHIPPED[name])
+        return found
+    if name in SPECS:
+        instead = f"write {', '.join(SHIPPED)}, or path/to/file.py:ClassName"
+        raise SpecError(f"`{reference}` comes with no proof of progress; {instead}")
+    return find_protocol(reference)

@@ -1,0 +1,170 @@
+"""The order in which lemmas turn false along a run, until a property does.
+
+CPython evaluates the lemmas after each step. The causes of a fall come from the proof's ledger:
+they are the lemmas that the proof assumes for this step, and that were false already. Without a
+ledger, only the order is known.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ionian.model_check.explain_proofs.stored_runs import after
+from ionian.model_check.prove.counterexamples.cti_records import truth
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    INITIATION,
+    Obligation,
+)
+from ionian.model_check.prove.solving.prover import Discharge
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Protocol, State, Step, ir
+
+Ledger = Mapping[Obligation, Discharge]
+
+
+@dataclass(frozen=True)
+class Fall:
+    """The first step after which a lemma or a property is false; 0 for the initial state."""
+
+    step: int
+    lemma: str
+    causes: tuple[str, ...]
+
+
+@dataclass(frozen=True)
+class Dominoes:
+    """The falls along a run. A cause comes before its effect."""
+
+    proof: Protocol
+    run: Trace
+    """The run with the proof's history variables."""
+    falls: tuple[Fall, ...]
+    is_whole: bool = True
+    """False if the proof could not take the step after the end of `run`."""
+
+    def fall_of(self, lemma: str) -> Fall | None:
+        """The fall of a lemma, if it has one."""
+        return next((fall for fall in self.falls if fall.lemma == lemma), None)
+
+    def effects_of(self, lemma: str) -> list[Fall]:
+        """The falls that a lemma has caused."""
+        return [fall for fall in self.falls if lemma in fall.causes]
+
+    def chain(self) -> list[str]:
+        """The longest line of causes that ends with the violated property."""
+        chains: dict[str, list[str]] = {}
+        for fall in self.falls:
+            longest = max((chains[cause] for cause in fall.causes), key=len, default=[])
+            chains[fall.lemma] = [*longest, fall.lemma]
+        return chains.get(self.run.violates, [])
+
+    def first(self) -> Fall:
+        """A fall of the earliest step; if possible, one that leads to the property."""
+        leading = self.chain()[:-1]
+        return min(self.falls, key=lambda fall: (fall.step, fall.lemma not in leading))
+
+    def by_step(self) -> dict[int, list[str]]:
+        """The names that fall in each step. The violated property is the last of its step."""
+        found: dict[int, list[str]] = {}
+        for fall in sorted(self.falls, key=lambda f: (f.step, f.lemma == self.run.violates)):
+            found.setdefault(fall.step, []).append(fall.lemma)
+        return found
+
+    def to_json(self) -> list[dict[str, Any]]:
+        """The falls as JSON values."""
+        return [{"step": f.step, "lemma": f.lemma, "causes": list(f.causes)} for f in self.falls]
+
+    def run_as_json(self) -> dict[str, Any]:
+        """The run and its falls as JSON values."""
+        return {
+            **self.run.origin.to_json(),
+            "violates": self.run.violates,
+            "steps": [str(step) for step, _ in self.run.steps],
+            "dominoes": self.to_json(),
+        }
+
+
+def dominoes(proof: type[Protocol], run: Trace, ledger: Ledger) -> Dominoes | None:
+    """The falls along a run of a proof, or of the spec that it extends.
+
+    None if the proof has no initial state that fits the run.
+    """
+    taken = run if type(run.origin.protocol) is proof else _with_history(proof, run)
+    if taken is None or taken.origin.protocol is None:
+        return None
+    cluster = taken.origin.protocol
+    falls = tuple(_falls(cluster, taken, ledger))
+    return Dominoes(cluster, taken, falls, len(taken.steps) == len(run.steps))
+
+
+def _with_history(proof: type[Protocol], run: Trace) -> Trace | None:
+    spec = run.origin.protocol
+    if spec is None:
+        return None
+    cluster = proof(spec.scope, without=tuple(spec.without), quorums=spec.quorum_systems)
+    initial = next((s for s in cluster.initial_states() if _extends(s, run.initial)), None)
+    if initial is None:
+        return None
+    steps: list[tuple[Step, State]] = []
+    for step, expected in run.steps:
+        reached = after(cluster, steps[-1][1] if steps else initial, step)
+        if reached is None or not _extends(reached, expected):
+            break
+        steps.append((step, reached))
+    return replace(run, origin=Origin.of(cluster), initial=initial, steps=tuple(steps))
+
+
+def _extends(state: State, part: State) -> bool:
+    values = dict(state.items())
+    return all(values.get(name, value) == value for name, value in part.items())
+
+
+def _falls(proof: Protocol, run: Trace, ledger: Ledger) -> Iterator[Fall]:
+    # A theorem may follow from the theorems before it.
+    ranks = {name: rank for rank, name in enumerate(proof.theorems, start=1)}
+    stated = sorted(proof.ir.safety_properties, key=lambda p: (ranks.get(p.name, 0), not p.topic))
+    actions = [INITIATION, *(step.action for step, _ in run.steps)]
+    fallen: set[str] = set()
+    before: list[str] = []
+    for number, action in enumerate(actions):
+        now: list[str] = []
+        for name in (p.name for p in stated if _is_false(proof, p, run, number)):
+            if name not in fallen:
+                # A theorem follows from lemmas in its own state, a lemma from those before.
+                source, false = (IMPLICATION, now) if name in ranks else (action, before)
+                known = ledger.get(Obligation(source, name))
+                assumed = {lemma for path in known.support for lemma in path} if known else set()
+                yield Fall(number, name, tuple(lemma for lemma in false if lemma in assumed))
+            now.append(name)
+        fallen.update(now)
+        before = now
+
+
+def _is_false(proof: Protocol, stated: ir.Property, run: Trace, number: int) -> bool:
+    if stated.on_step and not number:
+        return False
+    return truth(proof, stated, run.states[max(number - 1, 0) : number + 1]) is False
+
+
+def first_false(run: Trace, name: str) -> int | None:
+    """The first step of a run after which one lemma or property is false."""
+    proof = run.origin.protocol
+    assert proof is not None, "CPython has taken the run"
+    stated = [p for p in proof.ir.safety_properties if p.name == name]
+    numbers = range(len(run.states))
+    return next((n for p in stated for n in numbers if _is_false(proof, p, run, n)), None)
+
+
+def most_telling(runs: Iterable[Trace], name: str, ledger: Ledger) -> Dominoes | None:
+    """Of a proof's runs that break a lemma: the first in which this has an effect, or the first."""
+    first = None
+    for run in runs:
+        assert run.origin.protocol is not None, "CPython has taken the run"
+        found = dominoes(type(run.origin.protocol), run, ledger)
+        if found and (found.effects_of(name) or run.violates == name):
+            return found
+        first = first or found
+    return first

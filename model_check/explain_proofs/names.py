@@ -1,0 +1,171 @@
+"""What a name stands for in a proof. Capitals, spaces, hyphens and underscores do not matter."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from difflib import SequenceMatcher, get_close_matches
+from shlex import quote
+from typing import Literal
+
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.explain_proofs.definitions import parts_of, types_of
+from ionian.model_check.explain_proofs.record import Property
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import did_you_mean
+from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.values import rule_id
+from ionian.spec.rules import rules_of
+
+Kind = Literal["property", "lemma", "rule", "run", "action", "variable", "definition", "type"]
+_FILLERS = frozenset({"the", "property", "rule", "lemma", "invariant", "rpc", "section"})
+"""Words that a reader may add, as in "the Log Matching Property"."""
+
+
+@dataclass(frozen=True)
+class Meaning:
+    """Something that can be explained, with its own name and its first sentence."""
+
+    kind: Kind
+    name: str
+    says: str
+    paper: str = ""
+
+
+class Names:
+    """The names of a proof. `synonyms` leads from the paper's words to some of them."""
+
+    def __init__(
+        self,
+        proof: type[Protocol],
+        records: Sequence[Property],
+        synonyms: Mapping[str, Sequence[str]],
+    ) -> None:
+        self.proof = proof
+        self.all = [*_statements(proof, records), *_rules(proof), *_definitions(proof)]
+        self._synonyms = synonyms
+
+    def spelled(self, text: str) -> list[Meaning]:
+        """What has this very name, in any spelling or in the paper's words."""
+        text = present_name(text, [meaning.name for meaning in self.all])
+        if exact := [meaning for meaning in self.all if meaning.name == text]:
+            return exact[:1]
+        key = _key(text)
+        meant = [n for words, names in self._synonyms.items() if _key(words) == key for n in names]
+        if found := [meaning for name in meant for meaning in self.all if meaning.name == name]:
+            return found
+        found = [meaning for meaning in self.all if key and _key(meaning.name) == key]
+        # A rule may share its words with a lemma. Only the lemma is written with underscores.
+        return [m for m in found if m.kind == "rule" and "_" not in text] or found
+
+    def find(self, text: str) -> list[Meaning]:
+        """Like `spelled`, but a type, some words of a name, or a place in the paper are enough.
+
+        Raises SpecError if nothing fits.
+        """
+        words = set(_words(text))
+        found = self.spelled(text) or self._types(text)
+        if words and not found:
+            found = [m for m in self.all if words <= set(_words(m.name)) or _cites(m, text)]
+        if not found:
+            raise self._unknown(text)
+        return found
+
+    def likeness(self, text: str) -> float:
+        """How similar the nearest name is, from 0 to 1."""
+        return max(SequenceMatcher(a=_key(text), b=_key(m.name)).ratio() for m in self.all)
+
+    def provable(self, text: str) -> str:
+        """The name of the lemma or property that a text spells. Any other text stays as it is."""
+        found = [m.name for m in self.spelled(text) if m.kind in ("property", "lemma")]
+        return found[0] if len(found) == 1 else text
+
+    def removable(self, text: str) -> Meaning:
+        """The rule or the lemma that `--without` names. Raises SpecError for anything else."""
+        found = self.spelled(text)
+        is_one = len(found) == 1
+        if is_one and found[0].kind == "lemma" and rule_id(text) not in dict(self.proof.ir.rules):
+            return found[0]
+        try:
+            return Meaning("rule", self.proof.rule_named(text), "")
+        except SpecError:
+            if is_one and found[0].kind == "rule":
+                return found[0]
+            if is_one:
+                kind, name = found[0].kind, found[0].name
+                what = f"only a rule or a lemma can be removed, not the {kind} `{name}`"
+                raise SpecError(f"{what}; to explain it, write --why {quote(name)}") from None
+            lemmas = [meaning.name for meaning in self.all if meaning.kind == "lemma"]
+            if "_" in text and (nearest := did_you_mean(text, lemmas)):
+                raise SpecError(f"{self.proof.ir.name} has no lemma `{text}`{nearest}") from None
+            raise
+
+    def _types(self, text: str) -> list[Meaning]:
+        """The type of this name, or else those with such a field or member."""
+        types, key = types_of(self.proof), _key(text)
+        names = [name for name in types if _key(name) == key]
+        names = names or [name for name in types if key in map(_key, parts_of(types[name]))]
+        docs = {name: types[name].cls.__doc__ or "" for name in names if key}
+        return [Meaning("type", name, summary_of(doc)) for name, doc in docs.items()]
+
+    def _unknown(self, text: str) -> SpecError:
+        meant = {_key(words): names[0] for words, names in self._synonyms.items()}
+        # The reader sees only the name behind a synonym, so a faint likeness would mislead.
+        meant = {key: meant[key] for key in get_close_matches(_key(text), meant, cutoff=0.8)}
+        meant |= {_key(meaning.name): meaning.name for meaning in self.all}
+        nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]
+        what = "lemma or safety property"
+        instead = "to list the names, omit the name"
+        if found := next((meaning for meaning in self.all if meaning.name in nearest), None):
+            what = "rule" if found.kind == "rule" else what
+            instead = f"did you mean `{found.name}`?"
+        elif properties := [m.name for m in self.all if m.kind == "property"]:
+            instead = f"write one of {', '.join(properties)}; {instead}"
+        return SpecError(f"{self.proof.ir.name} has no {what} `{text}`; {instead}")
+
+
+def _words(text: str) -> list[str]:
+    plain = re.sub(r"\bfig\b", "figure", re.sub("['\u2019]", "", text.casefold()))
+    return [word for word in re.findall(r"\d+(?:\.\d+)+|[^\W_]+", plain) if word not in _FILLERS]
+
+
+def _key(text: str) -> str:
+    return "".join(_words(text))
+
+
+def _cites(meaning: Meaning, text: str) -> bool:
+    """Whether the text is the meaning's figure or section, or a section above that."""
+    places = re.findall(r"Figure \d+|\d+(?:\.\d+)+", meaning.paper)
+    return any(f"{_key(place)}.".startswith(f"{_key(text)}.") for place in places)
+
+
+def _statements(proof: type[Protocol], records: Sequence[Property]) -> Iterator[Meaning]:
+    papers = {record.name: record.paper for record in records}
+    for stated in proof.ir.safety_properties:
+        kind: Kind = "lemma" if stated.topic else "property"
+        yield Meaning(kind, stated.name, summary_of(stated.doc), papers.get(stated.name, ""))
+    for mapping in proof.ir.refinements:
+        yield Meaning("property", mapping.name, summary_of(mapping.doc))
+    for record in records:
+        for story in record.stories:
+            if story.title:
+                yield Meaning("run", story.title, f"A run that breaks {record.name}.")
+
+
+def _rules(proof: type[Protocol]) -> Iterator[Meaning]:
+    recorded = rules_of(proof)
+    for rule in recorded.values():
+        yield Meaning("rule", rule.name, rule.says, rule.paper)
+    yield from (Meaning("rule", name, "") for _, name in proof.ir.rules if name not in recorded)
+
+
+def _definitions(proof: type[Protocol]) -> Iterator[Meaning]:
+    for variable in proof.ir.variables:
+        yield Meaning("variable", variable.name, summary_of(variable.doc))
+    for action in proof.ir.actions:
+        yield Meaning("action", action.name, summary_of(action.doc))
+    for name, method in reading_of(proof).methods.items():
+        if method.kind in ("", "init"):
+            yield Meaning("definition", name, summary_of(method.function.__doc__ or ""))

@@ -1,0 +1,120 @@
+"""A property's record, with its places in the files and its runs as CPython takes them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import asdict, dataclass, replace
+from typing import Any
+
+from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, Ledger, dominoes
+from ionian.model_check.explain_proofs.record import Property, Story
+from ionian.model_check.explain_proofs.stored_runs import run_of
+from ionian.model_check.shared.explaining.columns import Lanes, legend
+from ionian.model_check.shared.words.wording import summary_of
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import shown_place
+from ionian.spec.language.values import show
+
+
+@dataclass(frozen=True)
+class Places:
+    """Where the spec and the code keep a rule."""
+
+    spec: list[ir.Place]
+    code: list[ir.Place]
+
+
+@dataclass(frozen=True)
+class Scene:
+    """The end of a story's moment."""
+
+    step: int
+    cells: tuple[str, ...]
+    says: str
+    turns_false: str
+    """The argument's claims that have turned false, then "the property"."""
+
+
+@dataclass(frozen=True)
+class StoryRun:
+    """A story whose run breaks its property."""
+
+    story: Story
+    heading: str
+    lanes: tuple[str, ...]
+    legend: str
+    scenes: list[Scene]
+    dominoes: Dominoes
+
+
+@dataclass(frozen=True)
+class PropertyCard:
+    """All that is known about one property. `spec` names the proof on the command line."""
+
+    spec: str
+    proof: type[Protocol]
+    record: Property
+    ledger: Ledger
+    places_of: Callable[[str], Places]
+
+    @property
+    def place(self) -> ir.Place:
+        """Where the spec states the property."""
+        return next(p.place for p in self.proof.ir.properties if p.name == self.record.name)
+
+    def runs(self) -> Iterator[StoryRun]:
+        """The stories that still break the property. Each is replayed when it is asked for."""
+        return filter(None, map(self.run, self.record.stories))
+
+    def run(self, story: Story) -> StoryRun | None:
+        """The run of a story. None if the spec has changed, and the property survives it."""
+        run = run_of(self.proof, story)
+        if run is None or run.origin.protocol is None:
+            return None
+        cluster, name = run.origin.protocol, self.record.name
+        found = dominoes(type(cluster), replace(run, violates=name), self.ledger)
+        if found is None or found.fall_of(name) is None:
+            return None
+        heading = f'Without "{story.without}"'
+        if story.title:
+            heading = f'{story.title}, without "{story.without}"'
+        if story.mistake:
+            heading = summary_of(type(cluster).__doc__ or "").removesuffix(".")
+        lanes = Lanes(cluster)
+        names, scenes = tuple(map(show, lanes.elements)), list(self._scenes(story, found, lanes))
+        return StoryRun(story, heading, names, legend(cluster), scenes, found)
+
+    def _scenes(self, story: Story, found: Dominoes, lanes: Lanes) -> Iterator[Scene]:
+        standing = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
+        standing["the property"] = (self.record.name,)
+        step = 0
+        for moment in story.moments:
+            step += len(moment.steps)
+            false = {fall.lemma for fall in found.falls if fall.step <= step}
+            fallen = [claim for claim, lemmas in standing.items() if false.intersection(lemmas)]
+            for claim in fallen:
+                del standing[claim]
+            cells = lanes.cells(found.run.initial, found.run.states[step])
+            yield Scene(step, cells, moment.says, ", ".join(fallen))
+
+    def to_json(self) -> dict[str, Any]:
+        """The card as JSON values."""
+        record = self.record
+        return {
+            "spec": self.spec,
+            "title": record.title,
+            "says": record.says,
+            "paper": record.paper,
+            "idea": record.idea,
+            "argument": [asdict(claim) for claim in record.argument],
+            "builds_on": list(record.builds_on),
+            "rules": {rule: _as_json(self.places_of(rule)) for rule in record.rules},
+            "runs": [run.dominoes.run_as_json() for run in self.runs()],
+        }
+
+
+def _as_json(places: Places) -> dict[str, list[str]]:
+    return {
+        "spec": [shown_place(place.file, place.line) for place in places.spec],
+        "code": [shown_place(place.file, place.line) for place in places.code],
+    }

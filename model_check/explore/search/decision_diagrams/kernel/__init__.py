@@ -1,0 +1,12 @@
+"""The compiled loops of the search over diagrams. They are the same for every spec.
+
+All work on `H`, the heap of one task. Each module imports only from those after it.
+
+- `commands.py`: the one function that Python calls.
+- `serialization.py`: copies diagrams out of one task and into another.
+- `counting.py`: counts states, and measures their depths.
+- `steps.py`: takes steps in all states of a diagram.
+- `cases.py`: what the program of a spec calls while it evaluates an expression.
+- `set_operations.py`: the diagrams, and the operations of sets.
+- `heap.py`, `records.py`: the memory, and what lies where.
+"""

@@ -1,0 +1,110 @@
+"""The audit of a search over diagrams: CPython repeats some states.
+
+Random runs of CPython must stay within the diagrams. For their states, and for others that are
+picked from the diagrams, CPython must find all properties true, and the steps that a task finds.
+"""
+
+from __future__ import annotations
+
+import random
+from collections import Counter
+from collections.abc import Sequence
+from functools import partial
+
+import numpy as np
+
+from ionian.model_check.explore.common.contract import AuditError
+from ionian.model_check.explore.search.audit.reference import Reference
+from ionian.model_check.explore.search.audit.sample import SEED
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+    FULL,
+    MOST_LOCALS,
+    Area,
+    Fork,
+    Local,
+    Question,
+)
+from ionian.model_check.explore.search.decision_diagrams.program import Kind
+from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep
+from ionian.model_check.explore.search.decision_diagrams.task import Heap
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.spec.language import State
+
+_MOST_STATES = 400
+_LEAST_STATES = 4
+
+Steps = Counter[tuple[str, tuple[int, ...]]]
+"""How many steps of each action lead to each row."""
+
+
+class DiagramProbe:
+    """Audits a sweep that has ended without a violation."""
+
+    def __init__(self, sweep: Sweep, reference: Reference) -> None:
+        self.sweep, self.reference = sweep, reference
+        self.split = sweep.crew.program.split
+        self.audited: dict[State, None] = {}
+
+    def run(self, first: Sequence[State]) -> list[State]:
+        """The audited states. Raises AuditError if CPython disagrees."""
+        chance, parcels = random.Random(SEED), list(self.sweep.reached.values())
+        walker = first[0]
+        for _ in range(_MOST_STATES // 2):
+            self._audit(walker)
+            self._audit(self.split.layout.unpack_state(chance.choice(parcels).pick(chance)))
+            if self.reference.budget.spent and len(self.audited) >= _LEAST_STATES:
+                break
+            ahead = [x for x in self.reference.steps(walker).enabled.values() if x != walker]
+            walker = chance.choice(ahead or first)
+        return list(self.audited)
+
+    def _audit(self, state: State) -> None:
+        if state in self.audited:
+            return
+        self.audited[state] = None
+        reference, crew, pack = self.reference, self.sweep.crew, self.split.layout.pack
+        reference.demand_properties(state, "a state of the diagrams")
+        enabled = reference.steps(state).enabled
+        if not enabled and reference.options.deadlock and is_deadlock(reference.protocol, state):
+            raise AuditError.at(state, "a state of the diagrams is a deadlock")
+        rows = {each: pack(each) for each in dict.fromkeys((state, *enabled.values()))}
+        holders = {each: self._holder(each, row) for each, row in rows.items()}
+        ours = Steps((step.action, tuple(rows[after])) for step, after in enabled.items())
+        theirs = crew.do(partial(_steps_of, holders[state], rows[state]))
+        for action, _ in (ours - theirs) + (theirs - ours):
+            raise AuditError.at(state, f"the diagrams take `{action}` otherwise than CPython")
+
+    def _holder(self, state: State, row: list[int]) -> States:
+        states = self.sweep.reached.get(States.single(self.split, row).key)
+        if states is None or row not in states:
+            raise AuditError.at(state, "the diagrams lack a state that CPython reaches")
+        return states
+
+
+def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
+    """The steps of one state, when the spec is evaluated for all local states of its task."""
+    heap.list_steps(holder)
+    words, width, found = heap.words, len(row), Steps()
+    numbers = [_number_of(heap, level, row) for level in range(heap.split.levels)]
+    for question in heap.questions.tolist():
+        topic, guard = (
+            heap.engine.program.topics[question[Question.TOPIC]],
+            question[Question.GUARD],
+        )
+        while guard > FULL:
+            partition = words[guard + Fork.PARTITION]
+            chosen = words[partition + numbers[words[guard + Fork.LEVEL]]]
+            guard = words[guard + Fork.CHILDREN + chosen]
+        if guard == FULL and topic.kind is Kind.STEP:
+            sure, possible = words[question[Question.EFFECT] :][: 2 * width].reshape(2, width)
+            found[topic.name, tuple((possible & row | sure).tolist())] += 1
+    return found
+
+
+def _number_of(heap: Heap, level: int, row: list[int]) -> int:
+    """The number of a node's local state."""
+    words, part = heap.words, np.array(heap.split.owned[level], np.int64) & row
+    records = words[Area.LOCALS + level * MOST_LOCALS :][1 : words[Area.SIZES + level]]
+    rows = words[records[:, None] + Local.ROW + np.arange(len(row))]
+    return 1 + int((rows == part).all(1).argmax())

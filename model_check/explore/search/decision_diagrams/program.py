@@ -1,0 +1,157 @@
+"""Writes the program that evaluates a spec for a task. Its results are questions with topics."""
+
+from __future__ import annotations
+
+import enum
+from dataclasses import dataclass
+
+import numpy as np
+
+from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
+from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer
+from ionian.model_check.explore.native.generating.properties import write_type_invariant
+from ionian.model_check.explore.native.generating.ranges import check_ranges
+from ionian.model_check.explore.search.decision_diagrams.actions import Effects
+from ionian.model_check.explore.search.decision_diagrams.formulas import Formulas
+from ionian.model_check.explore.search.decision_diagrams.kernel import cases, records
+from ionian.model_check.explore.search.decision_diagrams.split import Split
+from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.scope_bounds import guard_follows_store
+from ionian.spec.language import Protocol, ir
+
+NODE_STEPS, THE_REST = range(2)
+"""The parts of `evaluate`. Only the first can lead to new local states."""
+_DOUBTFUL_END = "only CPython can tell whether some states are deadlocks or ends of the scope"
+
+
+class Kind(enum.Enum):
+    """What the states of a question have in common."""
+
+    DOUBT = enum.auto()
+    STEP = enum.auto()
+    LEAVING = enum.auto()
+    VIOLATION = enum.auto()
+    WITNESS = enum.auto()
+    SCOPE_END = enum.auto()
+
+
+@dataclass(frozen=True)
+class Topic:
+    """The meaning of a question. With `on_step`, it is about a step from its states.
+
+    The name of a doubt is the reason to give up.
+    """
+
+    kind: Kind
+    name: str = ""
+    on_step: bool = False
+
+
+class DiagramProgram:
+    """The program of a protocol at a scope. Rules and properties are chosen as it runs."""
+
+    def __init__(self, protocol: Protocol) -> None:
+        self.protocol, self.split = protocol, Split(protocol)
+        self.layout, spec = self.split.layout, protocol.ir
+        self.writer = Writer(self.layout)
+        self.topics = [Topic(Kind.DOUBT, "an expression may have no value, or history no room")]
+        judged = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
+        check_ranges(self.layout, [*judged, *spec.of_kind("may_end")])
+        write_type_invariant(self.writer)
+        steps: dict[int, list[str]] = {NODE_STEPS: [], THE_REST: []}
+        for action in spec.actions:
+            part = NODE_STEPS if ir.written(action) & self.split.local else THE_REST
+            steps[part].append(self._action(action))
+        tests = [*map(self._property, judged), self._ends()]
+        define(self.writer, "evaluate(H, notes, part)")
+        self.writer.when(f"part == {NODE_STEPS}", *steps[NODE_STEPS], "return")
+        for call in steps[THE_REST]:
+            self.writer.line(call)
+        for topic in tests:
+            self.writer.when(f"notes[{NOTES + topic}] != 0", f"test_{topic}(H, notes)")
+        self.source = self._text()
+
+    def new_notes(self) -> Words:
+        """The removed rules, then a word for each topic that says whether it is wanted."""
+        notes = np.zeros(NOTES + len(self.topics), np.int64)
+        for number, (rule, _) in enumerate(self.protocol.ir.rules[:SWITCHES]):
+            notes[REMOVED_RULES] |= (rule in self.protocol.without) << number
+        return notes
+
+    def _topic(self, kind: Kind, name: str = "", on_step: bool = False) -> int:
+        self.topics.append(Topic(kind, name, on_step))
+        return len(self.topics) - 1
+
+    def _define(self, head: str) -> None:
+        define(self.writer, head)
+        self.writer.line("S, o, n, m = H, Area.VIEW, 0, 0")
+
+    def _action(self, action: ir.Action) -> str:
+        taken, leaving = (self._topic(kind, action.name) for kind in (Kind.STEP, Kind.LEAVING))
+        self._define(call := f"act_{action.name}(H, notes)")
+        self.writer.line("C, c = part_of(H, 0, Area.OWNED), Area.DRAFT")
+        Effects(self.writer, self.split, taken, leaving).write(action)
+        return call
+
+    def _property(self, prop: ir.Property) -> int:
+        is_witness, formulas = prop.kind == "witness", Formulas(self.writer, self.split)
+        topic = self._topic(Kind.WITNESS if is_witness else Kind.VIOLATION, prop.name, prop.on_step)
+        self._define(
+            f"step_{topic}(H, notes, C, c, guard)" if prop.on_step else f"test_{topic}(H, notes)"
+        )
+        with formulas.assuming(*["guard"] * prop.on_step):
+            formulas.ask_where(prop.body, is_witness, topic)
+        if prop.on_step:
+            self._for_each_effect(prop, topic)
+        return topic
+
+    def _for_each_effect(self, prop: ir.Property, topic: int) -> None:
+        """An effect on nothing that a property reads is a stutter for it, which is tried once."""
+        writer, masks = self.writer, self.layout.cover(ir.reads(prop.body))
+        read = writer.table("READ", [masks.get(i, 0) for i in range(self.layout.fixed_words)])
+        define(writer, f"test_{topic}(H, notes)")
+        writer.line("before = H[At.QUESTIONS]")
+        writer.line(f"step_{topic}(H, notes, H, Area.VIEW, FULL)")
+        writer.line("minds_stutter = H[At.QUESTIONS] != before")
+        writer.line("H[At.QUESTIONS], effect = before, H[At.EFFECTS]")
+        with writer.block("while effect != 0:"):
+            test = f"step_{topic}(H, notes, H, effect, H[effect + Effect.GUARD])"
+            writer.when(f"minds_stutter or touches(H, effect, {read})", test)
+            writer.line("effect = H[effect + Effect.NEXT]")
+
+    def _ends(self) -> int:
+        """Divide the states without a step into meant ends, ends of the scope, and deadlocks."""
+        writer, formulas = self.writer, Formulas(self.writer, self.split)
+        deadlock, scope_end = self._topic(Kind.VIOLATION, DEADLOCK), self._topic(Kind.SCOPE_END)
+        self._define(f"test_{deadlock}(H, notes)")
+        writer.line("ends = without_steps(H)")
+        for meant in self.protocol.ir.of_kind("may_end"):
+            with formulas.within("ends"):
+                writer.line(f"ends = minus(H, ends, {formulas.diagram(meant.body)})")
+        writer.line("stuck = ends")
+        spec, doubt = self.protocol.ir, self._topic(Kind.DOUBT, _DOUBTFUL_END)
+        doubtful = [action for action in spec.actions if guard_follows_store(spec, action)]
+        for action in sorted(spec.actions, key=doubtful.__contains__):
+            leaving = self.topics.index(Topic(Kind.LEAVING, action.name))
+            writer.line(f"before, stuck = stuck, outside_topic(H, stuck, {leaving})")
+            if action in doubtful:
+                writer.line(f"ask(H, {doubt}, minus(H, before, stuck), 0)")
+        writer.line(f"ask(H, {deadlock}, stuck, 0)")
+        writer.line(f"ask(H, {scope_end}, minus(H, ends, stuck), 0)")
+        return deadlock
+
+    def _text(self) -> str:
+        tables = self.writer.tables.items()
+        lines = [
+            f'"""{self.protocol.ir.name}({self.protocol.scope!r}), compiled for diagrams."""',
+            "import numpy as np",
+            "from ionian.model_check.explore.native.compiling.kernel import STOPPED, UNDEFINED",
+            *(f"from {module.__name__} import *" for module in (runtime, records, cases)),
+            f"WORDS = {self.layout.fixed_words}",
+            *(f"{name} = np.array({values}, np.int64)" for name, values in tables),
+            *self.writer.lines,
+        ]
+        return "\n".join(lines) + "\n"

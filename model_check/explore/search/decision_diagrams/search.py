@@ -1,0 +1,128 @@
+"""Runs a search over diagrams: a sweep with leaps, and after a violation one without."""
+
+from __future__ import annotations
+
+import time
+from contextlib import closing
+
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import (
+    ActionCoverage,
+    NotCompilable,
+    Options,
+    Outcome,
+    Progress,
+    auditing,
+    end_after,
+    ending_in_order,
+)
+from ionian.model_check.explore.search.audit.reference import Reference
+from ionian.model_check.explore.search.audit.sample import Budget
+from ionian.model_check.explore.search.decision_diagrams.probe import DiagramProbe
+from ionian.model_check.explore.search.decision_diagrams.program import Kind, Topic
+from ionian.model_check.explore.search.decision_diagrams.runs import shortest_violation
+from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
+from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.decision_diagrams.sweep import Crew, Sweep
+from ionian.model_check.explore.search.decision_diagrams.task import ENDLESS, DiagramEngine
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
+from ionian.spec.language import Protocol
+
+_WORK_PER_STEP = 5
+"""So much work of a task takes as long as a step of the search over single states."""
+_LOOK_SECONDS = 0.01
+
+
+class DiagramSearch:
+    """One search. It raises Unsuited if the search over single states must answer instead."""
+
+    def __init__(self, protocol: Protocol, options: Options, free_work: int = ENDLESS) -> None:
+        self.created = time.perf_counter()
+        self.protocol, self.options, self.free_work = protocol, options, free_work
+        with guarded(protocol, "init", None):
+            self.first = list(options.start or protocol.initial_states())
+        if not self.first or not all(well_typed(protocol, state) for state in self.first):
+            raise Unsuited("there is no first state within the scope")
+        try:
+            self.engine = DiagramEngine(protocol)
+        except NotCompilable as error:
+            raise Unsuited(error.args[0]) from error
+        self.memory_limit = memory.limit_of(options.max_memory)
+        self.outcome = Outcome(exact=True, diagrams=True)
+
+    def run(self) -> Outcome:
+        """Search until a verdict or a limit."""
+        out = self.outcome
+        self.began = self.looked_at = self.reported_at = time.perf_counter()
+        self.compiled_before = self.engine.compile_seconds
+        with closing(Crew(self.engine, self.options.workers, self._look)) as self.crew:
+            self.sweep = self._new_sweep(leaps=True)
+            with ending_in_order(out):
+                self.sweep.run()
+                if self.sweep.examples:
+                    self._find_run()
+            self._report()
+            if self.options.audit and out.found_nothing:
+                budget = Budget(self.sweep.work // _WORK_PER_STEP)
+                probe = DiagramProbe(self.sweep, Reference(self.protocol, self.options, budget))
+                with auditing(out):
+                    out.sample = probe.run(self.first)
+        return out
+
+    def _new_sweep(self, *, leaps: bool) -> Sweep:
+        program = self.engine.program
+        first = [States.single(program.split, program.layout.pack(state)) for state in self.first]
+        topics = [number for number, topic in enumerate(program.topics) if self._is_wanted(topic)]
+        return Sweep(self.crew, first, topics, leaps=leaps, free_work=self.free_work)
+
+    def _is_wanted(self, topic: Topic) -> bool:
+        if topic.kind is not Kind.VIOLATION:
+            return topic.kind is Kind.WITNESS
+        if topic.name == DEADLOCK:
+            return self.options.deadlock
+        return self.options.properties is None or topic.name in self.options.properties
+
+    def _find_run(self) -> None:
+        out, name = self.outcome, self.engine.program.topics[min(self.sweep.examples)].name
+        # This warning stays if a limit ends the search.
+        out.warnings.append(f"`{name}` seems violated, but the search for its run has not ended")
+        self.free_work += self.sweep.credit
+        self.sweep = self._new_sweep(leaps=False)
+        self.sweep.run()
+        out.violation = shortest_violation(self.sweep, self.first)
+        out.warnings.pop()
+
+    def _report(self) -> None:
+        out, sweep = self.outcome, self.sweep
+        out.seconds, out.memory = self._seconds(), max(out.memory, memory.held())
+        out.compile_seconds = time.perf_counter() - self.created - out.seconds
+        out.distinct_states, out.depth = sweep.states, sweep.depth
+        out.depths_are_bounds = sweep.leaps and sweep.is_uneven
+        for number, topic in enumerate(self.engine.program.topics):
+            count = sweep.counts[number]
+            if topic.kind is Kind.STEP:
+                out.coverage[topic.name] = ActionCoverage(enabled=count)
+                out.generated_states += count
+            elif topic.kind is Kind.WITNESS:
+                out.witnesses[topic.name] = sweep.depth_of(number)
+            elif topic.kind is Kind.LEAVING and count:
+                out.left_scope.add(topic.name)
+            elif topic.kind is Kind.SCOPE_END:
+                out.scope_ends = count
+
+    def _seconds(self) -> float:
+        return time.perf_counter() - self.began - self.engine.compile_seconds + self.compiled_before
+
+    def _look(self) -> None:
+        """Report progress, and end the search at a limit of time or memory."""
+        out, sweep, now = self.outcome, self.sweep, time.perf_counter()
+        if out.memory and now - self.looked_at < _LOOK_SECONDS:
+            return
+        self.looked_at, out.memory = now, max(out.memory, memory.held())
+        memory.end_above(self.memory_limit, out.memory)
+        end_after(self.options.max_time, self._seconds())
+        if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
+            self.reported_at = now
+            figures = sweep.depth, sweep.states, 0, self._seconds(), out.memory
+            self.options.progress(Progress(*figures, sweep.tasks_left, "", diagrams=True))

@@ -1,0 +1,76 @@
+"""A set of states with one shared value, as Python keeps it between tasks."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+import numpy as np
+
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+    EMPTY,
+    FULL,
+    Fork,
+    Parcel,
+)
+from ionian.model_check.explore.search.decision_diagrams.split import Split
+from ionian.model_check.explore.search.storing.table import Words
+
+
+@dataclass(frozen=True, eq=False, slots=True)
+class States:
+    """The words of a `Parcel`. It is never empty."""
+
+    split: Split
+    words: Words
+
+    @classmethod
+    def single(cls, split: Split, row: Sequence[int]) -> States:
+        """One state, at height 0."""
+        *parts, shared = (np.array(split.owned, np.int64) & row).tolist()
+        words, child = [0] * Parcel.SHARED + shared, FULL
+        for level, part in enumerate(parts):
+            words[Parcel.LOCALS + level] = len(words)
+            words += [2, Parcel.UNUSED, 0, *part, *part]
+        partition = len(words)
+        words += [0, 1]
+        for level in reversed(range(split.levels)):
+            words, child = [*words, level, partition, EMPTY, child], len(words)
+        words[Parcel.SIZE], words[Parcel.ROOT] = len(words), child
+        return cls(split, np.array(words, np.int64))
+
+    @property
+    def shared(self) -> Words:
+        """The row of the shared value."""
+        return self.words[Parcel.SHARED : Parcel.SHARED + self.split.layout.fixed_words]
+
+    @property
+    def key(self) -> bytes:
+        """The shared value, as the key of a dictionary."""
+        return self.shared.tobytes()
+
+    def pick(self, chance: random.Random) -> list[int]:
+        """The row of one of the states."""
+        row, fork = self.shared.copy(), int(self.words[Parcel.ROOT])
+        while fork != FULL:
+            rows, children = self._edges(fork)
+            number = chance.choice(np.flatnonzero(children).tolist())
+            row, fork = row | rows[number], int(children[number])
+        return [int(word) for word in row]
+
+    def __contains__(self, row: Sequence[int]) -> bool:
+        *parts, shared = np.array(self.split.owned, np.int64) & row
+        forks = {int(self.words[Parcel.ROOT])}
+        for part in parts:
+            edges = map(self._edges, forks - {EMPTY})
+            forks = {int(x) for rows, children in edges for x in children[(rows == part).all(1)]}
+        return FULL in forks and shared.tobytes() == self.key
+
+    def _edges(self, fork: int) -> tuple[Words, Words]:
+        """The row and the child for each local state of a fork's level."""
+        words, width = self.words, self.split.layout.fixed_words
+        at = words[Parcel.LOCALS + words[fork + Fork.LEVEL]]
+        count = words[at]
+        rows = words[at + 1 + count :][: count * width].reshape(count, width)
+        return rows, words[fork + Fork.CHILDREN + words[words[fork + Fork.PARTITION] :][:count]]

@@ -1,0 +1,169 @@
+"""The rounds of tasks, and the threads that do them."""
+
+from __future__ import annotations
+
+import queue
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from dataclasses import dataclass
+from typing import TypeVar
+
+from ionian.model_check.explore.search.decision_diagrams.program import Kind
+from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
+from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.decision_diagrams.task import (
+    ENDLESS,
+    SLOWER,
+    DiagramEngine,
+    Heap,
+    Orders,
+    Report,
+)
+
+T = TypeVar("T")
+
+_LOOK_SECONDS = 0.05
+_BATCH = 16
+"""The main thread waits for so many tasks at once. Each time it wakes, it holds up the others."""
+WORK_PER_STATE = 50
+"""This takes about as long as the search over single states needs for one."""
+
+
+class Crew:
+    """Threads with a heap each. The main thread only waits, so it notices Ctrl-C and limits."""
+
+    def __init__(self, engine: DiagramEngine, workers: int, look: Callable[[], None]) -> None:
+        self.program, self._look = engine.program, look
+        self._heaps = [Heap(engine) for _ in range(workers)]
+        self._idle = queue.LifoQueue[Heap]()
+        for heap in self._heaps:
+            self._idle.put(heap)
+        self._pool = ThreadPoolExecutor(workers, "diagrams")
+
+    def submit(self, work: Callable[[Heap], T]) -> Future[T]:
+        """Let a thread do some work."""
+        return self._pool.submit(self._with_heap, work)
+
+    def _with_heap(self, work: Callable[[Heap], T]) -> T:
+        heap = self._idle.get()
+        try:
+            return work(heap)
+        finally:
+            self._idle.put(heap)
+
+    def results(self, futures: Sequence[Future[T]]) -> list[T]:
+        """Wait for some work."""
+        self._look()
+        while wait(futures, _LOOK_SECONDS).not_done:
+            self._look()
+        return [future.result() for future in futures]
+
+    def do(self, work: Callable[[Heap], T]) -> T:
+        """Let a thread do some work, and wait for it."""
+        return self.results([self.submit(work)])[0]
+
+    def close(self) -> None:
+        """End all work, and free the heaps."""
+        for heap in self._heaps:
+            heap.stop()
+        self._pool.shutdown(cancel_futures=True)
+        self._heaps, self._idle = [], queue.LifoQueue()
+
+
+@dataclass(frozen=True)
+class Source:
+    """The new states of a task, and the shared values of their successors."""
+
+    states: States
+    targets: frozenset[bytes]
+
+
+class Sweep:
+    """A search from some first states. Without `leaps`, round n has the states at depth n.
+
+    It gives up when it is behind the search over single states by more than `free_work`.
+    """
+
+    def __init__(
+        self,
+        crew: Crew,
+        first: Sequence[States],
+        topics: Sequence[int],
+        *,
+        leaps: bool,
+        free_work: int,
+    ) -> None:
+        self.crew, self.leaps, self.free_work = crew, leaps, free_work
+        self.wanted = dict.fromkeys(topics, ENDLESS)
+        self.waiting = defaultdict[bytes, list[States]](list)
+        for states in first:
+            self.waiting[states.key].append(states)
+        self.reached: dict[bytes, States] = {}
+        self.layers: list[list[Source]] = []
+        self.counts = Counter[int]()
+        self.first_rounds: dict[int, int] = {}
+        self.examples: dict[int, list[int]] = {}
+        """For each violated topic, a state of the last round."""
+        self.states = self.work = self.farthest = self.last_round = self.tasks_left = 0
+        self.is_uneven = False
+
+    def run(self) -> None:
+        """Go on to the end, or to the end of the first round with a violation."""
+        while self.waiting and not self.examples:
+            orders = Orders(self.leaps, dict(self.wanted), self.credit)
+            futures = [self._submit(key, orders) for key in list(self.waiting)]
+            self.layers.append([])
+            while futures:
+                self.tasks_left = len(futures)
+                for report in self.crew.results(futures[:_BATCH]):
+                    self._add(report)
+                del futures[:_BATCH]
+
+    def _submit(self, key: bytes, orders: Orders) -> Future[Report]:
+        earlier, arrivals = self.reached.get(key), self.waiting.pop(key)
+        return self.crew.submit(lambda heap: heap.do(earlier, arrivals, orders))
+
+    @property
+    def credit(self) -> int:
+        """The work that may still be done without a new state."""
+        return min(self.free_work + WORK_PER_STATE * self.states - self.work, ENDLESS)
+
+    def _add(self, report: Report) -> None:
+        for number in report.counts:
+            if (found := self.crew.program.topics[number]).kind is Kind.DOUBT:
+                raise Unsuited(found.name)
+        self.work += report.work
+        self.states += report.states
+        if self.credit < 0:
+            raise Unsuited(SLOWER)
+        self.is_uneven |= report.is_uneven
+        if report.reached is None:
+            return
+        self.reached[report.reached.key] = report.reached
+        self.farthest, self.last_round = max(self.farthest, report.farthest), len(self.layers) - 1
+        self.counts.update(report.counts)
+        self.examples = report.examples | self.examples
+        for topic, depth in report.depths.items():
+            self.first_rounds.setdefault(topic, self.last_round)
+            self.wanted[topic] = min(self.wanted[topic], depth) if self._has_heights else 0
+        for states in report.exits:
+            self.waiting[states.key].append(states)
+        if report.new:
+            self.layers[-1].append(Source(report.new, frozenset(x.key for x in report.exits)))
+
+    @property
+    def _has_heights(self) -> bool:
+        return self.leaps and not self.is_uneven
+
+    @property
+    def depth(self) -> int:
+        """The greatest depth. After leaps with uneven heights, it is a lower bound."""
+        return self.farthest if self._has_heights else self.last_round
+
+    def depth_of(self, witness: int) -> int | None:
+        """The least depth of a witness, in the same sense."""
+        if witness not in self.first_rounds:
+            return None
+        on_step = self.crew.program.topics[witness].on_step
+        return self.wanted[witness] if self._has_heights else self.first_rounds[witness] + on_step

@@ -1,0 +1,242 @@
+"""Does one task in a heap: calls the kernel and the program of the spec, and reads the results."""
+
+from __future__ import annotations
+
+import functools
+import math
+import os
+import random
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
+from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.search.decision_diagrams.kernel import commands
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+    ADDRESS_BITS,
+    EMPTY,
+    FULL,
+    MOST_LEVELS,
+    MOST_WORDS,
+    Area,
+    At,
+    Command,
+    Parcel,
+    Question,
+    Trouble,
+)
+from ionian.model_check.explore.search.decision_diagrams.program import (
+    NODE_STEPS,
+    THE_REST,
+    DiagramProgram,
+    Kind,
+)
+from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
+from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.program.engine import generating
+from ionian.model_check.explore.search.storing.table import Words
+from ionian.spec.language import Protocol
+
+ENDLESS = 1 << 62
+SLOWER = "they were slower than single states"
+_SPARE_WORDS = 1 << 24
+_WORK_OF_PYTHON = 50_000
+_PRIMES = tuple(2**31 - gap for gap in (1, 19, 61, 69, 85, 99, 105, 151, 159))
+"""Their product exceeds `MOST_LOCALS ** MOST_LEVELS`."""
+
+
+class DiagramEngine:
+    """A protocol with its compiled program, and the kernel."""
+
+    def __init__(self, protocol: Protocol) -> None:
+        with generating():
+            self.program = DiagramProgram(protocol)
+            self.code = Compiled(self.program.source)
+        self.obey = _kernel(os.environ.get("IONIAN_PROGRAM"))
+
+    @property
+    def compile_seconds(self) -> float:
+        """A clock that runs while either is compiled."""
+        return self.code.compile_seconds + getattr(self.obey, "compile_seconds", 0.0)
+
+
+@functools.cache
+def _kernel(_mode: str | None) -> Callable[..., int]:
+    return compiled(commands.obey)
+
+
+@dataclass(frozen=True)
+class Orders:
+    """What all tasks of a round do. `wanted` has topics, each with the depth that it must beat."""
+
+    leaps: bool
+    wanted: Mapping[int, int]
+    most_work: int = ENDLESS
+
+
+@dataclass
+class Report:
+    """The result of a task. Counts, depths and examples are by the number of their topic."""
+
+    work: int = 0
+    is_uneven: bool = False
+    states: int = 0
+    farthest: int = 0
+    reached: States | None = None
+    new: States | None = None
+    """Only without leaps."""
+    exits: list[States] = field(default_factory=list)
+    counts: dict[int, int] = field(default_factory=dict)
+    depths: dict[int, int] = field(default_factory=dict)
+    examples: dict[int, list[int]] = field(default_factory=dict)
+
+
+class Heap:
+    """The memory in which one thread does its tasks, one after the other."""
+
+    def __init__(self, engine: DiagramEngine) -> None:
+        self.engine, self.split = engine, engine.program.split
+        self.notes = engine.program.new_notes()
+        try:
+            self.words = words = reserved(1 << ADDRESS_BITS, Area.END)
+        except MemoryError as error:
+            raise Unsuited("this process may not reserve enough addresses") from error
+        words[[EMPTY, FULL]] = MOST_LEVELS
+        words[At.LEVELS], words[At.WORDS] = self.split.levels, self.split.layout.fixed_words
+        words[At.LIMIT] = words.size - _SPARE_WORDS
+        for level, row in enumerate(self.split.owned):
+            words[Area.OWNED + level * MOST_WORDS :][: len(row)] = row
+        self._kernel = with_arrays(engine.obey, words)
+        self._program = with_arrays(engine.code.evaluate, words, self.notes)
+
+    def stop(self) -> None:
+        """Let compiled code return, from another thread. The heap is then of no more use."""
+        self.words[At.TROUBLE], self.notes[kernel.UNDEFINED] = Trouble.STOPPED, kernel.STOPPED
+
+    def do(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> Report:
+        """Do the task of one shared value."""
+        words, report = self.words, Report()
+        if self.open(earlier, arrivals, orders):
+            report.farthest = int(words[At.FARTHEST])
+            self._answer(report)
+            report.reached = self.packed(words[At.REACHED])
+            report.new = None if orders.leaps else self.packed(words[At.NEW])
+            parcel = self.obey(Command.DEPART, orders.leaps)
+            while parcel:
+                report.exits.append(self._copied(parcel))
+                parcel = words[parcel + Parcel.NEXT]
+        report.work = int(words[At.WORK]) + _WORK_OF_PYTHON
+        report.is_uneven = bool(words[At.IS_UNEVEN])
+        return report
+
+    def open(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> bool:
+        """Find the new states, and ask all questions about them. Returns whether there are any."""
+        self._admit([earlier, *arrivals] if earlier else arrivals, orders)
+        if self.obey(Command.ARRIVE, earlier is not None, orders.leaps) == EMPTY:
+            return False
+        self.obey(Command.MEASURE, FULL)
+        for topic, depth in orders.wanted.items():
+            self.notes[kernel.NOTES + topic] = self.words[At.NEAREST] < depth
+        self._evaluate(THE_REST)
+        return True
+
+    def list_steps(self, states: States) -> None:
+        """Ask only the questions of the actions, for the local states of a parcel."""
+        self._admit([states], Orders(leaps=True, wanted={}))
+        self._evaluate(THE_REST)
+
+    def _admit(self, parcels: Sequence[States], orders: Orders) -> None:
+        """Begin a task, and find its local states."""
+        self.notes[kernel.NOTES :] = 0
+        words, end = self.words, Area.END
+        for parcel in parcels:
+            start, end = end, end + parcel.words.size
+            if end > words[At.LIMIT]:
+                raise MemoryError
+            words[start:end] = parcel.words
+        words[At.MOST_WORK] = orders.most_work
+        self.obey(Command.OPEN, end)
+        self._evaluate(NODE_STEPS)
+        while self.obey(Command.DISCOVER, orders.leaps):
+            self._evaluate(NODE_STEPS)
+
+    def obey(self, command: int, first: int = 0, second: int = 0) -> int:
+        """Call the kernel."""
+        found = self._kernel(command, int(first), int(second))
+        self._raise_trouble()
+        return int(found)
+
+    def _evaluate(self, part: int) -> None:
+        try:
+            self._program(part)
+        except TypeError as error:  # the first call compiles
+            raise Unsuited("their program for this spec cannot be compiled") from error
+        self._raise_trouble()
+
+    def _raise_trouble(self) -> None:
+        trouble = self.words.item(At.TROUBLE)
+        if trouble == Trouble.STOPPED:
+            raise KeyboardInterrupt
+        if trouble == Trouble.NO_MEMORY:
+            raise MemoryError
+        if trouble == Trouble.TOO_SLOW:
+            raise Unsuited(SLOWER)
+        if trouble or self.notes.item(kernel.FULL):
+            raise Unsuited("a node has too many local states, or an expression too many cases")
+
+    @property
+    def questions(self) -> Words:
+        """A row for each `Question`."""
+        count = self.words[At.QUESTIONS]
+        return self.words[Area.QUESTIONS :][: Question.SIZE * count].reshape(count, Question.SIZE)
+
+    def packed(self, diagram: int) -> States:
+        """The states of a diagram that is not empty."""
+        return self._copied(self.obey(Command.PACK, diagram))
+
+    def _copied(self, parcel: int) -> States:
+        size = self.words[parcel + Parcel.SIZE]
+        return States(self.split, self.words[parcel : parcel + size].copy())
+
+    def _answer(self, report: Report) -> None:
+        report.states, *answers = self._counts()
+        topics, counts, step = self.engine.program.topics, report.counts, Kind.STEP
+        numbers, guards = (
+            self.questions[:, at].tolist() for at in (Question.TOPIC, Question.GUARD)
+        )
+        for number, guard, count in zip(numbers, guards, answers, strict=True):
+            if count:
+                counts[number] = counts.get(number, 0) + count
+                if topics[number].kind is not step:
+                    self._note_finding(report, number, guard)
+
+    def _note_finding(self, report: Report, number: int, guard: int) -> None:
+        topic = self.engine.program.topics[number]
+        if topic.kind is Kind.WITNESS:
+            self.obey(Command.MEASURE, guard)
+            depth = int(self.words[At.NEAREST]) + topic.on_step
+            report.depths[number] = min(depth, report.depths.get(number, depth))
+        elif topic.kind is Kind.VIOLATION and number not in report.examples:
+            states = self.packed(self.obey(Command.MEASURE, guard))
+            report.examples[number] = states.pick(random.Random(0))
+
+    def _counts(self) -> list[int]:
+        """The number of new states, then the answer to each question."""
+        most = math.prod(self.words[Area.SIZES :][: self.split.levels].tolist())
+        if most < ENDLESS:
+            return self._remainders(0)
+        # The Chinese remainder theorem, one prime after the other.
+        counts, modulus = self._remainders(_PRIMES[0]), _PRIMES[0]
+        for prime in _PRIMES[1:]:
+            if modulus <= most:
+                pairs, inverse = (
+                    zip(counts, self._remainders(prime), strict=True),
+                    pow(modulus, -1, prime),
+                )
+                counts = [old + (new - old) * inverse % prime * modulus for old, new in pairs]
+                modulus *= prime
+        return counts
+
+    def _remainders(self, modulus: int) -> list[int]:
+        return [self.obey(Command.COUNT, modulus), *self.questions[:, Question.ANSWER].tolist()]

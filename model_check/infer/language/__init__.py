@@ -1,7 +1,0 @@
-"""What a lemma can say. Nothing here knows a scope.
-
-- `predicates.py`, `phrases.py`: predicates from a spec's types, and from its text.
-- `clauses.py`: variables, literals, witnesses and clauses.
-- `reading.py`, `text.py`: a clause as a person would write it.
-- `formulas.py`: builds and rewrites expressions.
-"""

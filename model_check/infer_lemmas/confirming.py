@@ -1,0 +1,74 @@
+"""Lets the ordinary prover judge a draft. Nothing that the search has found is trusted."""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+
+from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
+from ionian.model_check.infer_lemmas.lemmas import Draft
+from ionian.model_check.prove.encoding.sort_order import order_of
+from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.proof import search_small_scopes
+from ionian.model_check.prove.proof_obligations.obligations import obligations_of
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
+from ionian.spec.language import SpecError
+
+_OTHER_ORDERS = 5
+_SECONDS_FOR_A_PART = 2.0
+
+
+def proof_of(draft: Draft, limits: Limits) -> Proof:
+    """The proof as `ionian prove` makes it, up to the first open obligation."""
+    began = time.perf_counter()
+    spec = provable_part(draft.load)
+    prover = Prover(spec, frozenset(), limits)
+    hints = read_ledger(spec)
+    outcomes: list[Discharge] = []
+    for obligation in obligations_of(spec):
+        if outcomes and not outcomes[-1].discharged:
+            outcomes.append(Discharge(obligation, "not tried"))
+            continue
+        outcomes.append(prover.discharge(obligation, hints.get(obligation)))
+    seconds = time.perf_counter() - began
+    proof = Proof(spec, tuple(outcomes), Selection(), frozenset(), limits, seconds)
+    if proof.open:
+        return proof
+    names = {outcome.obligation.lemma for outcome in outcomes}
+    return replace(proof, cross_check=search_small_scopes(spec, names, (), limits.seed))
+
+
+def confirm(draft: Draft, limits: Limits, tick: Callable[[], None]) -> tuple[Draft, Proof]:
+    """The draft and its proof. If the solver is undecided, other orders of sorts get a try."""
+    proof = proof_of(draft, limits)
+    if not proof.open or proof.open[0].result != "unknown":
+        return draft, proof
+    for other in _in_other_orders(draft):
+        tick()
+        try:
+            again = proof_of(other, replace(limits, timeout=limits.timeout / 4))
+        except SpecError:
+            continue  # a sequence does not fit this order
+        if not again.open:
+            return other, again
+    return draft, proof
+
+
+def _in_other_orders(draft: Draft) -> Iterator[Draft]:
+    if not draft.spec.order:
+        orders = itertools.permutations(order_of(draft.spec))
+        for order in itertools.islice(orders, 1, 1 + _OTHER_ORDERS):
+            yield replace(draft, order=order)
+
+
+def proved_names(draft: Draft, names: set[str], limits: Limits) -> set[str]:
+    """Those of some lemmas and properties that the prover shows without any others."""
+    quick = replace(limits, timeout=min(limits.timeout, _SECONDS_FOR_A_PART))
+    search = Houdini(provable_part(draft.load), names, frozenset(), quick)
+    search.run()
+    return search.alive

@@ -1,0 +1,154 @@
+"""Turns a clause into the form that a person would write.
+
+`x not in s or y != x` becomes `all(y != x for x in s)`. A message is bound once, as `m`, and its
+fields take the place of variables.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+
+from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Witness
+from ionian.model_check.infer_lemmas.language.formulas import (
+    compare,
+    is_there,
+    joined,
+    names_in,
+    negated,
+    over_sort,
+    quantified,
+    split,
+    substituted,
+)
+from ionian.model_check.infer_lemmas.language.predicates import MEMBER, Kind
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, RecordType, Type
+
+
+def readable(clause: Clause) -> ir.Expr:
+    """An expression with the same meaning: `all(conclusion for ... if premises)`."""
+    if not clause.variables:
+        return joined("or", [literal.expr for literal in clause.literals])
+    conclusions = [literal for literal in clause.literals if _concludes(literal)]
+    conclusions = conclusions or [max(reversed(clause.literals), key=_fitness_to_conclude)]
+    denied = [x.expr for x in clause.literals if x not in conclusions]
+    premises = [part for expr in denied for part in split("and", negated(expr))]
+    loops = _Loops({variable.expr.name: variable.expr for variable in clause.variables})
+    for premise in sorted(premises, key=lambda each: not isinstance(each, ir.Member)):
+        loops.assume(premise)
+    conclusion = joined("or", [_given(premises, literal.expr) for literal in conclusions])
+    conclusion = loops.bound(_as_emptiness(conclusion, loops.unbound))
+    return quantified("all", loops.binders, conclusion)
+
+
+def _given(premises: list[ir.Expr], claim: ir.Expr) -> ir.Expr:
+    """The claim without the parts that repeat a premise, such as a test for None."""
+    rest = [part for part in split("and", claim) if part not in premises]
+    return joined("and", rest) if rest else claim
+
+
+def _as_emptiness(conclusion: ir.Expr, unbound: Mapping[str, ir.Name]) -> ir.Expr:
+    """`x not in s` for every x is `s == Set()`."""
+    match conclusion:
+        case ir.Not(operand=ir.Member(element=ir.Name(name=name), set=members)):
+            if name in unbound and name not in names_in(members):
+                return compare(members, "==", ir.SetExpr(type=members.type, elements=()))
+    return conclusion
+
+
+def _concludes(literal: Literal | Witness) -> bool:
+    if isinstance(literal, Witness):
+        return literal.positive != literal.in_every_quorum
+    return literal.positive and literal.predicate.kind != Kind.ORDER
+
+
+def _fitness_to_conclude(literal: Literal | Witness) -> int:
+    """Of literals that all read as premises, an equality concludes best, then a comparison."""
+    if isinstance(literal, Witness):
+        return 0
+    expr = literal.expr
+    if isinstance(expr, ir.Compare) and expr.operator == "==":
+        return 3
+    return {Kind.COMPARISON: 2, Kind.ORDER: 1}.get(literal.predicate.kind, 0)
+
+
+def _is_pattern(expr: ir.Expr) -> bool:
+    return all(isinstance(n, (ir.Name, ir.Const, ir.Some, ir.RecordExpr)) for n in ir.walk(expr))
+
+
+@dataclass
+class _Loops:
+    """The `for` and `if` parts of a generator, as they grow."""
+
+    unbound: dict[str, ir.Name]
+    binders: list[ir.Binder] = field(default_factory=list)
+    fields: dict[str, ir.Expr] = field(default_factory=dict)
+    """The variables that stand for fields of messages."""
+
+    def bound(self, expr: ir.Expr) -> ir.Expr:
+        """The expression in terms of the loops. Its unbound variables get loops over sorts."""
+        for name in names_in(expr):
+            if name in self.unbound:
+                self.binders.append(over_sort(self.unbound.pop(name)))
+        return substituted(expr, self.fields)
+
+    def assume(self, premise: ir.Expr) -> None:
+        """Add a premise: as a loop over a set if it binds a variable, else as a condition."""
+        if isinstance(premise, ir.Quantifier) and premise.operator == "any":
+            some = premise.binders[0]
+            if some.name == MEMBER and isinstance(some.domain, ir.SetDomain):
+                member = self._member_of(self.bound(some.domain.set), some.type)
+                for part in split("and", substituted(premise.body, {MEMBER: member})):
+                    self.assume(part)
+                return
+        if isinstance(premise, ir.Member):
+            members, element = self.bound(premise.set), premise.element
+            if isinstance(element, ir.Name) and element.name in self.unbound:
+                del self.unbound[element.name]
+                self.binders.append(ir.Binder(element.name, element.type, ir.SetDomain(members)))
+                return
+            if self.unbound.keys() & names_in(element):
+                self._match(self._member_of(members, element.type), element)
+                return
+        if isinstance(premise, ir.Compare) and premise.operator == "==":
+            value = self.bound(premise.left)
+            if (
+                self.binders
+                and _is_pattern(premise.right)
+                and self.unbound.keys() & names_in(premise.right)
+            ):
+                self._match(value, premise.right)
+                return
+        self._filter(premise)
+
+    def _member_of(self, members: ir.Expr, type_: Type) -> ir.Name:
+        """The variable of a new loop over a set."""
+        member = ir.Name(type=type_, name=f"{MEMBER}{len(self.binders)}")
+        self.binders.append(ir.Binder(member.name, type_, ir.SetDomain(members)))
+        return member
+
+    def _match(self, value: ir.Expr, pattern: ir.Expr) -> None:
+        match pattern:
+            case ir.RecordExpr(type=RecordType(fields=fields), fields=parts):
+                for (name, type_), part in zip(fields, parts, strict=True):
+                    self._match(ir.Field(type=type_, record=value, name=name), part)
+            case ir.Some(value=inner):
+                self._filter(is_there(value))
+                self._match(ir.Unwrap(type=inner.type, option=value), inner)
+            case ir.Const(value=None):
+                self._filter(negated(is_there(value)))
+            case ir.Const(value=truth) if pattern.type == BOOL:
+                self._filter(value if truth else negated(value))
+            case ir.Name(name=name) if name in self.unbound:
+                del self.unbound[name]
+                self.fields[name] = value
+            case _:
+                self._filter(compare(value, "==", pattern))
+
+    def _filter(self, condition: ir.Expr) -> None:
+        condition = self.bound(condition)
+        if not self.binders:
+            self.bound(next(iter(self.unbound.values())))
+        last = self.binders[-1]
+        self.binders[-1] = replace(last, filters=(joined("and", [*last.filters, condition]),))

@@ -1,0 +1,170 @@
+"""A spec in one small scope as a circuit: any state, one step from it, and all predicates."""
+
+from __future__ import annotations
+
+import functools
+import itertools
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+
+import numpy as np
+from numpy.typing import NDArray
+
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.expressions import Evaluator
+from ionian.model_check.bounded.steps import Choice, Encoder
+from ionian.model_check.bounded.values import (
+    Element,
+    Entries,
+    Mask,
+    Optional,
+    Record,
+    Table,
+    Truth,
+    Value,
+    Variables,
+)
+from ionian.model_check.infer_lemmas.language import clauses
+from ionian.model_check.infer_lemmas.language.predicates import Predicate
+from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, Gates, Lanes, to_numbers
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.types import SortType
+
+MOST_MEMBERS = 1024
+"""A set may have this many possible members. Each is one bit of a state."""
+
+Numbers = NDArray[np.intp]
+
+
+@dataclass(frozen=True)
+class Options:
+    """The choice of one parameter: a literal for each option, and whether the state offers it."""
+
+    taken: list[Literal]
+    offered: list[Literal]
+
+
+class _RecordingEncoder(Encoder):
+    """Keeps the choices of a step, so that random walks can make them."""
+
+    def __init__(self, protocol: Protocol) -> None:
+        super().__init__(protocol, MOST_MEMBERS)
+        self.options: list[Options] = []
+
+    def choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:
+        choice = super().choice(evaluator, parameter, valid)
+        offered = [x for x, _ in evaluator.domain(parameter.domain) if x != FALSE]
+        self.options.append(Options(choice.made, offered))
+        return choice
+
+
+class Instance:
+    """The circuit of one scope. A *fact* is a predicate with elements for its parameters.
+
+    A state is a vector of bits. Facts are numbered, and the last one says that an invariant of
+    the spec is false.
+    """
+
+    def __init__(self, protocol: Protocol, predicates: Sequence[Predicate]) -> None:
+        self.protocol = protocol
+        # A cache on the class would keep every circuit until the process ends.
+        self.quorums = functools.cache(self._quorums)
+        self.table = functools.cache(self._table)
+        self.encoder = _RecordingEncoder(protocol)
+        self.circuit = self.encoder.circuit
+        arbitrary = Arbitrary(self.encoder, 0)
+        self.before = arbitrary.state()
+        self.well_typed = arbitrary.valid
+        self.move = self.encoder.step(self.before)
+        self.bits = self.bits_of(self.before)
+        self.numbers: dict[Predicate, Numbers] = {}
+        self.facts: list[Literal] = []
+        for predicate in predicates:
+            table = self.table(predicate, after=False)
+            self.numbers[predicate] = np.arange(table.size).reshape(table.shape) + len(self.facts)
+            self.facts += table.ravel().tolist()
+        invariants = protocol.ir.of_kind("invariant")
+        self.facts.append(-self.circuit.all_of(self.holds(p, self.before) for p in invariants))
+        self._gates = Gates(self.circuit, self.facts, set())
+
+    def size(self, sort: SortType) -> int:
+        """The number of elements of a sort."""
+        return self.encoder.domains.size(sort)
+
+    def _quorums(self, sort: SortType) -> list[list[int]]:
+        """The members of each smallest quorum."""
+        return Evaluator(self.encoder.algebra, self.before).quorums(sort)
+
+    def holds(self, prop: ir.Property, *states: Variables) -> Literal:
+        """The condition that a property has a value, and is true."""
+        true, undefined = self.encoder.holds(prop, *states)
+        return self.circuit.both(true, -undefined)
+
+    def _table(self, predicate: Predicate, *, after: bool) -> Numbers:
+        """The literals of a predicate's facts before the step or after it, by their elements."""
+        element = self.encoder.domains.element
+        shape = [self.size(sort) for sort in predicate.sorts]
+        found = []
+        for numbers in itertools.product(*map(range, shape)):
+            evaluator = Evaluator(self.encoder.algebra, self.move.after if after else self.before)
+            for i, sort in enumerate(predicate.sorts):
+                evaluator.names[f"${i}"] = element(sort, numbers[i])
+            true = evaluator.truth(predicate.body)
+            found.append(self.circuit.all_of([true, *(-x for x in evaluator.undefined)]))
+        return np.array(found, dtype=np.intp).reshape(shape)
+
+    def grid(self, variables: Sequence[clauses.Variable]) -> dict[clauses.Variable, Numbers]:
+        """The elements for each variable, along an axis of its own."""
+        axes = np.indices([self.size(v.sort) for v in variables], sparse=True)
+        return dict(zip(variables, axes, strict=True))
+
+    def facts_in(self, states: Bits) -> list[int]:
+        """For each fact, the states in which it is true, as the bits of a number."""
+        lanes = Lanes(len(states))
+        lanes.set(self.bits, to_numbers(states))
+        lanes.compute(self._gates)
+        return lanes.get(self.facts)
+
+    def initial_states(self) -> Bits:
+        """The initial states, as CPython computes them."""
+        with guarded(self.protocol, "init", None):
+            states = self.protocol.initial_states()
+        rows = [self.bits_of(self.encoder.domains.state(state)) for state in states]
+        return np.equal(np.array(rows, dtype=np.intp).reshape(len(rows), len(self.bits)), TRUE)
+
+    def bits_of(self, state: Variables) -> list[Literal]:
+        """The literals of a state, in one order for all states."""
+        return [x for name, like in self.before.items() for x in _flat(state[name], like)]
+
+
+def _flat(value: Value | None, like: Value | None) -> Iterator[Literal]:
+    """The literals of a value, at the places that they have in an arbitrary value of its type."""
+    match value, like:
+        case None, _:
+            yield from (FALSE for _ in _flat(like, like))
+        case Truth(literal), _:
+            yield literal
+        case Element(literals), _:
+            yield from literals
+        case Optional(there, inner), Optional(_, model):
+            yield there
+            yield from _flat(inner, model)
+        case Mask(bits=bits), Mask(bits=places):
+            known = dict(bits)
+            yield from (known.get(i, FALSE) for i, _ in places)
+        case _:
+            for part, model in zip(_parts(value), _parts(like), strict=True):
+                yield from _flat(part, model)
+
+
+def _parts(value: Value | None) -> Sequence[Value | None]:
+    match value:
+        case Record(fields):
+            return fields
+        case Entries(after, last, entries):
+            return after, last, *entries
+        case Table(entries):
+            return [entry for _, entry in entries]
+    raise AssertionError(value)

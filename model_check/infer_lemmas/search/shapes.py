@@ -1,0 +1,118 @@
+"""The shapes of clauses, from simple to rich. Each level of the search adds some."""
+
+from __future__ import annotations
+
+import functools
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Literal
+
+from ionian.model_check.infer_lemmas.language.clauses import Clause
+from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
+from ionian.model_check.infer_lemmas.scopes.samples import Point, Samples
+from ionian.model_check.infer_lemmas.search.existential_clauses import WitnessedClauses
+from ionian.model_check.infer_lemmas.search.generalizing import generalized
+from ionian.model_check.infer_lemmas.search.universal_clauses import PlainClauses
+from ionian.spec.language import ir
+from ionian.spec.language.types import SortType
+
+Finder = PlainClauses | WitnessedClauses
+
+
+@dataclass(frozen=True)
+class Shape:
+    """Clauses of `size` literals, of which at most `conclusions` are no premises.
+
+    They are tried from `level` on. Each sort has two variables, and one sort has `variables`.
+    The form `exists` allows the predicates of that kind; `quorum` and `element` end in a witness.
+    """
+
+    level: int
+    size: int
+    conclusions: int = 1
+    variables: int = 2
+    form: Literal["plain", "exists", "quorum", "element"] = "plain"
+
+
+SHAPES = (
+    Shape(1, 1),
+    Shape(1, 2),
+    Shape(2, 2, conclusions=2),
+    Shape(1, 3),
+    Shape(1, 2, variables=3),
+    Shape(1, 3, variables=3),
+    Shape(1, 4),
+    Shape(1, 4, variables=3),
+    Shape(2, 2, form="quorum"),
+    Shape(2, 3, form="quorum"),
+    Shape(2, 4, form="quorum"),
+    Shape(2, 3, conclusions=3),
+    Shape(2, 3, variables=4),
+    Shape(2, 4, variables=4),
+    Shape(2, 3, conclusions=3, variables=3),
+    Shape(3, 2, conclusions=2, form="exists"),
+    Shape(3, 2, form="element"),
+    Shape(3, 3, conclusions=3, form="exists"),
+    Shape(3, 3, form="element"),
+    Shape(3, 3, conclusions=3, form="element"),
+    Shape(3, 5),
+    Shape(3, 5, variables=3),
+    Shape(4, 4, conclusions=4),
+    Shape(4, 4, conclusions=4, variables=3),
+    Shape(4, 4, form="element"),
+    Shape(4, 4, conclusions=3, form="element"),
+    Shape(4, 4, conclusions=2, form="quorum"),
+    Shape(4, 5, form="quorum"),
+    Shape(4, 5, variables=4),
+    Shape(5, 4, conclusions=4, form="exists"),
+    Shape(5, 4, conclusions=4, variables=4),
+    Shape(5, 4, conclusions=4, form="element"),
+    Shape(5, 5, conclusions=3, variables=3),
+    Shape(5, 6, conclusions=2, variables=3),
+)
+"""In the order in which they are tried."""
+LEVELS = range(1, 1 + max(shape.level for shape in SHAPES))
+
+
+class Separator:
+    """Finds the simplest clause of a level that tells a state from the samples.
+
+    It calls `tick` again and again, which may raise to end the search.
+    """
+
+    def __init__(
+        self,
+        spec: ir.ProtocolIR,
+        predicates: Sequence[Predicate],
+        samples: Samples,
+        level: int,
+        tick: Callable[[], None],
+    ) -> None:
+        self.predicates, self.samples, self.tick = predicates, samples, tick
+        self.shapes = [shape for shape in SHAPES if shape.level <= level]
+        about_state = [p for p in predicates if p.kind != Kind.ORDER]
+        self.sorts = [s for s in spec.sorts if any(s in p.sorts for p in about_state)]
+        self.voters = ir.sorts_with_quorums(spec)
+        self._finders = functools.cache(lambda *key: list(self._make(*key)))
+
+    def separate(self, state: Point) -> Clause | None:
+        """A clause that is false in the state and true in all samples. None if there is none."""
+        for shape in self.shapes:
+            for finder in self._finders(shape.form, shape.variables):
+                if found := finder.separate(state, shape.size, shape.conclusions):
+                    return generalized(found, self.samples)
+        return None
+
+    def _make(self, form: str, variables: int) -> Iterator[Finder]:
+        two = dict.fromkeys(self.sorts, 2)
+        if form in ("plain", "exists"):
+            used = [p for p in self.predicates if form == "exists" or p.kind != Kind.EXISTS]
+            for counts in [two] if variables == 2 else [two | {s: variables} for s in self.sorts]:
+                yield PlainClauses(used, counts, self.samples, self.tick)
+            return
+        for sort in self.sorts:
+            if form == "element" or sort.name in self.voters:
+                yield self._witnessed(two | {sort: 1}, sort, form == "quorum")
+
+    def _witnessed(self, counts: dict[SortType, int], sort: SortType, quorum: bool) -> Finder:
+        return WitnessedClauses(self.predicates, counts, self.samples, self.tick, sort, quorum)

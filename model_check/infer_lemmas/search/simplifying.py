@@ -1,0 +1,53 @@
+"""Shortens a complete argument, and saves what is inductive of an incomplete one."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from ionian.model_check.infer_lemmas.language.clauses import Clause
+from ionian.model_check.infer_lemmas.scopes.induction import Counterexample, Goal
+from ionian.model_check.infer_lemmas.scopes.small_scope import SmallScope
+from ionian.model_check.infer_lemmas.search.partial_proof import Argument
+
+
+def simplified(argument: Argument, should_stop: Callable[[], bool]) -> Argument:
+    """The argument without the lemmas that other candidates can replace, or that are needless."""
+    argument = _replaced(argument, should_stop).copy()
+    argument.candidates = argument.lemmas()
+    return _replaced(argument, should_stop)
+
+
+def _replaced(argument: Argument, should_stop: Callable[[], bool]) -> Argument:
+    tried: set[Clause] = set()
+    while (waiting := [c for c in argument.lemmas() if c not in tried]) and not should_stop():
+        clause = max(waiting, key=lambda each: each.cost)
+        tried.add(clause)
+        shorter = argument.copy()
+        shorter.drop(clause)
+        if _settle(shorter, keep_goals=True) and _cost(shorter) < _cost(argument):
+            argument = shorter
+    return argument
+
+
+def inductive_part(argument: Argument) -> Argument:
+    """The goals and needed clauses that are inductive without those that stay open."""
+    part = argument.copy()
+    part.goals += part.lemmas()
+    _settle(part, keep_goals=False)
+    return part
+
+
+def _settle(argument: Argument, keep_goals: bool) -> bool:
+    """Drop whatever has a counterexample, until the rest is inductive (Houdini)."""
+
+    def drop(scope: SmallScope, goal: Goal, step: Counterexample) -> bool:
+        if keep_goals and not isinstance(goal, Clause):
+            return False
+        argument.drop(goal)
+        return True
+
+    return argument.complete(drop)
+
+
+def _cost(argument: Argument) -> int:
+    return sum(clause.cost for clause in argument.lemmas())

@@ -1,0 +1,83 @@
+"""Adds clauses until the spec's properties are inductive in some small scopes.
+
+A counterexample to induction begins in a state that the lemmas do not exclude yet. A clause that
+excludes it becomes a candidate. A candidate must be preserved itself only if some goal needs it.
+
+If no clause of the level excludes the state, every invariant of the level allows it, and so also
+its successors. They join the samples, and refute the candidates that cannot be proved. If they
+violate a property, the level has no proof.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+import numpy as np
+
+from ionian.model_check.infer_lemmas.language.clauses import Clause
+from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
+from ionian.model_check.infer_lemmas.scopes.induction import Counterexample, Goal
+from ionian.model_check.infer_lemmas.scopes.samples import Point, Samples, blocks_of
+from ionian.model_check.infer_lemmas.scopes.small_scope import SmallScope
+from ionian.model_check.infer_lemmas.search.partial_proof import Argument
+from ionian.model_check.infer_lemmas.search.shapes import Separator
+
+_WALKS, _ROUNDS = 512, 10
+"""The walks from a state that no clause excludes."""
+_LEVEL_OF_CHAINS = 4
+"""From this level on, invariants may rest on predicates of the kind `CHAIN`."""
+
+
+class Strengthening:
+    """The search at one level. It calls `tick` again and again, which may raise to end it."""
+
+    def __init__(
+        self,
+        scopes: Sequence[SmallScope],
+        predicates: Sequence[Predicate],
+        level: int,
+        seed: int,
+        tick: Callable[[], None],
+    ) -> None:
+        self.tick = tick
+        self.argument = Argument(scopes, chains_anywhere=level >= _LEVEL_OF_CHAINS)
+        spec = scopes[0].instance.protocol.ir
+        blocks = [block for scope in scopes for block in scope.blocks]
+        unchained = [p for p in predicates if p.kind != Kind.CHAIN]
+        self._all = Separator(spec, predicates, Samples(blocks, seed), level, tick)
+        self._unchained = self._all
+        if len(unchained) < len(predicates):
+            self._unchained = Separator(spec, unchained, Samples(blocks, seed), level, tick)
+
+    @property
+    def tested(self) -> int:
+        """The number of clauses that were tested in the samples."""
+        return sum(separator.samples.tested for separator in {self._all, self._unchained})
+
+    def run(self) -> bool:
+        """Whether all goals, and the clauses that they need, become inductive."""
+        return self.argument.complete(self._exclude)
+
+    def _exclude(self, scope: SmallScope, goal: Goal, step: Counterexample) -> bool:
+        """Add a clause against a counterexample, or drop its goal. False if neither is possible."""
+        self.tick()
+        separator = self._all if self.argument.may_use_chains(goal) else self._unchained
+        facts = np.array(scope.instance.facts_in(step.before[None]), dtype=np.bool_)
+        if clause := separator.separate(Point(scope.instance, facts, {})):
+            self.argument.candidates.append(clause)
+            return True
+        return isinstance(goal, Clause) and self._admit(scope, step, separator)
+
+    def _admit(self, scope: SmallScope, step: Counterexample, separator: Separator) -> bool:
+        """Make samples of a step, and of what may follow. False if that violates a property."""
+        states = scope.walker.walk(np.stack([step.before, step.after]), _WALKS, _ROUNDS)
+        blocks = list(blocks_of(scope.instance, states))
+        if any(block.violates_an_invariant for block in blocks):
+            return False
+        for each in {separator, self._unchained}:
+            each.samples.blocks += blocks
+        for clause in list(self.argument.candidates):
+            is_concerned = separator is self._all or not clause.has_chain
+            if is_concerned and any(block.failures(clause).any() for block in blocks):
+                self.argument.drop(clause)
+        return True

@@ -1,0 +1,1 @@
+"""Counterexamples to induction (CTIs), in small clusters."""

@@ -1,0 +1,1 @@
+"""Translates a spec into first-order formulas over unbounded sorts."""

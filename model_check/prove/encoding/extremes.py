@@ -1,0 +1,123 @@
+"""Elements that exist because a sort is finite.
+
+These are the `min` and `max` of many values, and neighbours in a ring.
+
+Each gets a name, and a fact that only this element satisfies. So no query needs a number.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+import z3
+
+from ionian.model_check.prove.encoding.sorts import Universe, fold_not, fold_or, le, lt
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, SortType, Type, closure
+
+FOUND = "extreme!"
+"""The name of the result in `is_extreme`. No name of a spec has a `!`."""
+
+
+@dataclass(frozen=True)
+class RingStep:
+    """`next_in_ring(of)` or `previous_in_ring(of)`."""
+
+    of: ir.Expr
+    forwards: bool
+    numbers: tuple[ir.Expr, ...]
+    """The nodes of the IR that compute it. They need no translation."""
+
+
+def ring_step(node: object) -> RingStep | None:
+    """The step that a node takes in a ring. None for any other node."""
+    if not isinstance(node, ir.Shift) or not ir.wraps_around(node):
+        return None
+    match node.by:
+        case ir.Arithmetic(
+            left=ir.Arithmetic(
+                operator="+" | "-" as operator,
+                left=ir.Ordinal(of=of) as number,
+                right=ir.Const(value=1),
+            ) as moved,
+            right=size,
+        ) if of.type == node.type:
+            return RingStep(of, operator == "+", (node, node.by, moved, number, size))
+    return None
+
+
+def follows_in_ring(earlier: z3.ExprRef, later: z3.ExprRef, wraps: z3.BoolRef) -> z3.BoolRef:
+    """Whether `later` is the next element after `earlier`, or the step between them `wraps`."""
+    other = z3.Const("y!", earlier.sort())
+    nothing_between = z3.ForAll([other], z3.Or(le(other, earlier), le(later, other)))
+    return z3.Or(wraps, z3.And(lt(earlier, later), nothing_between))
+
+
+def wraps_in_ring(
+    universe: Universe, earlier: z3.ExprRef, later: z3.ExprRef, zero: z3.ExprRef
+) -> z3.BoolRef:
+    """Whether `later` is the least element, and no element lies above `earlier`."""
+    other = z3.Const("y!", earlier.sort())
+    is_not_above = fold_or([fold_not(universe.inside(other)), le(other, earlier)])
+    return z3.And(later == zero, z3.ForAll([other], is_not_above))
+
+
+def is_of_a_sort(node: object) -> bool:
+    """Whether a node is `min` or `max` of many elements of a sort, not of plain numbers."""
+    return isinstance(node, ir.ExtremumOver) and isinstance(node.type, SortType)
+
+
+def has_values(extremum: ir.ExtremumOver) -> ir.Expr:
+    """The condition that there is a value to choose from."""
+    return _over(extremum, "any", ir.Const(type=BOOL, value=True))
+
+
+def is_extreme(extremum: ir.ExtremumOver) -> ir.Expr:
+    """The condition that `FOUND` is one of the values, and that no value lies beyond it."""
+    found = ir.Name(type=extremum.type, name=FOUND)
+    bound = "<=" if extremum.operator == "max" else ">="
+    equals = ir.Compare(type=BOOL, operator="==", left=extremum.body, right=found)
+    within = ir.Compare(type=BOOL, operator=bound, left=extremum.body, right=found)
+    both = (_over(extremum, "any", equals), _over(extremum, "all", within))
+    return ir.Junction(type=BOOL, operator="and", operands=both)
+
+
+def _over(extremum: ir.ExtremumOver, operator: str, body: ir.Expr) -> ir.Expr:
+    return ir.Quantifier(type=BOOL, operator=operator, binders=extremum.binders, body=body)
+
+
+def sorts_with_an_end(protocol: ir.ProtocolIR) -> dict[Type, ir.Place]:
+    """A ring tells Z3 that an ordered sort ends. So does `max` over all of its elements."""
+    nodes = ir.walk_all((protocol.init, *protocol.actions, *protocol.safety_properties))
+    found = {}
+    has_endless_sets = any(map(_may_fill_a_set, nodes))
+    for expr in (node for node in nodes if isinstance(node, ir.Expr)):
+        if ring_step(expr):
+            found[expr.type] = expr.place
+        if isinstance(expr, ir.ExtremumOver) and expr.operator == "max":
+            for binder in expr.binders:
+                is_set = isinstance(binder.domain, ir.SetDomain)
+                if _is_endless(binder) or (is_set and has_endless_sets):
+                    found |= dict.fromkeys(ordered_in(binder.type), expr.place)
+    return found
+
+
+def _is_endless(binder: ir.Binder) -> bool:
+    return isinstance(binder.domain, ir.SortDomain) and bool(ordered_in(binder.type))
+
+
+def _may_fill_a_set(node: object) -> bool:
+    """Whether a node can give a set endlessly many members."""
+    match node:
+        case ir.SetComprehension(binders=binders):
+            return any(map(_is_endless, binders))
+        case ir.ForEach(binder=binder):
+            return _is_endless(binder) and any(isinstance(n, ir.Insert) for n in ir.walk(node))
+        case ir.Binder(domain=ir.SubsetDomain() | ir.TypeDomain(), type=type_):
+            return bool(ordered_in(type_))
+    return False
+
+
+def ordered_in(type_: Type) -> set[Type]:
+    """The ordered sorts within a type."""
+    return {part for part in closure([type_]) if isinstance(part, SortType) and part.ordered}

@@ -1,0 +1,1 @@
+"""Proof hints: the lemmas that each obligation needed in an earlier proof."""

@@ -1,0 +1,173 @@
+"""The ledger of a proof: what was discharged, with which lemmas and solver.
+
+A ledger only says what to try first. If its lemmas do not suffice, the prover looks for others.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import z3
+
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.hints.record_files import record_of
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
+from ionian.model_check.prove.solving.prover import Discharge
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.errors import is_shipped
+from ionian.spec.language.scope_bounds.flow import continued
+
+
+def solver_version() -> str:
+    """The solver's name and version."""
+    return f"z3 {z3.get_version_string()}"
+
+
+def ledger_of(protocol: type[Protocol]) -> Path:
+    """The path of a proof's ledger."""
+    return record_of(protocol, ".ledger.json")
+
+
+def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+    """The hints of a proof's ledger, and those that it inherits.
+
+    Raises IonianError if a file is damaged.
+    """
+    return inherited_hints(protocol) | _own_hints(protocol)
+
+
+def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+    """The hints of the nearest base class with a ledger, for the obligations that remain."""
+    for base in protocol.__mro__[1:]:
+        if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
+            hints = inherited_hints(base) | own
+            alike = _alike_actions(protocol.ir, base.ir)
+            wanted = obligations_of(protocol)
+            asked = {o: replace(o, action=alike.get(o.action, o.action)) for o in wanted}
+            found = {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
+            called = _called_actions(protocol.ir, base.ir)
+            several = (o for o in wanted if called.get(o.action, [])[1:])
+            return found | {o: _in_turn(o, called[o.action], hints) for o in several}
+    return {}
+
+
+def _called_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, list[str]]:
+    """For each action of a user: the inherited ones that it calls with `super()`, in order."""
+    starts = {action.body[0].place: action.name for action in base.actions if action.body}
+    found = {}
+    for action in own.actions:
+        if not is_shipped(action.place.file):
+            places = (s.place for s, _ in continued(action.body))
+            found[action.name] = list(dict.fromkeys(starts[p] for p in places if p in starts))
+    return found
+
+
+def _in_turn(
+    obligation: Obligation, actions: Sequence[str], hints: Mapping[Obligation, Discharge]
+) -> Discharge:
+    """The hint for several steps in one. Each must keep the lemmas that the next one needs."""
+    needed, seconds = {obligation.lemma}, 0.0
+    for action in reversed(actions):
+        known = [hints[o] for name in needed if (o := Obligation(action, name)) in hints]
+        needed |= {name for hint in known for support in hint.support for name in support}
+        seconds += sum(hint.seconds for hint in known)
+    if not any(obligation.lemma in each for hint in hints.values() for each in hint.support):
+        needed.remove(obligation.lemma)  # it is about steps, so nothing can assume it
+    return Discharge(obligation, "unsat", seconds, (tuple(sorted(needed)),))
+
+
+def _alike_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, str]:
+    """For a user's new action: the inherited one whose changes are most like its own.
+
+    An action that calls `super().timeout(n)` mostly needs the lemmas that `timeout` needs.
+    """
+    known, found = {action.name: ir.written(action) for action in base.actions}, {}
+    for action in own.actions:
+        if action.name not in known and not is_shipped(action.place.file):
+            changed = ir.written(action)
+            alike = [
+                (len(changed ^ other), name) for name, other in known.items() if changed & other
+            ]
+            if alike:
+                found[action.name] = min(alike)[1]
+    return found
+
+
+def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+    path = ledger_of(protocol)
+    if not path.is_file():
+        return {}
+    try:
+        found = json.loads(_with_present_names(path.read_text(encoding="utf-8"), protocol))
+        entries = found["obligations"] if found["protocol"] == protocol.ir.name else []
+        return {
+            outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged
+        }
+    except (OSError, ValueError, KeyError, TypeError) as error:
+        raise IonianError(
+            f"{path} is not a ledger ({type(error).__name__}: {error}); "
+            "delete it, or write it again with `python -m ionian.generate.proof_hints`"
+        ) from None
+
+
+def _with_present_names(text: str, protocol: type[Protocol]) -> str:
+    """A ledger of an earlier release may have former names of lemmas."""
+    parts = (protocol.ir.properties, protocol.ir.actions, protocol.ir.variables)
+    known = {part.name for kind in parts for part in kind}
+    return re.sub(r"\w+", lambda word: present_name(word[0], known), text)
+
+
+def _outcome(entry: Mapping[str, Any]) -> Discharge:
+    return Discharge(
+        Obligation(entry["action"], entry["lemma"]),
+        entry["result"],
+        float(entry["seconds"]),
+        tuple(map(tuple, entry["support"])),
+    )
+
+
+def entry_of(found: Discharge) -> dict[str, Any]:
+    """An outcome as JSON data."""
+    return {
+        "action": found.obligation.action,
+        "lemma": found.obligation.lemma,
+        "result": found.result,
+        "seconds": round(found.seconds, 2),
+        "support": [list(s) for s in found.support],
+    }
+
+
+def ledger_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: int) -> str:
+    """A ledger's text, one line for each obligation."""
+    lines = (
+        json.dumps({**entry_of(f), "solver": solver_version(), "seed": seed}) for f in outcomes
+    )
+    return (
+        f'{{"protocol": {json.dumps(protocol.ir.name)}, "obligations": [\n'
+        + ",\n".join(lines)
+        + "\n]}\n"
+    )
+
+
+def users_of(lemma: str, hints: Mapping[Obligation, Discharge]) -> list[Obligation]:
+    """The obligations of other lemmas that use this lemma."""
+    return [
+        o
+        for o, hint in hints.items()
+        if o.lemma != lemma and any(lemma in support for support in hint.support)
+    ]
+
+
+def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Discharge]) -> list[str]:
+    """The lemmas that no obligation of another lemma uses.
+
+    The spec's own properties, which have no topic, are not included.
+    """
+    return [
+        p.name for p in protocol.ir.of_kind("invariant") if p.topic and not users_of(p.name, hints)
+    ]

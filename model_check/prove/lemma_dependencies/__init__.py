@@ -1,0 +1,1 @@
+"""Which lemma needs which others, and why."""

@@ -1,0 +1,76 @@
+"""Refuses a protocol that lacks what a proof needs."""
+
+from __future__ import annotations
+
+from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.encoding.sort_order import order_of
+from ionian.model_check.prove.preparation.history import refuse_added_bounds
+from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.preparation.switched_off import (
+    whole_of,
+)
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION
+from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.protocol import refresh
+
+
+def _refuse_other_quorums(spec: ir.ProtocolIR) -> None:
+    """A refinement must give the abstract spec the quorums that it relies on."""
+    for mapping in spec.refinements:
+        target: type[Protocol] = mapping.target
+        kinds = {k.cls for k in target.ir.quorum_kinds} - {k.cls for k in spec.quorum_kinds}
+        if kinds or set(target.ir.meetings) - set(spec.meetings):
+            found = f"{target.ir.name} has other kinds of quorum than {spec.name}"
+            raise mapping.place.error(f"{found}; list all its groups in `meeting_quorums`")
+
+
+def check_provable(protocol: type[Protocol]) -> None:
+    """Raise SpecError if the protocol lacks what a proof needs.
+
+    Its formulas must count nothing, its `order` must have every sort, and the theorems that it
+    names must exist.
+    """
+    refresh(protocol)
+    refuse_what_needs_a_scope(protocol.ir)
+    _refuse_other_quorums(protocol.ir)
+    refuse_added_bounds(whole_of(protocol))
+    name, place = protocol.ir.name, protocol.ir.place
+    missing = [s.name for s in protocol.ir.sorts if s.cls not in order_of(protocol)]
+    if missing:
+        raise place.error(
+            f"`order` of {name} lacks {', '.join(missing)}; "
+            "name every sort, from the highest to the lowest, or leave `order` out"
+        )
+    for reserved, definitions in (
+        (DEFINED, protocol.ir.properties),
+        (DEFINED, protocol.ir.refinements),
+        (IMPLICATION, protocol.ir.actions),
+    ):
+        for definition in definitions:
+            if definition.name == reserved:
+                raise definition.place.error(
+                    f"the name `{reserved}` is reserved in proofs; rename this method"
+                )
+    known = [p.name for p in protocol.ir.of_kind("invariant")]
+    facts = arithmetic_of(protocol)
+    for prop in protocol.ir.properties:
+        if prop.name in facts:
+            raise prop.place.error(
+                f"the name `{prop.name}` is reserved in this proof; rename this method"
+            )
+        for used in prop.uses:
+            if present_name(used, known) not in (*known, *facts, *protocol.dropped_lemmas):
+                instead = nearest_or(used, [*known, *facts], "name an invariant or a lemma")
+                raise prop.place.error(
+                    f"`uses` of `{prop.name}` names `{used}`, which is not a lemma; {instead}"
+                )
+    for theorem in protocol.theorems:
+        if theorem not in known:
+            instead = nearest_or(theorem, known, f"write one of {', '.join(known)}")
+            raise place.error(
+                f"`theorems` of {name} names `{theorem}`, which is not an invariant or a lemma; "
+                f"{instead}"
+            )

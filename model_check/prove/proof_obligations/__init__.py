@@ -1,0 +1,1 @@
+"""Lists what must be proved. Start at `obligations.py`."""

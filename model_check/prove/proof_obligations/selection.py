@@ -1,0 +1,61 @@
+"""Selects the obligations of a proof by lemma and by action."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    Obligation,
+    obligations_of,
+)
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.errors import nearest_or
+
+
+@dataclass(frozen=True)
+class Selection:
+    """The requested obligations, by lemma and by action. All obligations if nothing is named."""
+
+    lemmas: tuple[str, ...] = ()
+    actions: tuple[str, ...] = ()
+
+    def of(self, protocol: type[Protocol]) -> list[Obligation]:
+        """The selected obligations. Raises SpecError for a name that the proof does not have."""
+        found = obligations_of(protocol)
+        for kind, names, known in (
+            ("lemma", self.lemmas, dict.fromkeys(o.lemma for o in found)),
+            ("action", self.actions, dict.fromkeys(o.action for o in found)),
+        ):
+            for name in names:
+                if name not in known:
+                    instead = nearest_or(name, known, f"write one of {', '.join(known)}")
+                    raise SpecError(
+                        f"{protocol.ir.name} has no {kind} `{name}` to prove; {instead}"
+                    )
+        chosen = [
+            o
+            for o in found
+            if (not self.lemmas or o.lemma in self.lemmas)
+            and (not self.actions or o.action in self.actions)
+        ]
+        for name in self.lemmas:
+            if not any(o.lemma == name for o in chosen):
+                raise SpecError(
+                    self._nothing_to_check(name, [o.action for o in found if o.lemma == name])
+                )
+        return chosen
+
+    def _nothing_to_check(self, lemma: str, possible: Sequence[str]) -> str:
+        """The message for a lemma that none of the selected actions has an obligation for."""
+        actions = " and ".join(self.actions)
+        if list(possible) == [IMPLICATION]:
+            return (
+                f"`{lemma}` follows from other lemmas, so it is not checked for {actions}; "
+                "leave out --action to check the lemmas that it needs"
+            )
+        return (
+            f"there is nothing to check about `{lemma}` for {actions}; "
+            f"write --action with one of {', '.join(possible)}, or leave it out"
+        )

@@ -1,0 +1,1 @@
+"""Discharges proof obligations with Z3."""

@@ -1,0 +1,266 @@
+"""Searches small clusters for a counterexample to an open obligation.
+
+A counterexample is a step from a state that satisfies all lemmas to one that does not.
+
+Z3 is weak at satisfiable queries with quantifiers, and often finds no answer. The finite encoding
+of the same action and lemmas, with two or three elements of each sort, answers within a second. A
+step found there is also a step of the unbounded encoding, because a scope only removes steps.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
+from ionian.model_check.bounded.counterexample import (
+    Counterexample,
+    InductionSteps,
+    explain_failure,
+)
+from ionian.model_check.bounded.refinement import Abstraction
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
+from ionian.model_check.prove.counterexamples.cti_records import (
+    Clusters,
+    Confirmed,
+    Question,
+    truth,
+)
+from ionian.model_check.prove.counterexamples.third_node import with_third_node
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import (
+    IMPLICATION,
+    INITIATION,
+    Obligation,
+)
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol, Scope, State, ir
+from ionian.spec.language.declarations.scope_sizes import kind_names
+from ionian.spec.language.types import SortType
+
+_SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
+"""For each cluster, the number of elements: of each sort with quorums, of other unordered sorts,
+and of ordered sorts.
+
+In the last cluster, one node is a quorum.
+"""
+SLOTS = 2
+"""The maximum number of members of a set that is too large to enumerate."""
+
+
+def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
+    """The number of elements of each sort, for each small cluster."""
+    voting, sorts = ir.sorts_with_quorums(protocol.ir), protocol.sort_names().items()
+    on = {name: 1 for name, _ in protocol.ir.switches}
+    sizes = [
+        {
+            name: ordered if sort.ordered else voters if sort.name in voting else unordered
+            for name, sort in sorts
+        }
+        for voters, unordered, ordered in _SIZES
+    ]
+    first, *others = (_with_what_is_named(protocol, each) | on for each in sizes)
+    # A lemma may take one kind of quorum for another. That shows only where their sizes differ.
+    uneven = (first | {name: 1} for name in kind_names(protocol.ir))
+    return [first, *(each for each in uneven if not unmet(protocol(Scope(**each)))), *others]
+
+
+def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict[str, int]:
+    """The sizes with each constant, and with room for each element that the spec names.
+
+    A witness may use both.
+    """
+    found = {name: 1 for name, _ in protocol.ir.constants} | sizes
+    options = {sort: name for name, sort in protocol.sort_names().items()}
+    for element in protocol.ir.named_elements:
+        assert isinstance(element.type, SortType)
+        number = (
+            found[element.name] if isinstance(element, ir.Constant) else int(element.value or 0)
+        )
+        name = options[element.type]
+        found[name] = max(found[name], number + 1 - element.type.cls.beyond)
+    return found
+
+
+@dataclass(frozen=True)
+class SmallStep:
+    """A counterexample to induction in a small cluster, as plain data.
+
+    Classes from a user's file cannot be sent between processes.
+    """
+
+    sizes: dict[str, int]
+    found: dict[str, Any]
+
+    def counterexample(self, protocol: type[Protocol], without: frozenset[str]) -> Counterexample:
+        """The counterexample in the protocol's terms.
+
+        It ends with the reason why the goal is false.
+        """
+        return self.decoded(protocol(Scope(**self.sizes), without=tuple(without)))
+
+    def decoded(self, cluster: Protocol) -> Counterexample:
+        """The same, for a protocol that has these sizes."""
+        states = tuple(itf.decode_state(cluster, state) for state in self.found["states"])
+        steps = tuple(itf.decode_step(cluster, step) for step in self.found["steps"])
+        goal = self.found["goal"]
+        return Counterexample(
+            goal,
+            states,
+            steps,
+            explain_failure(cluster, goal, states),
+            without_value=self.found.get("without_value", ""),
+            images=_images(cluster, goal, states),
+        )
+
+    def to_json(self) -> dict[str, Any]:
+        """The scope, the states and steps, and the reason why the goal fails, as JSON values."""
+        return {"scope": self.sizes, **self.found}
+
+
+class SmallClusters:
+    """The small clusters of a protocol with lemmas. Some of its rules may be removed."""
+
+    def __init__(self, protocol: type[Protocol], without: frozenset[str]) -> None:
+        self.protocol, self.without = protocol, without
+        self._steps: dict[int, _Steps] = {}
+
+    def find(self, obligation: Obligation, seconds: float) -> SmallStep | None:
+        """Find a step that violates the lemma, or that is not a step of the abstract protocol.
+
+        None if there is none, or if the time is up.
+        """
+        ends = time.monotonic() + seconds
+        for number, sizes in enumerate(sizes_of_clusters(self.protocol)):
+            cluster = self.protocol(Scope(**sizes), without=tuple(self.without))
+            goal = next((p for p in cluster.ir.properties if p.name == obligation.lemma), None)
+            if time.monotonic() > ends or _is_switched_off(cluster, obligation):
+                return None
+            if obligation.action == INITIATION:
+                found = _initial(cluster, obligation.lemma)
+            elif obligation.action == IMPLICATION:
+                found = _implied(cluster, goal, ends)
+            else:
+                if number not in self._steps:
+                    self._steps[number] = _Steps(cluster)
+                found = self._steps[number].find(obligation, ends)
+            if found is not None:
+                wider = self._with_third_node(cluster, obligation, found)
+                return wider or SmallStep(sizes, found.to_json())
+        return None
+
+    def _with_third_node(
+        self, cluster: Protocol, obligation: Obligation, found: Counterexample
+    ) -> SmallStep | None:
+        """The same counterexample with three nodes, if it is about majorities of two."""
+        if found.explanation is None or obligation.action == INITIATION:
+            return None
+        invariants = cluster.ir.of_kind("invariant")
+        holding = [p.name for p in invariants if truth(cluster, p, found.states[:1])]
+        small = Confirmed(Question(obligation), cluster, found.states, found.steps)
+        wide = with_third_node(Clusters(self.protocol, self.without), small, holding)
+        if wide is small:
+            return None
+        reason = explain_failure(wide.cluster, found.goal, wide.states)
+        shown = Counterexample(found.goal, wide.states, wide.steps, reason)
+        return SmallStep(dict(wide.cluster.scope.sizes), shown.to_json())
+
+
+def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:
+    """Whether the cluster lacks the obligation's action or lemma, although its class has it."""
+    whole, left = (
+        {a.name for a in p.actions} | {q.name for q in p.properties}
+        for p in (type(cluster).ir, cluster.ir)
+    )
+    return bool({obligation.action, obligation.lemma} & (whole - left))
+
+
+class _Steps:
+    """One step of a cluster from any state that satisfies all lemmas."""
+
+    def __init__(self, cluster: Protocol) -> None:
+        properties = cluster.ir.safety_properties
+        self.unrolling = InductionSteps(cluster, 1, properties, SLOTS)
+        # Build all goals at once. The numbers of the gates, and so the counterexample, must not
+        # depend on the order of queries.
+        self.failing = {p.name: self.unrolling.failing(p) for p in properties}
+        self.failing[DEFINED] = self.unrolling.meets_no_value([p for p in properties if p.on_step])
+        for mapping in cluster.ir.refinements:
+            abstraction = Abstraction(
+                self.unrolling.encoder, RefinementMapping(cluster, mapping.name).abstract, mapping
+            )
+            unmatched = abstraction.unmatched(*self.unrolling.states)
+            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(
+                -self.unrolling.undefined, unmatched
+            )
+
+    def find(self, obligation: Obligation, ends: float) -> Counterexample | None:
+        """Find a step of the obligation's action that violates its lemma."""
+        taken = next(
+            t.literal for t in self.unrolling.moves[0].actions if t.action.name == obligation.action
+        )
+        failing = self.unrolling.encoder.circuit.both(taken, self.failing[obligation.lemma])
+        return self.unrolling.find(
+            EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends
+        )
+
+
+def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counterexample | None:
+    """Find a state that violates a theorem but satisfies all lemmas and the earlier theorems.
+
+    Without a goal, find a state in which some property has no value.
+    """
+    invariants = cluster.ir.of_kind("invariant")
+    if goal is not None:
+        later = cluster.theorems[cluster.theorems.index(goal.name) :]
+        unrolling = InductionSteps(
+            cluster, 0, [p for p in invariants if p.name not in later], SLOTS
+        )
+        return unrolling.find(goal.name, unrolling.failing(goal), ends)
+    unrolling = InductionSteps(cluster, 0, (), SLOTS)
+    for prop in invariants:
+        holds, defined = unrolling.value(prop)
+        unrolling.conditions.append(unrolling.encoder.circuit.any_of((holds, -defined)))
+    return unrolling.find(EVERYTHING_DEFINED, unrolling.meets_no_value(invariants), ends)
+
+
+def _initial(cluster: Protocol, name: str) -> Counterexample | None:
+    """Find an initial state that violates a lemma or a refinement mapping.
+
+    It violates a mapping if its image is not an initial state of the abstract protocol.
+    """
+    goal = next((p for p in cluster.ir.properties if p.name == name), None)
+    with guarded(cluster, "init", None):
+        states = cluster.initial_states()
+    for state in states:
+        if goal is None:
+            images = _images(cluster, name, (state,))
+            if images and not RefinementMapping(cluster, name).allows_initially(state):
+                return Counterexample(name, (state,), (), None, images=images)
+            continue
+        with guarded(cluster, f"property `{name}`", state):
+            holds = cluster.holds(goal, state)
+        if not holds:
+            return Counterexample(name, (state,), (), explain_failure(cluster, name, [state]))
+    return None
+
+
+def _images(cluster: Protocol, name: str, states: Sequence[State]) -> tuple[State, ...]:
+    """The abstract states of a refinement mapping; empty if `name` is not one.
+
+    Raises EngineError if the mapping allows the step.
+    """
+    if name not in {mapping.name for mapping in cluster.ir.refinements}:
+        return ()
+    mapping = RefinementMapping(cluster, name)
+    if len(states) == 2 and mapping.allows(*states):
+        raise EngineError(
+            f"internal error: CPython finds the step of a counterexample to `{name}` allowed; "
+            "please report it"
+        )
+    return tuple(mapping.image(state) for state in states)

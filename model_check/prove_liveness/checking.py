@@ -1,0 +1,287 @@
+"""Tests theorems in one scope, without their proofs: all fair runs, or a sample if it is large.
+
+The search for fair loops is that of `../liveness`. But here fairness and the forbidden steps
+depend on the state and on the theorem's parameters, so CPython does the work.
+"""
+
+from __future__ import annotations
+
+import itertools
+import time
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Any
+
+import networkx as nx
+
+from ionian.model_check.prove_liveness.cross_check import Played, play
+from ionian.model_check.prove_liveness.parsing import selected
+from ionian.model_check.prove_liveness.runs import (
+    Duty,
+    Instance,
+    Lasso,
+    instances,
+    moves_from,
+    neglected,
+    with_all_history,
+    with_all_variables,
+    with_least_history,
+)
+from ionian.model_check.prove_liveness.soundness import refuse_foreign_parts
+from ionian.model_check.prove_liveness.theorems import Theorem
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.scope_bounds import unjudged_runs
+from ionian.model_check.shared.running.switches import switches_off
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
+from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
+from ionian.model_check.shared.verdicts.verdict import EngineError, Judged, as_json
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
+from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language.errors import HistoryOverflow
+
+MOST_STATES = 10_000
+_SAMPLED_RUNS = 200
+_OUTSIDE = -1
+"""In the place of a state's number: the step would leave the scope."""
+
+
+@dataclass
+class Checked(Judged):
+    """The result of `check_progress`.
+
+    In a complete search, `Played.started` counts pairs of a state and a choice of the parameters.
+    `Played.reached` leaves out those from which a run may end at the edge of the scope.
+    """
+
+    protocol: Protocol
+    theorems: list[Theorem]
+    found: dict[str, Played] = field(default_factory=dict)
+    states: int = 0
+    is_complete: bool = False
+    stopped: str = ""
+    seconds: float = 0.0
+    left_scope: set[str] = field(default_factory=set)
+    """The actions of which a step would leave the scope."""
+
+    @property
+    def lasso(self) -> Lasso | None:
+        """A fair run that refutes a theorem."""
+        return next((each.lasso for each in self.found.values() if each.lasso), None)
+
+    @property
+    def verdict(self) -> str:
+        """`holds`, `violated` or `inconclusive`."""
+        if self.lasso is not None:
+            return "violated"
+        return "inconclusive" if objection(self._grounds()) else "holds"
+
+    @property
+    def caveats(self) -> tuple[Caveat, ...]:
+        """All that the verdict does not cover."""
+        protocol, spec = self.protocol, type(self.protocol)
+        found = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
+        if self.lasso is None:
+            found += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
+            found += (replace(c, routine=True) for c in unjudged_runs(protocol.ir, self.left_scope))
+            lasting = (prop.name for prop in protocol.ir.of_kind("eventually_always"))
+            found += not_covered("skipped", "safety", *lasting)
+        return tuple(found)
+
+    def _grounds(self) -> Grounds:
+        checked = tuple(name for name, each in self.found.items() if each.started)
+        return Grounds(judged=self.states, unit="state", checked=checked, caveats=(*self._gaps(),))
+
+    def _gaps(self) -> Iterator[Caveat]:
+        if self.stopped:
+            yield Caveat("skipped", self.stopped, effect="not_green")
+        elif not self.is_complete:
+            what = "no sampled run refutes a theorem, but the scope is too large for all runs"
+            yield Caveat("skipped", what, (), "lower it, or raise --max-states", "not_green")
+        else:
+            cut = [name for name, each in self.found.items() if each.reached < each.started]
+            what = "no run refutes a theorem, but some end at the edge of the scope"
+            yield from naming("skipped", what, cut, "", "not_green")
+        idle = [name for name, each in self.found.items() if not each.started]
+        yield from naming("never_reached", "never started in this scope", idle)
+
+    def to_json(self) -> dict[str, Any]:
+        """The whole result as JSON data."""
+        return Origin.of(self.protocol).to_json() | {
+            "verdict": self.verdict,
+            "theorems": as_json(self.theorems),
+            "fair_runs": as_json(self.found),
+            "states": self.states,
+            "complete": self.is_complete,
+            "caveats": as_json(self.caveats),
+            "seconds": round(self.seconds, 2),
+        }
+
+
+def check_progress(
+    protocol: Protocol,
+    names: Sequence[str] = (),
+    max_states: int = MOST_STATES,
+    show: Callable[[str], None] = lambda _: None,
+) -> Checked:
+    """Test the named theorems of a protocol, or all, at its scope."""
+    began, spec = time.perf_counter(), type(protocol)
+    result = Checked(protocol, selected(spec, names))
+    for theorem in result.theorems:
+        refuse_foreign_parts(spec.ir, theorem)
+    try:
+        graph = _graph_of(protocol, result.theorems, max_states)
+        result.states, result.is_complete = len(graph.states), len(graph.edges) == len(graph.states)
+        edges = itertools.chain.from_iterable(graph.edges)
+        result.left_scope = {edge.step.action for edge in edges if edge.target == _OUTSIDE}
+        for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
+            show(f"looking at the fair runs of {theorem.name}")
+            if result.is_complete:
+                found = _all_runs(graph, theorem)
+                result.found[theorem.name] = found.with_trace(partial(with_all_history, [protocol]))
+            else:
+                result.found[theorem.name] = play([protocol], theorem, _SAMPLED_RUNS)
+    except KeyboardInterrupt:
+        result.stopped = "interrupted"
+    result.seconds = time.perf_counter() - began
+    return result
+
+
+@dataclass(frozen=True, eq=False, slots=True)
+class _Edge:
+    source: int
+    step: Step
+    target: int
+
+
+class _Graph:
+    """The reachable states in breadth-first order, and the steps from each."""
+
+    def __init__(self, protocol: Protocol, max_states: int) -> None:
+        self.protocol = protocol
+        with guarded(protocol, "init", None):
+            self.states: list[State] = protocol.initial_states()
+        self.edges: list[list[_Edge]] = []
+        self.found_by: dict[int, _Edge] = {}
+        numbers = {state: number for number, state in enumerate(self.states)}
+        while len(self.edges) < len(self.states) <= max_states:
+            source, edges = len(self.edges), []
+            for move in moves_from(protocol, self.states[source]):
+                after = move.after
+                target = _OUTSIDE if after is None else numbers.setdefault(after, len(numbers))
+                edges.append(_Edge(source, move.step, target))
+                if after is not None and target == len(self.states):
+                    self.states.append(after)
+                    self.found_by[target] = edges[-1]
+            self.edges.append(edges)
+
+    def way_to(self, state: int) -> list[_Edge]:
+        way = []
+        while state in self.found_by:
+            way.append(self.found_by[state])
+            state = way[-1].source
+        return way[::-1]
+
+
+def _graph_of(protocol: Protocol, theorems: Sequence[Theorem], max_states: int) -> _Graph:
+    try:
+        return _Graph(with_all_variables(protocol), max_states)
+    except HistoryOverflow:
+        return _Graph(with_least_history(protocol, *theorems), max_states)
+
+
+def _all_runs(graph: _Graph, theorem: Theorem) -> Played:
+    started = reached = 0
+    for instance in instances(graph.protocol, theorem):
+        search = _Search(graph, instance)
+        started += len(search.starts)
+        loops = list(search.fair_components(set(search.waiting), beyond_scope=False))
+        fair = [c for loop in loops for c in search.fair_components(loop, beyond_scope=True)]
+        if fair:
+            return Played(started, reached, search.lasso(min(fair, key=min)))
+        stuck = nx.bfs_layers(search.waiting.reverse(copy=False), [min(loop) for loop in loops])
+        reached += len(set(search.starts).difference(*stuck))
+    return Played(started, reached)
+
+
+class _Search:
+    """`waiting` has the states after a start and before the goal, with the allowed steps."""
+
+    def __init__(self, graph: _Graph, instance: Instance) -> None:
+        self.graph, self.instance, states = graph, instance, graph.states
+        self.starts = [
+            n for n, s in enumerate(states) if instance.starts(s, n not in graph.found_by)
+        ]
+        self.waiting: nx.DiGraph[int] = nx.DiGraph()
+        self.waiting.add_nodes_from(self.starts)
+        self.allowed: set[_Edge] = set()
+        self.duties: dict[_Edge, list[Duty]] = {}
+        unseen = list(self.starts)
+        while unseen:
+            for edge in graph.edges[unseen.pop()]:
+                state, is_new = states[edge.source], edge.target not in self.waiting
+                self.duties[edge] = instance.duties(state, edge.step)
+                if edge.target == _OUTSIDE or not instance.allows(state, edge.step):
+                    if self.duties[edge] and edge.target != _OUTSIDE:
+                        found = f"the step {edge.step} is both fair and forbidden"
+                        raise instance.theorem.stated.place.error(f"{found}; narrow one assumption")
+                elif not (is_new and instance.is_reached(states[edge.target])):
+                    unseen += [edge.target] * is_new
+                    self.allowed.add(edge)
+                    self.waiting.add_edge(edge.source, edge.target, edge=edge)
+
+    def _possible(self, state: int, beyond_scope: bool = True) -> set[Duty]:
+        edges = (e for e in self.graph.edges[state] if beyond_scope or e.target != _OUTSIDE)
+        return {duty for edge in edges for duty in self.duties[edge]}
+
+    def _inner(self, component: set[int]) -> list[_Edge]:
+        edges = (edge for state in sorted(component) for edge in self.graph.edges[state])
+        return [edge for edge in edges if edge in self.allowed and edge.target in component]
+
+    def fair_components(self, region: set[int], beyond_scope: bool) -> Iterator[set[int]]:
+        """The sets of states that a fair loop can visit in full."""
+        for component in nx.strongly_connected_components(self.waiting.subgraph(region)):
+            possible = {state: self._possible(state, beyond_scope) for state in component}
+            done = {duty for edge in self._inner(component) for duty in self.duties[edge]}
+            missed = neglected(list(possible.values()), done)
+            if not missed:
+                yield component
+            elif all(duty.strong for duty in missed):
+                rest = {state for state in component if missed.isdisjoint(possible[state])}
+                yield from self.fair_components(rest, beyond_scope)
+
+    def lasso(self, component: set[int]) -> Lasso:
+        """A short run into a fair component and around it. It is checked again by itself."""
+        entry, states = min(component), self.graph.states
+        start = min({entry, *nx.ancestors(self.waiting, entry)}.intersection(self.starts))
+        before, way = self.graph.way_to(start), self._way(self.waiting, start, entry)
+        edges = [*before, *way, *self._loop(entry, component)]
+        steps = tuple((edge.step, states[edge.target]) for edge in edges)
+        initial, name = states[edges[0].source if edges else entry], self.instance.theorem.name
+        trace = Trace(Origin.of(self.graph.protocol), initial, steps, name, len(before) + len(way))
+        if found := self.instance.refutation(trace, len(before)):
+            return found
+        raise EngineError(f"internal error: a lasso does not refute `{name}`; please report it")
+
+    def _loop(self, entry: int, component: set[int]) -> list[_Edge]:
+        """Add a round trip for each duty that the loop still neglects."""
+        inside, loop = self.waiting.subgraph(component), list[_Edge]()
+        while True:
+            possible = [self._possible(state) for state in (entry, *(e.target for e in loop))]
+            missed = neglected(possible, {duty for edge in loop for duty in self.duties[edge]})
+            if not missed:
+                return loop
+            weak = {duty for duty in missed if not duty.strong}
+            edge = next(
+                edge
+                for edge in self._inner(component)
+                if missed.intersection(self.duties[edge]) or weak - self._possible(edge.target)
+            )
+            loop += [*self._way(inside, entry, edge.source), edge]
+            loop += self._way(inside, edge.target, entry)
+
+    @staticmethod
+    def _way(graph: nx.Graph[int], source: int, target: int) -> list[_Edge]:
+        states = nx.shortest_path(graph, source, target)
+        return [graph.edges[pair]["edge"] for pair in itertools.pairwise(states)]

@@ -1,0 +1,42 @@
+"""The ledger of a proof of progress: for each claim, the lemmas that served each of its queries.
+
+Like the ledger of the lemmas, it only says what to try first.
+"""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+from typing import TypeAlias
+
+import msgspec
+
+from ionian.model_check.prove.hints.record_files import record_of
+from ionian.model_check.prove.solving.prover import Support
+from ionian.spec.language import IonianError, Protocol
+
+Hints: TypeAlias = dict[str, tuple[Support, ...]]
+
+
+def ledger_of(spec: type[Protocol]) -> Path:
+    """The path of the ledger: `lock.progress.json` for `lock.py`."""
+    return record_of(spec, ".progress.json")
+
+
+def read_hints(spec: type[Protocol]) -> Hints:
+    """The hints of a class and its bases. Raises IonianError if a file is damaged."""
+    found: Hints = {}
+    for cls in reversed(spec.__mro__):
+        if issubclass(cls, Protocol) and cls is not Protocol and ledger_of(cls).is_file():
+            try:
+                found |= msgspec.json.decode(ledger_of(cls).read_bytes(), type=Hints)
+            except (OSError, msgspec.DecodeError) as error:
+                message = f"{ledger_of(cls)} is not a ledger ({error}); delete it"
+                raise IonianError(message) from None
+    return found
+
+
+def ledger_text(hints: Hints) -> str:
+    """A ledger's text, with one line for each claim that needs a lemma."""
+    lines = [f"{json.dumps(name)}: {json.dumps(used)}" for name, used in hints.items() if any(used)]
+    return "{\n" + ",\n".join(lines) + "\n}\n"

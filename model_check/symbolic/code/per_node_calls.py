@@ -1,0 +1,176 @@
+"""The built-in functions, on containers with an item for each node of a cluster of any size."""
+
+from __future__ import annotations
+
+import operator
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from typing import Any
+
+from ionian.model_check.symbolic.code.merging import merged
+from ionian.model_check.symbolic.values.choices import (
+    as_int,
+    one_of,
+    resolve,
+    truth,
+    type_of,
+)
+from ionian.model_check.symbolic.values.lists import List
+from ionian.model_check.symbolic.values.per_node_containers import (
+    Crowd,
+    CrowdDict,
+    CrowdFrozenSet,
+    CrowdList,
+    CrowdSet,
+    CrowdTuple,
+)
+from ionian.model_check.symbolic.values.rows import Rows, as_set, demand, refuse
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.streams import Stream
+from ionian.model_check.symbolic.values.tables import Dict, Set
+from ionian.model_check.symbolic.values.terms import Opaque, all_of, implies, not_
+
+_HOLDER = "node with the extreme"
+
+
+def is_crowd(values: object) -> bool:
+    """Whether this is such a container, or an iterator over one."""
+    return values.has_all_nodes() if type(values) is Stream else isinstance(values, Crowd)
+
+
+def rows_of(values: Crowd | Stream, reads_all: bool = False) -> Rows:
+    """All items. This uses an iterator up."""
+    return values.of_all_nodes(reads_all) if isinstance(values, Stream) else values.yielded()
+
+
+def _sum(rows: Rows, start: int = 0) -> int:
+    for present, item in rows.cases():
+        counts = type_of(item) in (bool, int) and all_of(as_int(item) >= 0, as_int(item) <= 1)
+        demand(implies(present, counts), "a sum of other values than 0 and 1")
+    return start + rows.each(None, truth).count()
+
+
+def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> CrowdList:
+    found = CrowdList(rows)
+    found.sort(key, reverse)
+    return found
+
+
+def _pair(item: object) -> tuple[object, object]:
+    if type(item) is not tuple or len(item) != 2:
+        refuse("this dict")
+    return item
+
+
+def _dict(rows: Rows) -> CrowdDict:
+    if rows.extra:
+        refuse("this dict")
+    rows.by_node(lambda _, item: _pair(item)[0]).of_ids()
+    return CrowdDict(rows.by_node(lambda _, item: _pair(item)[1]))
+
+
+def from_keys(rows: Rows, value: object) -> CrowdDict:
+    """`dict.fromkeys`."""
+    found = replace(rows, extra=(), repeats=0).of_ids()
+    for present, key in rows.extra:
+        found = replace(
+            found, extra=(*found.extra, (all_of(present, not_(found.has_id(key))), key))
+        )
+    return CrowdDict(found.by_node(lambda *_: value))
+
+
+def _extreme(is_max: bool, rows: Rows, *, key: Any = None, **default: object) -> object:
+    if rows.size() == 0:
+        return max((), **default)  # type: ignore[call-overload]  # the default, or Python's error
+    cluster = rows.cluster
+    has_a_spare = cluster.has_a_spare and not now.path.uses[_HOLDER]
+    if rows.extra or not (has_a_spare or cluster.is_bounded):
+        return _sorted(rows, key=key, reverse=is_max)[0]
+    # Some node has the extreme item. The spare watched node is chosen to be that one.
+    ranks = rows.each(lambda item: _ordered(item if key is None else key(item)))
+    now.run.settle()
+    now.run.approximate()
+    place = resolve(one_of(_HOLDER, *range(len(cluster) if cluster.is_bounded else 2)))
+    present, best = ranks.watched[place]
+    beats: Callable[..., object] = operator.gt if is_max else operator.lt
+    now.run.assume(present)
+    for there, rank in ranks.cases():
+        now.run.assume(implies(there, not_(merged(partial(beats, rank, best)))))
+    return rows.watched[place][1]
+
+
+def _ordered(value: Any) -> object:
+    """An item that none beats is the extreme one only in a total order."""
+    value = resolve(value)
+    if isinstance(value, tuple):
+        return tuple(map(_ordered, value))
+    if type_of(value) not in (int, bytes):
+        refuse("an extreme of other values than numbers, bytes and tuples")
+    return value
+
+
+MODELS: dict[object, Callable[..., Any]] = {
+    tuple: CrowdTuple,
+    list: CrowdList,
+    set: lambda rows: CrowdSet(as_set(rows)),
+    frozenset: lambda rows: CrowdFrozenSet(as_set(rows)),
+    dict: _dict,
+    max: partial(_extreme, True),
+    min: partial(_extreme, False),
+    sum: _sum,
+    sorted: _sorted,
+    any: lambda rows: rows.each(None, truth).size() > 0,
+    all: lambda rows: rows.each(None, lambda item: not_(truth(item))).size() == 0,
+}
+
+
+def with_crowds(
+    plain: object, model: Callable[..., Any], callee: Callable[[Any], Any]
+) -> Callable[..., Any]:
+    """The model of a built-in function, also for a crowd as its first argument."""
+    if plain not in MODELS:
+        return model
+
+    def call(*arguments: Any, **named: object) -> Any:
+        if len(arguments) == 1:
+            arguments = (resolve(arguments[0]),)
+        if not arguments or not is_crowd(arguments[0]):
+            return model(*arguments, **named)
+        if named.get("key") is not None:
+            named["key"] = callee(named["key"])
+        rows = rows_of(arguments[0], reads_all=plain not in (any, all))
+        return MODELS[plain](rows, *arguments[1:], **named)
+
+    return call
+
+
+def fills(into: object, source: object, kind: str) -> bool:
+    """Whether `collected` is for this loop."""
+    is_that_kind = type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
+    return is_that_kind and is_crowd(resolve(source))
+
+
+def collected(
+    into: List | Set | Dict, source: Crowd | Stream, round_for: Callable[[Any], Any], may_skip: bool
+) -> Crowd:
+    """The container after a loop whose rounds each add an item (`node_loops.py`).
+
+    The result takes the place of the old container, which refuses each further use.
+    """
+    before = into.copy()
+    into.changes()
+    setattr(into, into.parts[0], Opaque())
+    rows = rows_of(resolve(source), reads_all=True)
+    rows = rows.each(lambda x: round_for(x)[0], round_for if may_skip else None)
+    if isinstance(before, Set):
+        return CrowdSet(as_set(rows)).union(before)
+    if not isinstance(before, Dict):
+        return CrowdList(rows) + before
+    found = _dict(rows)
+    for present, item in before.items().cases():
+        key, value = _pair(item)
+        if present:
+            demand(not_(found.has(key)), "a loop that replaces a value")
+            found[key] = value
+    return found

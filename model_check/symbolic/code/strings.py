@@ -1,0 +1,242 @@
+"""Texts and logging. A text of symbolic values stays unknown, but all code that makes it runs."""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+import logging
+import re
+from collections.abc import Callable, Iterable
+from contextlib import suppress
+from typing import Any, cast
+
+from ionian.model_check.symbolic.code.admission import is_own
+from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
+from ionian.model_check.symbolic.values.containers import iterated
+from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.lists import List, content_of
+from ionian.model_check.symbolic.values.per_node_containers import Crowd
+from ionian.model_check.symbolic.values.ratios import Share
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
+from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
+from ionian.model_check.symbolic.values.terms import INDEX, Symbolic, Term, Text, flag
+
+_FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
+_WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")
+_WITH_BRACES = re.compile(r"([^{}]|\{\w*(![rs])?(:[^{}]*)?\})*")
+_LEVELS = ("debug", "info", "warning", "error", "exception", "critical")
+_IN_A_RECORD = {"message", "asctime", *vars(logging.makeLogRecord({}))}
+
+
+def is_plain(value: object) -> bool:
+    """Whether a value is a number, a text or a tuple of such, with no model in it."""
+    if type(value) is tuple or type(value) is frozenset:
+        return all(map(is_plain, value))
+    return value is None or type(value) in (int, bool, str, bytes, float, range, type)
+
+
+def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
+    """`str(value)`, `repr(value)` or `ascii(value)`."""
+    if type(value) is Choice:
+        if all(x is None or isinstance(x, int | Term) for _, x in cases_of(value)):
+            return Text()
+        value = resolve(value)
+    if is_plain(value):
+        return convert(value)
+    kind: Any = type(value)
+    if kind is Text:
+        return value if convert is str else Text()
+    has_str = convert is str and kind.__str__ is not object.__str__
+    method = kind.__str__ if has_str else kind.__repr__
+    if not isinstance(value, Symbolic) and is_own(method):
+        found = method(value)
+        if type_of(found) is not str:
+            raise TypeError(f"{method.__name__} returned non-string")
+        return Text.of(found)
+    if isinstance(value, enum.Enum):
+        return convert(value)
+    if has_str and isinstance(value, BaseException):
+        if not all(is_plain(part) or isinstance(part, Term | Text) for part in value.args):
+            raise Undecided("the text of an error that holds an object has no model")
+        return Text(is_filled=False)
+    for part in _shown_in(value):
+        text_of(part)
+    return Text()
+
+
+def _shown_in(value: Any) -> Iterable[object]:
+    """The values whose texts are part of its own."""
+    kind: Any = type(value)
+    if isinstance(value, Term | Share | Counts) or kind.__repr__ is object.__repr__:
+        return []
+    if isinstance(value, List):
+        content = content_of(value)
+        return content if isinstance(content, list) else _only_terms([content.read(INDEX)])
+    if isinstance(value, Dict | dict):
+        return _only_terms([item for _, (_, item) in entries_of(cast("Any", value))])
+    if isinstance(value, Crowd):
+        return _only_terms([item for _, item in value.rows.cases()])
+    if isinstance(value, Table):
+        return _only_terms([item for _, item in value.cases()])
+    if isinstance(value, tuple | list):
+        return value
+    if isinstance(value, BaseException):
+        return value.args
+    if dataclasses.is_dataclass(type(value)):
+        return [getattr(value, field.name) for field in dataclasses.fields(value) if field.repr]
+    raise Undecided(f"the text of this {type_of(value).__name__} has no model")
+
+
+def _only_terms(items: list[object]) -> list[object]:
+    """It is unknown how often these items are shown. So that must have no effect, and no error."""
+    for item in items:
+        if is_plain(item) or isinstance(item, Term):
+            continue
+        with suppress(Exception):
+            if now.path.is_merging:  # an effect ends the merge
+                text_of(item)
+                continue
+            if _may_raise(item, repr) is False:
+                continue
+        raise Undecided("the text of an item of a container may raise an error")
+    return []
+
+
+def _may_raise(value: object, convert: Callable[[object], str]) -> bool:
+    """When the text of a value raises an error, or has no model. It must change nothing."""
+    if now.path.is_merging:
+        raise Unmergeable
+    outcomes = now.path.outcomes(lambda: text_of(value, convert))
+    if outcomes is None:
+        raise Undecided("the text of an object has an effect", "change nothing in `__repr__`")
+    return outcomes.raises
+
+
+def formatted(value: Any, conversion: str, form: Any) -> str | Text:
+    """A field of an f-string."""
+    convert: Any = {"r": repr, "s": str, "a": ascii}.get(conversion)
+    if not now.is_symbolic:
+        return format(value if convert is None else convert(value), form)
+    if type(form) is not str:
+        raise Undecided("a symbolic format has no model")
+    value = text_of(value, convert or str) if convert or not form else resolve(value)
+    if is_plain(value):
+        return format(value, form)
+    if type(value) is Text:
+        format("", form)  # it raises what the real text would
+        return Text(is_filled=False) if form else value
+    if type_of(value) in (int, bool) and _FOR_INTEGERS.fullmatch(form):
+        format(0, form)
+        return Text()
+    raise Undecided(f"the format `{form}` of a symbolic {type_of(value).__name__} has no model")
+
+
+def text(*parts: Any) -> str | Text:
+    """An f-string."""
+    return "".join(parts) if all(type(part) is str for part in parts) else Text.of(*parts)
+
+
+class _Field:
+    """Stands for a value in Python's own formatting, which so runs the same code and checks."""
+
+    def __init__(self, value: object) -> None:
+        self._value = value
+
+    def __format__(self, form: str) -> str:
+        formatted(self._value, "", form)
+        return ""
+
+    def __str__(self) -> str:
+        return format(self)
+
+    def __repr__(self) -> str:
+        text_of(self._value)
+        return ""
+
+    def __index__(self) -> int:
+        as_int(self._value)
+        return 0
+
+
+def modulo(left: Any, right: object) -> object:
+    """`left % right`."""
+    left, right = resolve(left), resolve(right)
+    if not now.is_symbolic or not isinstance(left, str | bytes) or is_plain(right):
+        return left % right
+    if type(left) is not str or not _WITH_PERCENT.fullmatch(left):
+        raise Undecided("this format has no model", "write an f-string")
+    parts = right if issubclass(type_of(right), tuple) else (right,)
+    left % tuple(map(_Field, iterated(parts)))
+    return Text(is_filled=False)
+
+
+def with_braces(form: str, /, *values: object, **named: object) -> str | Text:
+    """`form.format(...)`."""
+    if is_plain((*values, *named.values())):
+        return form.format(*values, **named)
+    if not _WITH_BRACES.fullmatch(form):
+        raise Undecided("this format has no model", "write an f-string")
+    form.format(*map(_Field, values), **{name: _Field(value) for name, value in named.items()})
+    return Text(is_filled=False)
+
+
+# --- Logging
+
+
+def _write(
+    message: object,
+    /,
+    *arguments: object,
+    exc_info: object = None,
+    stack_info: object = False,
+    stacklevel: int = 1,
+    extra: dict[str, object] | None = None,
+) -> None:
+    """The level decides whether the texts are made. So nothing may depend on that."""
+    fields = entries_of({} if extra is None else extra)
+    if type(stacklevel) is not int or any(name in _IN_A_RECORD for name, _ in fields):
+        raise Undecided("these options of a logger may raise an error")
+    for value in (message, *arguments, exc_info, *[item for _, (_, item) in fields]):
+        if is_plain(value) or isinstance(value, Term | Text):
+            continue
+        if _may_raise(value, str) or _may_raise(value, repr):
+            raise Undecided("the text of a logged value has no model", "log its numbers")
+
+
+def _log(level: object, /, *arguments: object, **options: Any) -> None:
+    if type_of(level) is not int:
+        raise TypeError("level must be an integer")
+    _write(*arguments, **options)
+
+
+def _is_enabled(level: int, /) -> bool:
+    _log(level, "")
+    found = flag("a level is logged")
+    now.run.approximate()
+    return found
+
+
+def get_logger(name: Any = None) -> logging.Logger:
+    """All loggers have the same model. So one serves for each name with a symbolic id in it."""
+    return logging.getLogger(__name__ if type(name) is Text else name)
+
+
+LOGGING: dict[str, Callable[..., object]] = {
+    **dict.fromkeys(_LEVELS, _write),
+    "log": _log,
+    "getChild": lambda suffix: get_logger(Text() + suffix),
+    "isEnabledFor": _is_enabled,
+}
+"""The model of each method of a logger that has one."""
+
+
+def logger_method(name: str) -> Callable[..., object]:
+    """Python asks for it before the arguments. Nodes that those count are no quorum."""
+    tallies, before = now.path.tallies, len(now.path.tallies)
+
+    def call(*arguments: object, **options: object) -> object:
+        del tallies[before:]
+        return LOGGING[name](*arguments, **options)
+
+    return call

@@ -1,0 +1,319 @@
+"""An arbitrary state machine, the calls that all roles share, and their claims."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, get_args
+
+from ionian.impl.paxos import (
+    Accept,
+    Acceptor,
+    Config,
+    ConfigError,
+    Learner,
+    Message,
+    MessageError,
+    Nack,
+    Phase,
+    Prepare,
+    Promise,
+    Proposal,
+    Proposer,
+    Ready,
+    UsageError,
+)
+from ionian.impl.paxos.checks import LIMIT
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.proving.obligations import (
+    Random,
+    Refused,
+    call,
+    result,
+)
+from ionian.model_check.symbolic.shapes import BYTES, Objects, Shaped, Table, build
+from ionian.model_check.symbolic.shapes.constants import constant
+from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.shapes.ids import (
+    any_ids,
+    any_sender,
+    any_stranger,
+    one_and_the_others,
+)
+from ionian.model_check.symbolic.values.choices import (
+    cases_of,
+    choice,
+    if_present,
+    is_none,
+    mapped,
+    one_of,
+    resolve,
+    same,
+)
+from ionian.model_check.symbolic.values.clusters import Cluster, any_member
+from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
+from ionian.model_check.symbolic.values.per_node_containers import all_members
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd
+from ionian.model_check.symbolic.values.terms import all_of, flag, ids_are_below, implies, not_
+from ionian.proofs.code.paxos import fields
+from ionian.proofs.code.paxos.scope import OPTIONS
+from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
+
+OF_REPLIES = ("validity", "promises_report_votes")
+OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
+"""The lemmas of the spec's proof that the obligations use."""
+_SHOWN = (
+    "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
+)  # fmt: skip
+_ROLES: tuple[type, ...] = (Proposer, Acceptor, Learner)
+_KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
+
+
+@dataclass(frozen=True)
+class _Template:
+    """A new machine, and the arguments that have made it. An arbitrary one copies its constants."""
+
+    machine: object
+    config: Config
+    others: tuple[Random, ...]
+
+    @classmethod
+    def of(cls, role: type, *nodes: object, **options: object) -> _Template:
+        try:
+            config = hooks.callee(Config)(*nodes, **options)
+        except ConfigError:
+            raise PathEnd from None
+        random = Random()
+        others = (random,) if role is Proposer else ()
+        machine = result(role, config, *others)
+        random.is_fixed = False
+        return cls(machine, config, others)
+
+
+def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
+    at_least = 0 if role is Learner and not is_own else 1
+    found = any_ids(role.__name__.lower(), count, lowest=0, at_least=at_least)
+    if isinstance(found, Cluster):
+        found.has_a_spare = True  # a machine takes no message from its own role
+        now.run.define(ids_are_below(IDS))
+    return found
+
+
+class Scene(Frame):
+    """An arbitrary state machine, and a message for it."""
+
+    def __init__(self, role: type, count: int) -> None:
+        self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
+        mine = one_and_the_others(ids[role])
+        options = {name: shape.any(f"config.{name}") for name, shape in OPTIONS.items()}
+        make = partial(_Template.of, role, mine[0], *map(all_members, ids.values()), **options)
+        self._template = constant(role.__name__, make)
+        self.config = self._template.config
+        self.fields = fields.Fields(ids[Proposer], ids[Acceptor])
+        self._table: Table = getattr(self.fields, role.__name__.lower())
+        self._senders = ids[Proposer if role is Acceptor else Acceptor]
+        self._objects = Objects(self._senders)
+        spec = new_state(ids[Acceptor], mine if role is Acceptor else ids[Acceptor])
+        names = SymbolicTranslation(ids[Proposer] if count else None)
+        self.w: World[Any] = World(None, spec, self.config, names)
+        self.take_steps: Callable[[], None] = lambda: None
+        """Takes the spec's steps that lead to the machine's present state."""
+        self.claim_between_rounds: Callable[[], None] = lambda: None
+        """The path after a loop has no step of its rounds. So those must change no variable."""
+
+    def any_machine(self, **given: Any) -> Any:
+        """Give the world its machine."""
+        self._first = self.w.machine = self._objects.any(
+            self._template.machine, self._table, **given
+        )
+        self._objects.spell(self._first, "w.machine")
+        self.box: Any = getattr(self._first, "_outbox", [])
+        if now.is_symbolic:
+            now.path.frame = self
+        return self._first
+
+    def any_message(self, kind: type[Message], ballot: Any = None, is_sent: bool = True) -> Message:
+        """Any message of a kind that a node has sent. Its numbers are below 2^63."""
+        shapes, w, is_request = self.fields, self.w, kind in (Prepare, Accept)
+        senders = self._ids[Proposer if is_request else Acceptor]
+        if senders is self._senders:
+            sender = any_sender(senders, senders, "m.sender")
+        else:
+            sender = None if flag("is a stranger") else any_member(senders, "m.sender")
+        self._is_from_a_member = sender is not None
+        if sender is None:
+            sender = any_stranger(senders)
+            now.run.assume(all_of(sender >= 0, sender < LIMIT))
+        given = {"proposer": sender} if is_request else {}
+        values = {"ballot": ballot or shapes.ballot.any("m.ballot", **given)}
+        others = {"value": BYTES, "highest_vote": shapes.vote, "promised": shapes.ballot}
+        values |= {f: others[f].any(f"m.{f}") for f in kind.__dataclass_fields__ if f in others}
+        m = build(kind, sender=sender, receiver=w.me, **values)
+        ballots = (
+            m.ballot,
+            values.get("promised"),
+            mapped(values.get("highest_vote"), lambda v: v.ballot),
+        )
+        now.run.assume(all_of(*[if_present(b, lambda b: b.round < LIMIT) for b in ballots]))
+        if self._is_from_a_member and is_sent:
+            now.run.assume(w.has_sent(m))
+            w.spec.use(*OF_REPLIES)
+        return m
+
+    def deliver(self, m: Message) -> None:
+        """The machine may refuse a message only if the spec has no such message."""
+        is_in_spec = self._is_from_a_member and not isinstance(m, Nack)
+        self.change(self.w.machine.step, m, may_raise=() if is_in_spec else (MessageError,))
+
+    def change(self, method: Callable[..., object], *given: object, may_raise: Any = ()) -> bool:
+        """A call that must leave the write in flight alone. Returns whether it is accepted."""
+        machine = self.w.machine
+        disk = on_disk(machine)
+        handed = mapped(getattr(machine, "_handed_over", None), lambda ready: ready.messages)
+        before = self._effects()
+        is_refused = isinstance(call(method, *given, may_raise=may_raise), Refused)
+        if is_refused:
+            now.run.claim("A refused call has no effect.", same(before, self._effects()))
+        is_left_alone = if_present(handed, lambda messages: not added_to(messages))
+        now.run.claim("A message waits for the next Ready.", is_left_alone)
+        now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
+        now.run.claim(
+            "Only a Ready empties the outbox.", getattr(machine, "_outbox", self.box) is self.box
+        )
+        return not is_refused
+
+    def _effects(self) -> tuple[object, ...]:
+        seen = [getattr(self.w.machine, name, None) for name in ("state", "phase", "chosen")]
+        return length(self.box), *seen
+
+    def misdeliver(self, taken: Collection[object]) -> None:
+        """A message of any other kind arrives, or the caller only prints the machine."""
+        if flag("is printed"):
+            self.change(resolve(one_of("printed by", repr, str)), self.w.machine)
+            return
+        kind = resolve(one_of("kind", *[k for k in get_args(Message) if k not in taken]))
+        m = self.any_message(kind, is_sent=False)
+        self.change(self.w.machine.step, m, may_raise=(MessageError,))
+
+    def new_machine(self, *state: object) -> None:
+        """Call the constructor."""
+        arguments = self.config, *self._template.others, *state
+        self.w.machine = result(type(self._first), *arguments, quietly=False)
+
+    def write(self, name: str) -> None:
+        """`ready` hands out the state and the messages that rest on it. `advance` loses nothing."""
+        machine = self.w.machine
+        disk, is_idle = on_disk(machine), is_none(machine._handed_over)
+        if name != "ready":
+            self.change(getattr(machine, name), may_raise=(UsageError,))
+            return
+        ready = resolve(call(machine.ready, may_raise=(UsageError,)))
+        now.run.claim("There is one Ready at a time.", is_idle == (not isinstance(ready, Refused)))
+        if not isinstance(ready, Refused):
+            claim_declared(ready, Ready)
+            disk = disk if is_none(ready.state) else ready.state
+            is_written = same(disk, machine.state)  # `ready` itself may have taken a step
+            now.run.claim("A Ready brings the present state to the disk.", is_written)
+            is_new = machine._outbox is not self.box and is_empty(machine._outbox)
+            now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
+            now.run.claim(
+                "After `ready`, a write is in flight.", not_(is_none(machine._handed_over))
+            )
+        now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
+
+    def restart(self) -> None:
+        """A machine starts from a state that it has had. The spec has its steps up to there."""
+        state = self.w.machine.state
+        self.new_machine(state)
+        now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
+        now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
+
+    def first_start(self) -> None:
+        """A machine without a state is in the spec's initial state."""
+        spec = Paxos(Scope(acceptor=1, ballot=1, value=1))
+        self.w.spec.begin_as(spec, *self.w.spec.spec.variables)
+        self.new_machine()
+        is_written = same(on_disk(self.w.machine), self.w.machine.state)
+        now.run.claim(_KNOWS_ITS_DISK, is_written)
+        now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
+
+    def sent(self) -> list[Message]:
+        """The messages of this call."""
+        return [resolve(m) for m in added_to(self.box)]
+
+    def show(self, label: str) -> None:
+        """The fields that the protocol has, in a replay."""
+        found = vars(self.w.machine)
+        now.run.show(label, lambda: _described(found))
+
+    def check_shapes(self) -> None:
+        """Raises Undecided unless this is again a machine that a scene could begin with."""
+        self.show("after")
+        for m in self.sent():
+            now.run.show("sends", m.__repr__)
+        now.run.observe(self.w.machine)
+        self._objects.check(Shaped(self.w.machine, self._table, self._first))
+
+    def check(self) -> None:
+        """Between the rounds of a loop, the spec has all messages so far."""
+        self._objects.check(Shaped(self.w.machine, self._table, self._first))
+        self.take_steps()
+        self.judge_output()
+        self.claim_between_rounds()
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """A round may send, and change the fields that no table lists."""
+        free = self._objects.forget(Shaped(self.w.machine, self._table, self._first), "")
+        if hasattr(self._first, "_outbox"):
+            self.box.forget("_outbox")
+        return lambda thing, name: thing is self.box or (id(thing), name) in free
+
+    def judge_output(self) -> None:
+        """Claim that the spec has sent each new message."""
+        w = self.w
+        for m in self.sent():
+            now.run.claim(
+                "A ballot has a round from 1 on, and a member.", self._has_real_ballots(m)
+            )
+            now.run.claim("A message names its sender.", m.sender == w.me)
+            if isinstance(m, Prepare | Accept):
+                now.run.claim("A node proposes only in its own ballots.", m.ballot.proposer == w.me)
+            now.run.claim(f"The spec can send the same {type(m).__name__}.", w.has_sent(m))
+            claim_declared(m, Message)
+
+    def _has_real_ballots(self, m: Message) -> bool:
+        """Others could have the same number in the spec, and no obligation receives them."""
+        shapes = self.fields
+        promised = m.promised if isinstance(m, Nack) else m.ballot
+        vote = m.highest_vote if isinstance(m, Promise) else None
+        return all_of(*map(shapes.ballot.fits, (m.ballot, promised)), shapes.vote.fits(vote))
+
+    def judge_chosen(self, before: Proposal | None) -> None:
+        """Claim that a value which the machine takes as chosen is chosen."""
+        w, chosen = self.w, self.w.machine.chosen
+        for when, found in cases_of(chosen) if chosen is not before else ():
+            if found is not None:
+                is_new = all_of(when, not_(same(found, before)))
+                with w.spec.with_quorum(when=is_new):
+                    is_chosen = w.spec.holds("chosen_in", w.names.ballot(found.ballot), found.value)
+                is_right = implies(is_new, is_chosen)
+                now.run.claim("A quorum has voted for the chosen value in one ballot.", is_right)
+
+
+def _described(found: dict[str, object]) -> str:
+    is_accepting = found.get("phase") is Phase.ACCEPTING
+    names = [name for name in _SHOWN if found.get(name) or (name == "_proposed" and is_accepting)]
+    return ", ".join(f"{name}={found[name]}" for name in names)
+
+
+def on_disk(machine: Any) -> object:
+    """The state on the disk, once the write in flight has ended. A learner has none."""
+    if isinstance(machine, Learner):
+        return None
+    written = mapped(machine._handed_over, lambda ready: ready.state)
+    return choice([(c, machine._persisted if s is None else s) for c, s in cases_of(written)])

@@ -1,0 +1,156 @@
+"""Any message that can arrive at a node.
+
+A message *from a peer* has the right receiver, a term above 0, and numbers from 0 to 2^63 - 1. If
+the spec has such messages, it is one that the spec has released. All else that the proof knows of
+it is a lemma of the spec's proof. Of any other message, the proof knows nothing.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.conformance.raft.refinement.translation import spec_message
+from ionian.impl.raft import Entries, messages, removal
+from ionian.impl.raft.messages import LIMIT, Message
+from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
+from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.clusters import is_unseen
+from ionian.model_check.symbolic.values.lists import holds_item, items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.arbitrary import Scene, any_log, columns
+from ionian.proofs.code.raft.world import SymbolicNames
+from ionian.spec.raft_family import durable_raft
+
+Probe: Any = durable_raft.Probe
+Echo: Any = durable_raft.Echo
+
+RELEASED = {
+    "vote_requests": "released_requests",
+    "vote_replies": "released_votes",
+    "append_replies": "released_acks",
+}
+"""For each set of messages that wait for a write: the set of those that the network has."""
+LEMMAS = {
+    "vote_requests": ("received_requests_are_of_later_terms",),
+    "vote_replies": ("received_votes_follow_the_write",),
+    "append_replies": ("received_acks_are_within_the_log",),
+    "append_requests": (
+        "received_entries_are_from_leaders",
+        "election_safety",
+        "received_entries_are_ordered",
+        "received_entries_follow_committed",
+        "received_entries_keep_committed",
+    ),
+    "snapshots": ("received_snapshots_match",),
+    "echoes": ("received_echoes_were_sent",),
+}
+
+
+@dataclass(frozen=True)
+class Arrival:
+    """A message, and what it is in the spec."""
+
+    message: Message
+    in_spec: Any = None
+    """None if the spec has no such message. It can then tell the node only a term."""
+    probe: Any = None
+    is_from_a_peer: bool = True
+
+
+def reserved_contexts() -> list[bytes]:
+    """The question and the answer about a removal. As from a network, they are new objects."""
+    return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
+
+
+def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
+    """Any message of a kind that a peer has sent. `refinement.py` claims all this of the sender."""
+    given: dict[str, object] = {"sender": sender, "receiver": scene.world.me}
+    if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
+        given["context"], _ = reserved_contexts()
+    m = _any_message(scene, kind, given)
+    now.run.assume(_has_usual_numbers(m))
+    return _arrival_of(scene, m)
+
+
+def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
+    """Any other message of a kind: from a stranger, for another node, or malformed."""
+    w, m = scene.world, _any_message(scene, kind, {})
+    now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
+    is_from_peer = holds_item(w.peers, m.sender)
+    now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
+    # A node whose members may change answers each valid id. So each such sender is a peer.
+    may_change = any_of(w.node.config.dynamic_members, w.node.log.configurations.index > 0)
+    is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
+    now.run.assume(implies(may_change, is_known))
+    if isinstance(m, messages.AppendEntries):  # to sort them has no model
+        terms = items_of(m.entries.terms)
+        rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))
+        now.run.assume(rises)
+    return Arrival(m, is_from_a_peer=False)
+
+
+def _any_message(scene: Scene, kind: type[Message], values: dict[str, Any]) -> Message:
+    for name, field in kind.__dataclass_fields__.items():
+        if name not in values:
+            values[name] = _any_field(scene, kind, name, str(field.type), values)
+    return build(kind, **values)
+
+
+def _has_usual_numbers(m: Message) -> bool:
+    numbers: list[Any] = [value for value in fields_of(m).values() if type_of(value) is int]
+    if isinstance(m, messages.InstallSnapshot):
+        numbers += [m.snapshot.last_index, m.snapshot.last_term]
+    return all_of(m.term > 0, *[all_of(n >= 0, n < LIMIT) for n in numbers])
+
+
+def _any_field(scene: Scene, kind: type, name: str, type_: str, before: dict[str, Any]) -> object:
+    if type_ == "int":
+        return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
+    if type_ == "Entries":
+        return _any_entries(before["prev_log_index"])
+    if type_ == "Snapshot":
+        return scene.any_snapshot("m.snapshot")
+    shapes = {
+        "bool": FLAG,
+        "bytes": BYTES,
+        "list[bytes]": ListOf(BYTES),
+        "list[int]": ListOf(NUMBER),
+    }
+    if type_ not in shapes:
+        raise UnknownField(
+            kind, name, f"{kind.__name__}.{name} has a type without a shape, {type_}"
+        )
+    return shapes[type_].any(f"m.{name}")
+
+
+def _any_entries(previous: int) -> Entries:
+    if flag("m has entries"):
+        first, last = previous + 1, number("m.last", previous + 1)
+    else:
+        first, last = now.run.new("m.first_index", int), previous
+    terms, commands = columns(any_log("m", previous, last), previous, last)
+    return build(Entries, first_index=first, terms=terms, commands=commands)
+
+
+def _arrival_of(scene: Scene, m: Message) -> Arrival:
+    spec, probe = scene.spec, None
+    if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
+        probe = Probe(m.term, m.sender, m.read_round)
+        now.run.assume(spec.contains("probes", probe))
+    if isinstance(m, messages.AppendReply):
+        echo = Echo(m.term, m.sender, m.read_round)
+        now.run.assume(spec.contains("echoes", echo, m.read_round > 0))
+        spec.use(*LEMMAS["echoes"])
+    found = spec_message(m, SymbolicNames(lambda: any_log("m", 0, 0)))
+    if found is None:
+        return Arrival(m)
+    variable, in_spec = found
+    for name in {variable, RELEASED.get(variable, variable)}:
+        now.run.assume(spec.contains(name, in_spec))
+    spec.use(*LEMMAS[variable])
+    if isinstance(m, messages.InstallSnapshot):
+        spec.use(*LEMMAS["snapshots"])
+    return Arrival(m, in_spec, probe)

@@ -1,0 +1,108 @@
+"""What a loop without a bound may change, and what holds between its rounds."""
+
+from __future__ import annotations
+
+from collections import deque
+from collections.abc import Callable
+from typing import Any
+
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.values.choices import is_none, type_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import implies, number
+from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.arbitrary import any_cache
+from ionian.proofs.code.raft.invariant import (
+    INVARIANT,
+    OF_FOLLOWERS,
+    cached_run_is_the_tail,
+    waiting_reads_need_later_rounds,
+)
+from ionian.proofs.code.raft.refinement import Judge
+
+
+class Answering(Frame):
+    """A loop may fill the log's cache, and add to the outboxes what changes nothing in the spec.
+
+    It may also change the fields that no table lists, such as a new counter.
+    """
+
+    def __init__(self, judge: Judge) -> None:
+        self.judge = judge
+        self.w = judge.w
+
+    def check(self) -> None:
+        """The spec has all output so far, and the cache is right."""
+        judge = self.judge
+        if judge.forwards():  # `propose` counts them, and would miss those of other rounds
+            raise Undecided("to forward commands before or within a loop has no model")
+        judge.scene.check_shapes()
+        judge.approach()
+        sent_round = self.w.mine.sent_round
+        judge.judge_output()
+        self.check_rounds(sent_round)
+        INVARIANT.claim(self.w, only=[cached_run_is_the_tail])
+        if self._pops_reads():
+            INVARIANT.claim(self.w, only=[waiting_reads_need_later_rounds])
+        judge.lists.judge()
+
+    def check_rounds(self, before: int) -> None:
+        """No new round of reads was sent."""
+        now.run.claim("Only `ready` sends entries in a loop.", self.w.mine.sent_round == before)
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """The cache may have been filled, and so may the outboxes."""
+        log, judge = self.w.node.log, self.judge
+        was_empty = is_none(log._run)
+        log._run = any_cache(log)
+        now.run.define(implies(is_none(log._run), was_empty))
+        judge.lists.share_the_tail()
+        boxes: list[Any] = [judge.early, judge.late, judge.answers]
+        for name, box in zip(("outbox", "outbox_after_write", "read_states"), boxes, strict=True):
+            box.forget(name)
+        free = {(id(log), "_run"), *[(id(box), "") for box in boxes]}
+        for prefix, shaped in judge.scene.shaped().items():
+            listed = shaped.table if shaped.table is fields.PROGRESS else ()
+            names = [name for name in listed if self.frees(name, is_while)]
+            free |= judge.scene.objects.forget(shaped, prefix, names)
+        if is_while and self._pops_reads():
+            free |= judge.scene.objects.forget(judge.scene.shaped()[""], "", ["reads"])
+            INVARIANT.assume(self.w, only=[waiting_reads_need_later_rounds])
+        return lambda thing, name: (id(thing), name) in free
+
+    def _pops_reads(self) -> bool:
+        """A deque has no slices. So if the reads wait in one, a loop takes them out."""
+        return type_of(self.w.node.reads) is deque
+
+    def frees(self, name: str, is_while: bool) -> bool:
+        """Whether a round may change this field of a Progress."""
+        return name not in fields.KEPT_WHILE_ANSWERING and (is_while or name != "inflight")
+
+
+class Sending(Answering):
+    """A loop in `ready` may also send to followers, and note that in their Progress."""
+
+    def takes_one_round_of(self, values: object) -> bool:
+        """One follower at a time, or the paths of all followers would multiply."""
+        return values is self.w.node.followers and len(self.w.node.followers) > 0
+
+    def check_rounds(self, before: int) -> None:
+        """The leader's view of its followers is right, and it has sent no round of the future."""
+        w = self.w
+        INVARIANT.claim(w, only=OF_FOLLOWERS)
+        is_begun = implies(w.has_role(Role.LEADER), w.mine.sent_round <= w.node.read_round)
+        now.run.claim("A leader sends only rounds that it has begun.", is_begun)
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """Any number of messages may have been sent."""
+        w, may_change = self.w, super().forget(is_while)
+        w.mine.sent_round = number("round sent in a loop", w.mine.sent_round)
+        now.run.assume(implies(w.has_role(Role.LEADER), w.mine.sent_round <= w.node.read_round))
+        INVARIANT.assume(w, only=OF_FOLLOWERS)
+        return may_change
+
+    def frees(self, name: str, is_while: bool) -> bool:
+        """All but a few."""
+        return name not in (fields.KEPT_WHILE_STREAMING if is_while else fields.KEPT_WHILE_SENDING)

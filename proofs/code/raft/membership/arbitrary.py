@@ -1,0 +1,170 @@
+"""Makes any world in which the members may have changed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import nullcontext
+from dataclasses import dataclass
+from typing import Any, cast
+
+from ionian.impl.raft import Config, Raft
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.progress import Flow, Progress
+from ionian.model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Table
+from ionian.model_check.symbolic.values.choices import Case, cases_of, same
+from ionian.model_check.symbolic.values.clusters import Cluster, at_most
+from ionian.model_check.symbolic.values.per_node_containers import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.rows import Rows as NodeRows
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
+from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.arbitrary import Scene, proof_of_the_spec
+from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
+from ionian.proofs.code.raft.membership.encoding import is_marked, is_valid
+from ionian.proofs.code.raft.membership.invariant import OF_MEMBERS, ends_of, uses_the_latest
+from ionian.proofs.code.raft.membership.rows import (
+    Rows,
+    checked_rows,
+    describe,
+    new_configurations,
+    rows_in,
+    table_of,
+)
+from ionian.proofs.code.raft.membership.state import StateWithMembers, command_at, define_snapshot
+from ionian.proofs.code.raft.membership.summaries import any_encoding, decoded, summaries
+from ionian.proofs.code.raft.scope import OPTIONS
+from ionian.proofs.code.raft.world import Log, World, durable_raft
+
+NODE: Table = {"changing": FLAG, "removed_index": NUMBER, "removed_term": NUMBER}
+"""These fields vary only if the members do."""
+
+
+@dataclass(frozen=True)
+class _Start:
+    """What the clauses have read before a call."""
+
+    rows: Rows
+    log: Log
+    ends: Mapping[Any, int]
+
+    def stays_up_to(self, end: int, rows: Rows, log: Log) -> bool | Fact:
+        """That a beginning of the rows and of the commands is as it was."""
+
+        def stays(i: int) -> bool:
+            has_the_command = any_of(i == 0, command_at(log, i) == command_at(self.log, i))
+            old, new = self.rows.at(i), rows.at(i)
+            has_the_row = implies(any_of(is_marked(old), is_marked(new)), old == new)
+            return all_of(has_the_command, has_the_row)
+
+        return now.run.for_all(0, end, stays)
+
+
+class SceneWithMembers(Scene):
+    """`voters` are all ids that the cluster ever has, or the watched ones. The own is the first."""
+
+    def __init__(self, nodes: int, leads: bool, lowest: int | None = 1) -> None:
+        """With None as the lowest id, the peers are any integers."""
+        self._lowest = lowest
+        super().__init__(nodes, leads)
+
+    def _any_cluster(self, nodes: int) -> Config:
+        self.encoding = any_encoding(nodes, self._lowest)
+        self.me, *self.peers = self.voters = self.encoding.ids
+        now.run.define(is_valid(self.me))
+        if now.is_symbolic:
+            summaries().functions[id(Configurations)] = new_configurations
+        self.fields = fields.Fields(self.voters, self.peers)
+        self.fields.node = {**self.fields.node, **NODE}
+        self.spec = StateWithMembers(durable_raft(proof_of_the_spec, "members"), self.encoding)
+        self._start: _Start | None = None
+        first = self.encoding.first
+        is_dynamic = not_(flag("lacks dynamic_members"))
+        now.run.define(any_of(is_dynamic, self.encoding.groups(first).voters.flags[0]))
+        given = {"id": self.me, "voters": decoded(first).voters, "dynamic_members": is_dynamic}
+        return cast("Config", Record(Config, **OPTIONS).any("config", **given))
+
+    def _any_node(self, leads: bool) -> Raft:
+        rows = Rows.any("configurations")
+        if now.is_symbolic:
+            now.path.anchors |= {("", key_of(end)): end for end in (rows.first, rows.last)}
+        table = table_of(rows, self.templates.node.log.configurations)
+        self.fields.log = {**fields.LOG, "configurations": _Any(table)}
+        return super()._any_node(leads)
+
+    def assume_invariant(self) -> World:
+        """The world, from now on with the clauses and what follows from them."""
+        w = self.assume_clauses()
+        now.run.assume(uses_the_latest(w))
+        return w
+
+    def assume_clauses(self) -> World:
+        """The clauses of fixed members hold as if each peer were a follower."""
+        w = super().assume_invariant()
+        self._drop_any_followers()
+        with now.path.for_few_claims() if now.is_symbolic else nullcontext():
+            OF_MEMBERS.assume(w)
+        if now.is_symbolic:
+            self._start = _Start(rows_in(w.node.log.configurations), w.mine.log, ends_of(w))
+        for end in ends_of(w).values():
+            define_snapshot(w, end)
+        now.run.show("members", lambda: describe(w.node.log.configurations))
+        return w
+
+    def _drop_any_followers(self) -> None:
+        node, ids = self.world.node, self.voters
+        peers = [(not_(flag(f"p{i} is no follower")), p) for i, p in enumerate(node.followers, 1)]
+        for stays, p in peers:
+            # Such a Progress satisfies each clause, and counts for nothing.
+            now.run.assume(any_of(stays, all_of(p.read_round == 0, same(p.flow, Flow.PROBE))))
+        if not isinstance(ids, Cluster):
+            node.followers = [p for stays, p in peers if stays]
+            node.progress = {p.id: p for p in node.followers}
+        elif peers:
+            self._hold_as_crowd(ids, peers)
+
+    def _hold_as_crowd(self, ids: Cluster, peers: list[Case[Progress]]) -> None:
+        node = self.world.node
+        unseen, which = at_most("unseen followers", ids.unseen), now.run.new("followers", int)
+        rows = NodeRows(ids, ((False, None), *peers), unseen, which=which)
+        self.world.first_followers = rows
+        node.followers = cast("list[Progress]", CrowdList(rows))
+        node.progress = cast("dict[int, Progress]", CrowdDict(rows, self._unseen_follower))
+        # `leader_follows_its_members` is claimed of each watched node, so it holds for this one.
+        is_unseen, target = cases_of(node.transfer_target)[-1]
+        for nodes in (node.progress, node.log.configurations.latest.voters):
+            now.run.assume(implies(is_unseen, cast("Crowd", nodes).has(target)))
+
+    def _unseen_follower(self, peer: int) -> Progress:
+        return self.objects.read_only(self.templates.followers[0], fields.PROGRESS, id=peer)
+
+    def claim_invariant(self) -> None:
+        """The further clauses replace the one that makes each peer a follower."""
+        w = self.world
+        now.run.show("members", lambda: describe(w.node.log.configurations))
+        kept = [each for each in INVARIANT.clauses if each is not only_a_leader_has_followers]
+        INVARIANT.claim(w, only=kept)
+        self._claim_further_clauses()
+
+    def _claim_further_clauses(self) -> None:
+        """A clause holds again if nothing that it reads has changed. Z3 shows that much sooner."""
+        w, start, ends = self.world, self._start, ends_of(self.world)
+        rows = checked_rows(w.node.log.configurations)
+        unmoved = {}
+        if start and rows.first is start.rows.first:
+            same_ends = [(clause, end) for clause, end in ends.items() if end is start.ends[clause]]
+            unmoved = {c: start.stays_up_to(end, rows, w.mine.log) for c, end in same_ends}
+        for clause, end in ends.items():
+            if clause not in unmoved:
+                define_snapshot(w, end)
+        for clause, claim in OF_MEMBERS.clauses.items():
+            if clause in unmoved:
+                now.run.claim(claim, unmoved[clause])
+            else:
+                OF_MEMBERS.claim(w, only=[clause])
+
+
+class _Any(OneOf):
+    """The shape of a field that holds any object of one class."""
+
+    def has(self, value: object) -> bool:
+        return type(value) is type(self.any(""))

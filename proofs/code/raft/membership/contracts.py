@@ -1,0 +1,204 @@
+"""The obligations that the real `Members`, `Voters` and their encoding do as `summaries.py`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from itertools import combinations, product
+from typing import cast
+
+from ionian.impl.raft import Config, MemoryStorage, Raft, Snapshot, removal
+from ionian.impl.raft import members as real
+from ionian.impl.raft.members import MARK, Members
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
+from ionian.model_check.symbolic.proving.obligations import result, run_test
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
+from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.ids import any_cluster
+from ionian.model_check.symbolic.spec.quorums import Support
+from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
+from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, Subset, same_flags
+from ionian.model_check.symbolic.values.iterables import Listed
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.per_node_containers import ids_in
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.membership import quorums as formulas
+from ionian.proofs.code.raft.membership import summaries
+from ionian.proofs.code.raft.membership.encoding import ROLE, Flags, Groups, is_marked
+from ionian.proofs.code.raft.scope import RESERVED
+
+_BOTH = "a joint configuration needs both majorities"
+_QUORUM = Claim("A quorum is a majority of the voters, and one of the old voters.", _BOTH)
+_REACHED = Claim("`reached_by_quorum` is the highest number that a quorum has reached.", _BOTH)
+_LONG = 5_000_000
+_STRINGS = (b"", b"x", b"1;", b"\n", b"\xff\xfe", b"x" + MARK + b"1;;;;")
+
+
+def _any_groups(nodes: int) -> tuple[tuple[int, ...], Groups]:
+    ids = any_cluster(ROLE, nodes, lowest=1)
+    groups = Groups(*[Subset.any(ids, name) for name in Groups._fields])
+    now.run.define(groups.voters.is_filled())
+    return ids, groups
+
+
+def _holds_just(ids: Sequence[int], found: tuple[int, ...], wanted: Flags) -> bool:
+    return same_flags(summaries.subset_of(ids, found).flags, wanted)
+
+
+def _show(thing: object) -> None:
+    """The text of a summary runs no code. So the real one must raise and change nothing."""
+    for show in (repr, str):
+        result(show, thing)
+
+
+def members(nodes: int) -> None:
+    """`Members` keeps its groups, and `nodes` has all their ids."""
+    ids, groups = _any_groups(nodes)
+    given = [ids_in(ids, group) for group in groups]
+    count = resolve(one_of("groups", 4, 3, 2, 1))
+    now.run.assume(not_(any_of(*[group.is_filled() for group in groups[count:]])))
+    made = frozen(result(Members, *given[:count], quietly=False))
+    _show(made)
+    held = fields_of(made)
+    are_kept = [_holds_just(ids, getattr(made, f), g.flags) for f, g in groups._asdict().items()]
+    is_kept = tuple(held) == Groups._fields and all_of(*are_kept)
+    now.run.claim("`Members` keeps its four groups.", is_kept)
+    is_settled = not_(any_of(groups.old_voters.is_filled(), groups.next_voters.is_filled()))
+    sentence = "Only the last configuration of a change is settled."
+    now.run.claim(sentence, result(getattr, made, "is_settled") == is_settled)
+    found = result(getattr, made, "nodes")
+    is_right = _holds_just(ids, found, groups.nodes)
+    now.run.claim("`Members.nodes` has the ids of all groups.", is_right)
+
+
+def quorums(nodes: int) -> None:
+    """`Voters` counts both majorities, and changes neither itself nor its arguments."""
+    ids, groups = _any_groups(nodes)
+    given = [ids_in(ids, group) for group in groups[:2]]
+    if not given[1] and flag("has one argument"):
+        del given[1]
+    voters = frozen(result(Voters, *given, quietly=False))
+    _show(voters)
+    has_them = _holds_just(ids, voters.nodes, groups.deciding)
+    now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
+    now.run.claim(_QUORUM, voters.majority == groups.voters.size() // 2 + 1)
+    if flag("asks for a quorum"):
+        _is_quorum(ids, groups, voters)
+    else:
+        _reached_by_quorum(ids, groups, voters)
+
+
+def _is_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
+    some: Collection[int] = SetOf(ids).any("supporters")
+    some = frozen(Listed.any(ids, "listed").as_list() if flag("is a list") else some)
+    flags = formulas.flags_of(ids, some)
+    is_quorum = result(voters.is_quorum, some, quietly=False)
+    if not formulas.is_exact(groups):
+        _claim_majorities(_QUORUM, ids, groups, flags, when=is_quorum)
+    is_veto = result(voters.is_veto, some)
+    now.run.claim(_QUORUM, type_of(is_quorum) is type_of(is_veto) is bool)
+    if formulas.is_exact(groups):
+        now.run.claim(_QUORUM, is_quorum == formulas.is_quorum(groups, flags))
+        is_right = is_veto == formulas.is_veto(groups, flags)
+        now.run.claim("A veto is a majority of the voters, or of the old voters.", is_right)
+
+
+def _reached_by_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
+    reached = frozen(DictOf(ids, NUMBER).any("reached"))
+    now.run.assume(all_of(*map(implies, groups.deciding, formulas.flags_of(ids, reached))))
+    values = formulas.values_of(ids, reached)
+    found = result(voters.reached_by_quorum, reached, quietly=False)
+    now.run.claim(_REACHED, type_of(found) is int)
+    if formulas.is_exact(groups):
+        now.run.claim(_REACHED, found == formulas.reached_by_quorum(groups, values))
+    else:
+        _claim_majorities(_REACHED, ids, groups, tuple(value >= found for value in values))
+
+
+def _claim_majorities(
+    claim: Claim, ids: tuple[int, ...], groups: Groups, nodes: Flags, when: bool = True
+) -> None:
+    """A count that does not show its group is taken for the voters', if it is the last one."""
+    tallies = now.path.tallies
+    guesses = [groups.old_voters] * (len(tallies) - 1) + [groups.voters]
+    tallies = [replace(t, among=t.among or g) for t, g in zip(tallies, guesses, strict=False)]
+    support = Support(cast("Cluster", ids), tallies, when)
+    for group in groups[:2]:
+        is_majority = support.is_quorum(nodes, group)
+        now.run.claim(claim, implies(all_of(when, group.is_filled()), is_majority))
+
+
+def batches(nodes: int) -> None:
+    """`has_members` finds a configuration at any place in a list of any length."""
+    summaries.any_encoding(nodes)
+    if now.is_symbolic:
+        del summaries.summaries().functions[id(real.has_members)]
+    commands = frozen(ListOf(BYTES).any("commands"))
+    items = items_of(commands)
+    now.run.assume(items.size > 0)
+    found = result(real.has_members, commands, quietly=False)
+    first = now.run.first(0, items.size - 1, lambda i: is_marked(items.read(i)))
+    is_right = type_of(found) is bool and found == (first is not None)
+    now.run.claim("`has_members` says whether a batch has a configuration.", is_right)
+
+
+def encoding(nodes: int) -> None:
+    """A test, because strings have no model: all configurations of three ids, and large ones."""
+    if now.is_symbolic:
+        now.path.search.dependencies.add(EVERYTHING)
+    run_test(_test_encoding)
+    run_test(_test_true_as_an_id, reaches=False)
+
+
+def _test_true_as_an_id() -> None:
+    """True is an integer, and equals the id 1. But as a string it is no number."""
+    for first, voters, learners in ((2, [True], []), (2, [2], [True]), (True, [2], [])):
+        try:
+            found = _after_a_change(first, voters, learners)
+        except Exception:  # a refusal, or a fault that the obligation of its call reports
+            continue
+        if result(real.members_in, result(found.encode)) != found:
+            now.run.show("members", found.__repr__)
+            now.run.claim("A node refuses an id that it cannot encode.", False)
+
+
+def _after_a_change(first: int, voters: Sequence[int], learners: Sequence[int]) -> Members:
+    """The members, after the only voter has elected itself and begun a change."""
+    config, storage = Config(int(first), (first,), dynamic_members=True), MemoryStorage()
+    node = Raft(config, storage, lambda _: 0)
+    for _ in range(3 * config.election_ticks):
+        node.tick()
+        work = node.ready()
+        if work.hard_state:
+            storage.set_hard_state(work.hard_state)
+        if work.entries:
+            storage.append(work.entries)
+        node.advance()
+    node.change_members(voters, learners)
+    return node.members
+
+
+def _test_encoding() -> None:
+    is_apart = all(each.startswith(RESERVED) for each in (MARK, *removal.CONTEXTS))
+    now.run.claim("The mark sorts after all commands.", is_apart)
+    for data in (*_STRINGS, *removal.CONTEXTS):
+        now.run.claim("Other bytes hold no members.", result(_read, data) == (None, data, False))
+    subsets = [each for size in range(4) for each in combinations((20, 1, LIMIT - 1), size)]
+    large = [[tuple(range(size, 0, -1))] * 4 for size in (*range(4, 40), 5000)]
+    for number, groups in enumerate([*product(subsets[1:], subsets, subsets, subsets), *large]):
+        given, rest = Members(*groups), _STRINGS[number % len(_STRINGS)]
+        rest = rest if number else bytes(_LONG)
+        data = result(given.encode) + rest
+        if data <= MARK or result(_read, data) != (given, rest, True):
+            now.run.show("members", given.__repr__)
+            now.run.claim("Encoded members are read as they were written.", False)
+
+
+def _read(data: bytes) -> tuple[Members | None, bytes, bool]:
+    parts, snapshot = (real.members_in(data), real.without_members(data)), Snapshot(1, 1, data)
+    now.run.claim("A snapshot reads its own data.", (snapshot.members, snapshot.state) == parts)
+    return *parts, bool(real._ENCODED.match(data))

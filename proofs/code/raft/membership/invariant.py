@@ -1,0 +1,158 @@
+"""What else holds between two calls if the members may change.
+
+The first clauses say that `Configurations.at` gives the configuration of the spec's log.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from itertools import combinations
+from typing import Any
+
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.proving.obligations import Invariant, Statement
+from ionian.model_check.symbolic.values.choices import (
+    Case,
+    identical,
+    is_none,
+    resolve,
+    same,
+    type_of,
+)
+from ionian.model_check.symbolic.values.lists import holds_item
+from ionian.model_check.symbolic.values.per_node_containers import Crowd
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.tables import each_entry
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.proofs.code.raft.invariant import Facts
+from ionian.proofs.code.raft.membership.encoding import is_marked
+from ionian.proofs.code.raft.membership.quorums import flags_of
+from ionian.proofs.code.raft.membership.rows import Rows, rows_in
+from ionian.proofs.code.raft.membership.state import command_at, spec_of
+from ionian.proofs.code.raft.world import World
+
+OF_MEMBERS = Invariant[World]()
+clause = OF_MEMBERS.clause
+
+
+def _rows_of(w: World) -> Rows:
+    return rows_in(w.node.log.configurations)
+
+
+def _is_in_force(w: World, row: int, index: int) -> bool:
+    """Whether a row has the last change up to an index. Row 0 has the first members."""
+    spec = spec_of(w)
+    has_them = spec.encoding.agree(_rows_of(w).read(row), spec.members_at(index))
+    return all_of(row <= index, has_them, is_marked(spec.last_change(index)) == (row > 0))
+
+
+def _was_seen(w: World, index: int) -> bool:
+    """Whether no snapshot stands for an entry. One that waits hides only those not yet applied."""
+    is_applied = all_of(w.stored_snapshot_index < index, index <= w.applied)
+    return any_of(is_applied, w.node.handed_index < index)
+
+
+# --- The configurations are those of the log
+
+
+@clause()
+def configurations_span_the_log(w: World) -> bool:
+    """The configurations reach back to the stored snapshot, and none is beyond the log."""
+    rows = _rows_of(w)
+    begins = all_of(rows.first >= 0, rows.first <= w.stored_snapshot_index)
+    return all_of(begins, rows.last <= w.mine.log.last)
+
+
+@clause()
+def stored_configuration_is_known(w: World) -> bool:
+    """The node knows the configuration at its stored snapshot."""
+    index = w.stored_snapshot_index
+    return _is_in_force(w, _rows_of(w).in_force(index), index)
+
+
+@clause()
+def handed_configuration_is_known(w: World) -> bool:
+    """The node knows the configuration at `handed_index`."""
+    index = w.node.handed_index
+    return _is_in_force(w, _rows_of(w).in_force(index), index)
+
+
+def ends_of(w: World) -> dict[Callable[[World], Statement], int]:
+    """For these two clauses: the index up to which they read the rows and the log."""
+    return {
+        stored_configuration_is_known: w.stored_snapshot_index,
+        handed_configuration_is_known: w.node.handed_index,
+    }
+
+
+@clause()
+def configurations_are_the_logs(w: World) -> bool | Fact:
+    """After a snapshot, the node knows each configuration in its log, and no other."""
+    rows, log, alike = _rows_of(w), w.mine.log, spec_of(w).encoding.begin_alike
+
+    def is_known(index: int) -> bool:
+        return implies(_was_seen(w, index), alike(rows.at(index), command_at(log, index)))
+
+    return now.run.for_all(1, log.last, is_known)
+
+
+@clause()
+def applied_entries_stay(w: World) -> bool:
+    """A received snapshot replaces no applied entry by another one."""
+    return w.applied <= w.mine.unchanged
+
+
+def uses_the_latest(w: World) -> bool:
+    """Whether the node uses the latest configuration in its log.
+
+    This follows from the clauses, as the obligation `latest_members` shows. So no call claims it.
+    """
+    return _is_in_force(w, _rows_of(w).last, w.mine.log.last)
+
+
+# --- Leaders
+
+
+@clause()
+def followers_are_listed_twice(w: World) -> Facts:
+    """`followers` and `progress` hold the same objects, at most one for each peer."""
+    followers: Any = resolve(w.node.followers)
+    yield type_of(w.node.progress) is dict and type_of(followers) is list
+    if isinstance(followers, Crowd):
+        rows = followers.rows
+        yield not rows.extra
+        yield all_of(*[any_of(not_(c), own) for c, own in rows.by_node(_is_for).cases()])
+        yield _are_the_followers(w, rows.cases())
+    else:
+        yield all_of(*[p.id != q.id for p, q in combinations(followers, 2)])
+        yield _are_the_followers(w, [(True, p) for p in followers])
+
+
+def _is_for(node: int, progress: Any) -> object:
+    return progress.id == node
+
+
+def _are_the_followers(w: World, followers: list[Case[Any]]) -> bool:
+    def is_listed(n: int, found: object) -> bool:
+        return any_of(*[all_of(c, p.id == n, identical(found, p)) for c, p in followers])
+
+    progress = w.node.progress
+    are_peers = [implies(c, holds_item(w.peers, p.id)) for c, p in followers]
+    are_keys = [implies(c, *flags_of([p.id], progress)) for c, p in followers]
+    return all_of(*are_peers, *are_keys, each_entry(progress, is_listed))
+
+
+@clause()
+def leader_follows_its_members(w: World) -> Facts:
+    """A leader has a Progress for each other member. Any other node has none, and no change."""
+    node, leads = w.node, w.has_role(Role.LEADER)
+    groups = spec_of(w).encoding.groups(node.log.configurations.latest)
+    tracked = flags_of(w.peers, node.progress)
+    yield any_of(
+        leads, all_of(not_(any_of(node.changing, *tracked)), is_none(node.transfer_target))
+    )
+    for place, (peer, is_tracked) in enumerate(zip(w.peers, tracked, strict=True), 1):
+        yield implies(all_of(leads, groups.nodes[place]), is_tracked)
+        yield implies(is_tracked, any_of(groups.nodes[place], node.log.configurations.index > 0))
+        yield any_of(is_tracked, w.spec.read("match_index", (w.me, peer)) == 0)
+        yield implies(same(node.transfer_target, peer), groups.voters.flags[place])

@@ -1,0 +1,115 @@
+"""The loops that only a change of members reaches, and what holds between their rounds.
+
+Which loop is which is a guess from its local names. A wrong guess fails a claim.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.shapes.objects import renew
+from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.lists import Items, content_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import INDEX, all_of, least, number
+from ionian.proofs.code.raft import invariant
+from ionian.proofs.code.raft.loop_invariants import Answering, Sending
+from ionian.proofs.code.raft.membership.rows import (
+    AnyConfigurations,
+    Rows,
+    checked_rows,
+    rows_in,
+    set_rows,
+)
+from ionian.proofs.code.raft.membership.state import command_at, spec_of
+from ionian.proofs.code.raft.world import World
+
+_OF_READS = (invariant.open_round_was_not_sent, invariant.waiting_reads_need_later_rounds)
+
+
+@dataclass
+class Starting(Frame):
+    """A node that starts may only look for configurations."""
+
+    w: World
+
+    def for_loop(self, names: Mapping[str, object], items: Items[Any]) -> Frame:
+        """`Configurations` goes through the storage in batches."""
+        table = names.get("self")
+        if type(table) is AnyConfigurations and type_of(items.read(INDEX)) is int:
+            return _Loading(self.w, table, items)
+        return self
+
+
+class _Loading(Frame):
+    """The rounds so far have added a row for each configuration in their batches, and no other."""
+
+    def __init__(self, w: World, table: AnyConfigurations, starts: Items[int]) -> None:
+        self._w, self._table, self._starts = w, table, starts
+        self._before = rows_in(table)
+        self._rounds, self._done = starts.size, 0
+
+    def _rows(self) -> Rows:
+        log, start = self._w.stored, self._starts.read
+        last = least(start(self._done) - 1, log.last)
+        return self._before.with_commands(start(0), last, partial(command_at, log))
+
+    def check(self) -> None:
+        found, wanted = checked_rows(self._table), self._rows()
+        alike = spec_of(self._w).encoding.begin_alike
+        sentence = "A node that starts finds each configuration in its storage."
+        now.run.claim(sentence, self._before.last < self._starts.read(0))
+        now.run.claim(sentence, all_of(found.first == wanted.first, found.last == wanted.last))
+        are_alike = now.run.for_all(0, found.last, lambda i: alike(found.at(i), wanted.at(i)))
+        now.run.claim(sentence, are_alike)
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        self._done = number("rounds so far", 0, self._rounds)
+        set_rows(self._table, self._rows())
+        return lambda thing, _: thing is self._table
+
+    def begin_round(self, position: int) -> None:
+        now.run.define(self._done == position)
+        self._done += 1
+
+    def end_loop(self) -> None:
+        now.run.define(self._done == self._rounds)
+
+
+class Changing(Answering):
+    """The frame of any call but `ready`."""
+
+    def for_loop(self, names: Mapping[str, object], items: Items[Any]) -> Frame:
+        """A loop may also go through reads that it has taken away."""
+        has_no_reads = content_of(self.w.node.reads) == []
+        return (
+            _ReadingAgain(self.judge) if has_no_reads and type(items.read(INDEX)) is tuple else self
+        )
+
+
+class ChangingAndSending(Changing, Sending):
+    """The frame of `ready`."""
+
+
+class _ReadingAgain(Answering):
+    """Each round gives a waiting read a round of heartbeats that was not sent yet."""
+
+    def check(self) -> None:
+        super().check()
+        invariant.INVARIANT.claim(self.w, only=_OF_READS)
+        now.run.claim("A leader with a new entry will replicate it.", self.w.node.to_replicate)
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        node, may_change = self.w.node, super().forget(is_while)
+        scene, names = self.judge.scene, ("reads", "read_round", "read_round_open")
+        free = scene.objects.forget(scene.shaped()[""], "later ", names)
+        free.add(renew(node, "to_replicate", True))
+        invariant.INVARIANT.assume(self.w, only=_OF_READS)
+        return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
+
+    def begin_round(self, position: int) -> None:
+        now.path.frame = Answering(self.judge)  # for a loop over the followers within the round

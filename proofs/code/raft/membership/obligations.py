@@ -1,0 +1,224 @@
+"""The calls that differ if the members may change. All others are those of fixed members."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import replace
+from functools import partial
+from types import MethodType
+from typing import Any, cast
+
+from ionian.impl.raft import ProposalRefused, UsageError
+from ionian.model_check.symbolic.code.restarts import Restart
+from ionian.model_check.symbolic.proving.obligations import (
+    ANY_SIZE,
+    SIZES,
+    Obligation,
+    Refused,
+    Subject,
+)
+from ionian.model_check.symbolic.proving.scope import Body
+from ionian.model_check.symbolic.values.choices import one_of, resolve
+from ionian.model_check.symbolic.values.clusters import Cluster, same_flags
+from ionian.model_check.symbolic.values.iterables import Listed
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import (
+    all_of,
+    any_of,
+    flag,
+    implies,
+    not_,
+    number,
+)
+from ionian.proofs.code.raft import obligations, writes
+from ionian.proofs.code.raft.membership import contracts
+from ionian.proofs.code.raft.membership.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.membership.encoding import Goal, is_valid
+from ionian.proofs.code.raft.membership.invariant import uses_the_latest
+from ionian.proofs.code.raft.membership.loop_invariants import (
+    Changing,
+    ChangingAndSending,
+    Starting,
+)
+from ionian.proofs.code.raft.membership.quorums import flags_of
+from ionian.proofs.code.raft.membership.refinement import JudgeOfMembers
+from ionian.proofs.code.raft.membership.row_contracts import configurations
+from ionian.proofs.code.raft.membership.state import spec_of
+from ionian.proofs.code.raft.refinement import describe
+from ionian.proofs.code.raft.scope import SCOPE
+from ionian.proofs.code.raft.world import World
+
+Call = Callable[[World, JudgeOfMembers], None]
+
+
+def change_members(w: World, judge: JudgeOfMembers) -> None:
+    """The caller names any integers as voters and learners, in any kind of collection."""
+    ids, before = judge.scene.voters, w.mine.log.last
+    # As in all other calls, the node knows only valid ids. The claim below keeps it so.
+    members = judge.scene.encoding.groups(w.node.log.configurations.latest).nodes
+    known = map(any_of, members, flags_of(ids, w.node.progress))
+    now.run.assume(all_of(*map(implies, known, map(is_valid, ids))))
+    voters, learners = Listed.any(ids, "voters"), Listed.any(ids, "learners")
+    judge.goal = Goal(voters.nodes.flags, learners.nodes.flags)
+    now.run.show("named", lambda: f"voters {voters.as_list()}, learners {learners.as_list()}")
+    given = [voters.as_any_iterable()]
+    if flag("omits the learners"):
+        now.run.assume(not_(learners.nodes.is_filled()))
+    else:
+        given.append(learners.as_any_iterable())
+    refusals = ProposalRefused, UsageError
+    index = resolve(judge.call(w.node.change_members, *given, may_raise=refusals))
+    if isinstance(index, Refused):
+        return
+    are_valid = map(implies, map(any_of, *judge.goal), map(is_valid, ids))
+    now.run.claim("`change_members` refuses an invalid id.", all_of(*are_valid))
+    now.run.claim("Fixed members never change.", w.node.config.dynamic_members)
+    is_right = all_of(index == before + 1, w.node.log.last_index == index)
+    now.run.claim("`change_members` returns the index of its entry.", is_right)
+
+
+def ready(w: World, judge: JudgeOfMembers) -> None:
+    """A leader may also append the next entry of a change, or complete it."""
+    node = w.node
+    now.run.assume(w.is_idle)
+    judge.goal = judge.scene.encoding.groups(node.log.configurations.latest).goal
+    last_index, to_replicate = node.log.last_index, node.to_replicate
+
+    def has_changed() -> bool:
+        return any_of(node.log.last_index != last_index, node.to_replicate != to_replicate)
+
+    def finish() -> None:
+        boxes = node.outbox, node.outbox_after_write, node.read_states
+        are_kept = [*map(id, boxes)] == [*map(id, (judge.early, judge.late, judge.answers))]
+        now.run.claim("Only a Ready empties an outbox.", all_of(are_kept, w.is_idle))
+        judge.finish()
+
+    if now.is_symbolic and to_replicate:
+        cast("Cluster", judge.scene.voters).has_a_spare = True  # for the successor of a leader
+        now.path.after_if = Restart(cast("MethodType", node.ready), has_changed, finish)
+    writes.ready(w, judge, ChangingAndSending)
+
+
+def out_of_turn(w: World, judge: JudgeOfMembers) -> None:
+    """The caller asks a question, or makes a call that the node must refuse."""
+    node = w.node
+    which = resolve(one_of("call", "has_ready", "ready or advance", "snapshot_data", "others"))
+    if which == "has_ready":
+        judge.call(node.has_ready)
+    elif which == "ready or advance":
+        method: Callable[[], object] = node.advance if w.is_idle else node.ready
+        found = judge.call(method, may_raise=(UsageError,))
+        now.run.claim("The node refuses a call that is out of turn.", isinstance(found, Refused))
+    elif which == "snapshot_data":
+        index = number("asked index", 1)
+        now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
+        judge.call(node.snapshot_data, index, judge.state_after(index))
+    else:
+        _questions(w, judge)
+
+
+def _questions(w: World, judge: JudgeOfMembers) -> None:
+    for show in (repr, str):
+        judge.call(show, w.node)
+    names = "members", "voters", "quorum", "is_member"
+    told: list[Any] = [judge.call(getattr, w.node, name) for name in names]
+    members, voters, quorum, is_member = told
+    encoding = judge.scene.encoding
+    is_right = encoding.agree(members, spec_of(w).members_at(w.mine.log.last))
+    now.run.claim("`members` is the latest configuration in the log.", is_right)
+    groups = encoding.groups(members)
+    has_them = same_flags(flags_of(encoding.ids, voters.nodes), groups.deciding)
+    is_right = all_of(has_them, quorum == groups.voters.size() // 2 + 1)
+    now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
+    now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))
+    stays = all_of(groups.nodes[0], not_(_lacks_its_removal(w)))
+    sentence = "A node in `members` leaves just if its log is behind a notice of its removal."
+    now.run.claim(sentence, is_member == stays)
+
+
+def _lacks_its_removal(w: World) -> bool:
+    log, index, term = w.node.log, w.node.removed_index, w.node.removed_term
+    is_shorter = all_of(log.last_term == term, log.last_index < index)
+    return all_of(index > 0, any_of(log.last_term < term, is_shorter))
+
+
+def start(nodes: int) -> None:
+    """A node finds its configurations in any storage."""
+    scene = SceneWithMembers(nodes, leads=False)
+    if now.is_symbolic:
+        now.path.frame = Starting(scene.world)
+    writes.start(scene)
+
+
+def latest_members(nodes: int) -> None:
+    """What each call may assume beside the clauses."""
+    w = SceneWithMembers(nodes, leads=bool(flag("leads"))).assume_clauses()
+    now.run.claim("The node uses the latest configuration in its log.", uses_the_latest(w))
+
+
+def one_call(make: Call, leads: bool, nodes: int) -> None:
+    """One path of a call."""
+    scene = SceneWithMembers(nodes, leads, lowest=None if make is change_members else 1)
+    w = scene.assume_invariant()
+    now.run.show("state", lambda: describe(w))
+    judge = JudgeOfMembers(scene)
+    if now.is_symbolic:
+        now.path.frame = Changing(judge)
+    try:
+        make(w, judge)
+    except Undecided:
+        now.run.settle()  # code that has outgrown a summary may have broken a claim before
+        raise
+    judge.finish()
+
+
+_AT_A_NODE: dict[str, Call] = {f.__name__: f for f in (change_members, ready, out_of_turn)}
+_CONTRACTS = contracts.encoding, contracts.batches, contracts.members, contracts.quorums
+_WITHOUT_A_CALL: dict[str, Body] = {
+    f.__name__: f for f in (*_CONTRACTS, configurations, latest_members, start)
+}
+DEFAULT_IDS = 3
+"""For `--members` without `--nodes`."""
+_ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
+"""A Config may list fewer voters than a path watches. Only given ids show that a no is right."""
+_OF_CHANGES = [f"{SCOPE.package}.{name}" for name in ("membership", "members", "removal")]
+SUFFIX = ", with changes"
+"""For a given number of ids, it tells an obligation from that for fixed members."""
+
+
+def _bodies(kind: str) -> dict[str, Body]:
+    if kind in _WITHOUT_A_CALL:
+        return {kind + SUFFIX: _WITHOUT_A_CALL[kind]}
+    calls = {kind: _AT_A_NODE[kind]} if kind in _AT_A_NODE else obligations.calls_of(kind)
+    found: dict[str, Body] = {
+        f"{name}, {role}{SUFFIX}": partial(one_call, make, leads)
+        for name, make in calls.items()
+        for role, leads in (("not leading", False), ("leading", True))
+    }
+    return found or obligations.bodies(kind)
+
+
+def subject(nodes: int) -> Subject:
+    """The proof of `impl/raft` with changes of members among so many ids."""
+    ids = nodes or DEFAULT_IDS
+    return replace(obligations.subject_for(ids, SCOPE, _bodies), has_changes=True)
+
+
+def whole() -> Subject:
+    """The proof for any number of ids. Given numbers serve for counterexamples and a fallback."""
+
+    def bodies(kind: str) -> dict[str, Body]:
+        return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
+
+    found = obligations.subject_for(ANY_SIZE, SCOPE, bodies)
+    # Fixed members give the shorter report. Changes among fewer ids are a case of three.
+    smaller = [*map(obligations.subject, SIZES), *[subject(n) for n in SIZES if n >= DEFAULT_IDS]]
+    known = {(each.name, each.nodes): each for proof in smaller for each in proof.obligations}
+
+    def with_instances(general: Obligation) -> Obligation:
+        instances = [x for x in known.values() if x.name.removesuffix(SUFFIX) == general.name]
+        return replace(general, instances=instances, also_for=_ALSO_FOR.get(general.name, ()))
+
+    found = replace(found, has_changes=True, may_fall_back=_OF_CHANGES)
+    return replace(found, obligations=[*map(with_instances, found.obligations)])

@@ -1,0 +1,144 @@
+"""Takes the spec's steps for a change of members."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ionian.impl.raft import Ready, Role, messages, removal
+from ionian.impl.raft.messages import Message
+from ionian.model_check.symbolic.proving.obligations import Refused
+from ionian.model_check.symbolic.values.choices import one_of, resolve, same
+from ionian.model_check.symbolic.values.clusters import same_flags
+from ionian.model_check.symbolic.values.lists import holds_item, length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.incoming_messages import Arrival, reserved_contexts
+from ionian.proofs.code.raft.membership.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
+from ionian.proofs.code.raft.membership.quorums import flags_of
+from ionian.proofs.code.raft.membership.state import command_at, define_snapshot, spec_of
+from ionian.proofs.code.raft.refinement import Judge
+from ionian.proofs.code.raft.world import term_at
+
+T = TypeVar("T")
+_MOST_CHANGES = 3
+"""In one call. The spec refuses the second change of voters anyway."""
+
+
+class JudgeOfMembers(Judge):
+    """Judges a call at a node whose members may change."""
+
+    scene: SceneWithMembers
+    goal: Goal | None = None
+    """If this call may append a configuration: the voters and learners that it must lead to."""
+    _snapshot: bytes | None = None
+
+    def __init__(self, scene: SceneWithMembers) -> None:
+        super().__init__(scene)
+        self._notice = self.w.node.removed_index, self.w.node.removed_term
+
+    def before(self, arrival: Arrival) -> None:
+        """The reply to a read may also be one about a removal."""
+        m = arrival.message
+        if type(m) is messages.ReadReply:
+            context = resolve(one_of("reserved context", m.context, *reserved_contexts()))
+            object.__setattr__(m, "context", context)
+        super().before(arrival)
+
+    def approach(self) -> None:
+        """A leader also forgets the nodes that are no followers."""
+        super().approach()
+        w = self.w
+        if w.has_role(Role.LEADER):
+            for peer, stays in zip(w.peers, flags_of(w.peers, w.node.progress), strict=True):
+                w.spec.take("forget_follower", w.me, peer, when=not_(stays))
+
+    def _append(self) -> None:
+        w, encoding = self.w, self.scene.encoding
+        for _ in range(_MOST_CHANGES):
+            index = w.mine.log.last + 1
+            if self.goal is None or w.tail.last < index:
+                break
+            command = command_at(w.tail, index)
+            is_plain = all_of(is_marked(command), rest_of(command) == b"")
+            now.run.claim("The entry of a change holds a configuration, and no command.", is_plain)
+            groups = encoding.groups(command)
+            voters = spec_of(w).set_of(groups.voters)
+            w.spec.take("change_members", w.me, command, voters, groups.old_voters.is_filled())
+            sentence = "Each entry of a change leads to the members that the caller has named."
+            now.run.claim(sentence, all_of(*map(same_flags, groups.goal, self.goal)))
+        super()._append()
+
+    def _message(self, m: Message, waits: bool) -> None:
+        if type(m) is not messages.ReadReply:
+            super()._message(m, waits)
+            return
+        now.run.claim("A message names its sender.", m.sender == self.w.me)
+        if m.context == removal.ANSWER:
+            self._removal(m)
+        else:
+            reads.answer(self.w, m.receiver, m.context, m.read_index)
+
+    def _removal(self, m: messages.ReadReply) -> None:
+        """The receiver may stop for good."""
+        mine, encoding, index = self.w.mine, self.scene.encoding, m.read_index
+        sentence = "A node is told of its removal only by a committed entry that leaves it out."
+        now.run.claim(sentence, all_of(index > 0, index <= mine.commit_index))
+        now.run.claim(sentence, m.term == term_at(mine.log, index))
+        nodes = encoding.groups(spec_of(self.w).members_at(index)).nodes
+        is_member = any_of(*map(all_of, nodes, flags_of(encoding.ids, (m.receiver,))))
+        now.run.claim(sentence, not_(is_member))
+
+    def finish(self) -> None:
+        """What the sender has shown of a notice holds only for exactly its index and its term."""
+        super().finish()
+        allowed = [self._notice, (0, 0)]
+        m = self.arrival.message if self.arrival and self.arrival.is_from_a_peer else None
+        if type(m) is messages.ReadReply and m.context == removal.ANSWER:
+            allowed.append((m.read_index, m.term))
+        noted = self.w.node.removed_index, self.w.node.removed_term
+        sentence = "A node takes itself for removed only at the entry that a notice has named."
+        now.run.claim(sentence, holds_item(allowed, noted))
+
+    # --- What the state machine gets
+
+    def for_the_machine(self, data: bytes) -> bytes:
+        """It gets no configuration."""
+        return rest_of(data)
+
+    def state_after(self, index: int) -> bytes:
+        """The next call must make the data of the snapshot from it."""
+        define_snapshot(self.w, index)
+        self._snapshot = self.w.state_after(index)
+        return rest_of(self._snapshot)
+
+    def call(
+        self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
+    ) -> T | Refused:
+        """Two strings with the same members and the same rest are equal."""
+        found: Any = super().call(method, *given, may_raise=may_raise)
+        wanted, self._snapshot = self._snapshot, None
+        if wanted is not None:
+            begins = self.scene.encoding.begin_alike(found, wanted)
+            is_right = all_of(begins, rest_of(found) == rest_of(wanted))
+            now.run.claim(
+                "A snapshot has the members and the state after its last entry.", is_right
+            )
+            now.run.assume(implies(is_right, same(found, wanted)))
+        return found  # type: ignore[no-any-return]  # what the base class has returned
+
+    def judge_members(self, work: Ready) -> None:
+        """If the committed entries hold configurations, the Ready names the last."""
+        w, sentence = self.w, "A Ready has the members after its entries, if these change them."
+        run, members = resolve(work.committed), resolve(work.members)
+        if run is None:
+            now.run.claim(sentence, members is None)
+            return
+        first, last, log = run.first_index, run.first_index + length(run.terms) - 1, w.mine.log
+        if members is None:
+            has_none = now.run.for_all(first, last, lambda i: not_(is_marked(command_at(log, i))))
+            now.run.claim(sentence, has_none)
+        else:
+            now.run.claim(sentence, self.scene.encoding.agree(members, spec_of(w).members_at(last)))

@@ -1,0 +1,254 @@
+"""The obligation that the real `Configurations`, with lists of any length, does as `rows.py`."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from ionian.impl.raft import Entries, Members, StorageError
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.paths.pairs import for_all_pairs
+from ionian.model_check.symbolic.proving.obligations import Refused, call, result
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, ListOf, Objects, Shaped, Table, build
+from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.kinds import Scalar
+from ionian.model_check.symbolic.shapes.objects import renew
+from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
+from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
+from ionian.proofs.code.raft.arbitrary import any_log, columns
+from ionian.proofs.code.raft.fields import SNAPSHOT
+from ionian.proofs.code.raft.invariant import Facts
+from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
+from ionian.proofs.code.raft.membership.rows import (
+    Rows,
+    commands_of,
+    describe,
+    is_summarized,
+    plain_fields,
+    rows_in,
+)
+from ionian.proofs.code.raft.membership.summaries import (
+    AnyMembers,
+    AnyVoters,
+    any_encoding,
+    count_alike,
+    decoded,
+)
+
+_POSITIONS = "positions"
+_FIELDS: Table = {
+    "_indexes": ListOf(NUMBER),
+    "_members": ListOf(Scalar(Members)),
+    "index": NUMBER,
+    "latest": Scalar(Members),
+    "voters": Scalar(Voters),
+}
+_ANSWERS = "`Configurations` answers by the last configuration up to an index."
+_KEEPS = "`Configurations` keeps just the configurations that were added and not deleted."
+
+
+class _Table:
+    """A real object. The Frame of a loop and the calls share it."""
+
+    def __init__(self, encoding: Encoding) -> None:
+        self.encoding = encoding
+        self.objects = Objects(encoding.ids)
+        self.real = self._new = result(Configurations, decoded(encoding.first).voters)
+
+    @property
+    def shaped(self) -> Shaped:
+        return Shaped(self.real, _FIELDS, self._new)
+
+    def become_any(self, rows: Rows) -> None:
+        """Any object with these rows. A further field, such as a counter, has any value."""
+        given = _any_fields("lists") if now.is_symbolic else plain_fields(rows)
+        self.real = self.objects.any(frozen(self._new), _FIELDS, "", **given)
+        if now.is_symbolic:
+            self.assume(rows)
+
+    def has(self, rows: Rows) -> Facts:
+        """That the lists hold just these rows, and that the other fields repeat the last."""
+        real, agree = self.real, self.encoding.agree
+        indexes, members = items_of(real._indexes), items_of(real._members)
+        size, index = indexes.size, indexes.read
+
+        def is_a_row(position: int, _: int) -> bool:
+            found = rows.at(index(position))
+            return all_of(is_marked(found), agree(members.read(position), found))
+
+        def rises(low: int, high: int) -> bool:
+            return implies(low < high, index(low) < index(high))
+
+        def skips_none(position: int, i: int) -> bool:
+            is_between = all_of(index(position) < i, i < index(position + 1))
+            return implies(is_between, not_(is_marked(rows.read(i))))
+
+        yield all_of(size > 0, members.size == size)
+        yield all_of(index(0) == rows.first, index(size - 1) == rows.last, real.index == rows.last)
+        yield agree(real.latest, members.read(size - 1))
+        yield count_alike(real.voters, real.latest)
+        yield for_all_pairs(_POSITIONS, size, 0, is_a_row)
+        yield for_all_pairs(_POSITIONS, size, size - 1, rises)
+        yield for_all_pairs(_POSITIONS, size - 1, rows.last, skips_none)
+
+    def assume(self, rows: Rows) -> None:
+        for fact in self.has(rows):
+            now.run.define(fact)
+
+    def claim(self, rows: Rows) -> None:
+        self.objects.check(self.shaped)
+        if now.is_symbolic:
+            for fact in self.has(rows):
+                now.run.claim(_KEEPS, fact)
+        else:
+            found, alike = rows_in(self.real), self.encoding.begin_alike
+            now.run.claim(_KEEPS, (found.first, found.last) == (rows.first, rows.last))
+            are_alike = now.run.for_all(0, rows.last, lambda i: alike(found.at(i), rows.at(i)))
+            now.run.claim(_KEEPS, are_alike)
+
+
+def _any_fields(name: str) -> dict[str, object]:
+    size = number(f"len({name})", 1)
+    indexes = now.run.function(f"{name}.index", int, _POSITIONS)
+    strings = now.run.function(f"{name}.members", bytes, _POSITIONS)
+
+    def index_at(position: int) -> int:
+        now.path.note("", indexes(position))  # what is known of the rows counts there
+        return indexes(position)
+
+    return {
+        "_indexes": list_of(Items(size, index_at)),
+        "_members": list_of(Items(size, lambda position: AnyMembers.of(strings(position)))),
+        "index": index_at(size - 1),
+        "latest": AnyMembers.of(strings(size - 1)),
+        "voters": AnyVoters.of(strings(size - 1)),
+    }
+
+
+class _Storing(Frame):
+    """The rounds so far have added a row for each configuration in their entries, and no other."""
+
+    def __init__(self, table: _Table, before: Rows, entries: Entries) -> None:
+        self._table, self._before = table, before
+        self._first, _, self._command = commands_of(entries)
+        self._rounds: int | None = None
+        self._done = 0
+
+    def _rows(self) -> Rows:
+        return self._before.with_commands(self._first, self._first + self._done - 1, self._command)
+
+    def for_loop(self, names: Mapping[str, object], items: Items[Any]) -> Frame:
+        self._rounds, now.path.frame = items.size, None
+        return self
+
+    def check(self) -> None:
+        if self._rounds is None:
+            raise Undecided("only a `for` over the entries has a model here")
+        self._table.claim(self._rows())
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        self._done = number("rounds so far", 0, self._rounds)
+        fields = _any_fields("stored").items()
+        free = {renew(self._table.real, name, value) for name, value in fields}
+        free |= self._table.objects.forget(self._table.shaped, "")
+        now.path.universals.clear()  # those about the earlier lists would only cost time
+        self._table.assume(self._rows())
+        return lambda thing, name: (id(thing), name) in free
+
+    def begin_round(self, position: int) -> None:
+        now.run.define(self._done == position)
+        self._done += 1
+
+    def end_loop(self) -> None:
+        now.run.define(self._done == self._rounds)
+
+
+# --- The calls. Each returns the rows that the object must have afterwards.
+
+
+def _at(table: _Table, rows: Rows, index: int) -> Rows:
+    found = result(table.real.at, index, quietly=False)
+    wanted = rows.read(rows.in_force(index))
+    now.run.claim(_ANSWERS, type_of(found) is Members and table.encoding.agree(found, wanted))
+    return rows
+
+
+def _changed_by(table: _Table, rows: Rows, index: int) -> Rows:
+    if now.is_symbolic:
+        now.path.note(_POSITIONS, 1)  # the second row says whether there was a change
+    found, row = result(table.real.changed_by, index, quietly=False), rows.in_force(index)
+    now.run.claim(_ANSWERS, type_of(found) is bool and found == all_of(row > 0, row <= index))
+    return rows
+
+
+def _replaced_by(table: _Table, rows: Rows, index: int) -> Rows:
+    found = result(table.real.replaced_by, index, quietly=False)
+    is_first = rows.in_force(index) == rows.first
+    now.run.claim(_ANSWERS, type_of(found) is int and all_of(found >= 0, (found == 0) == is_first))
+    return rows
+
+
+def _add(table: _Table, rows: Rows, index: int) -> Rows:
+    members = BYTES.any("members")
+    now.run.assume(all_of(rows.last < index, is_marked(members)))
+    _do(table.real.add, index, decoded(members))
+    return rows.with_row(index, members)
+
+
+def _store(table: _Table, rows: Rows, index: int) -> Rows:
+    now.run.assume(rows.last < index)
+    last = number("entries.last", index - 1)
+    terms, commands = columns(any_log("entries", index - 1, last), index - 1, last)
+    entries = frozen(build(Entries, first_index=index, terms=terms, commands=commands))
+    if now.is_symbolic:
+        now.path.frame = _Storing(table, rows, entries)
+    _do(table.real.store, entries)
+    return rows.with_commands(*commands_of(entries))
+
+
+def _truncate(table: _Table, rows: Rows, index: int) -> Rows:
+    _do(table.real.truncate, index)
+    return rows.before(index)
+
+
+def _forget_compacted(table: _Table, rows: Rows, index: int) -> Rows:
+    snapshot, kept = SNAPSHOT.any("snapshot", last_index=index), rows.since(index)
+    found = call(table.real.forget_compacted, snapshot, may_raise=(StorageError,))
+    lacks_them = all_of(kept.first != rows.first, not_(is_marked(snapshot.data)))
+    is_right = lacks_them if isinstance(found, Refused) else found is None and not_(lacks_them)
+    now.run.claim("`Configurations` refuses just a snapshot that lacks its members.", is_right)
+    return rows if isinstance(found, Refused) else kept
+
+
+def _do(method: Callable[..., object], *arguments: object) -> None:
+    if result(method, *arguments, quietly=False) is not None:
+        raise Undecided(f"the model of `{method.__name__}` returns nothing", _ADVICE)
+
+
+_ADVICE = "change its summary in proofs/code/raft/membership/rows.py, and its contract"
+CALLS = {
+    each.__name__[1:]: each
+    for each in (_at, _changed_by, _replaced_by, _add, _store, _truncate, _forget_compacted)
+}
+
+
+def configurations(nodes: int) -> None:
+    """The constructor, and each method with a summary, from any sorted lists."""
+    encoding = any_encoding(nodes)
+    table, name = _Table(encoding), resolve(one_of("method", "", *CALLS))
+    if not name:
+        table.claim(Rows(lambda _: encoding.first, 0, 0))
+        return
+    if now.is_symbolic and not is_summarized(name):
+        raise Undecided(f"`Configurations.{name}` differs from its summary", _ADVICE)
+    rows = Rows.any("configurations")
+    table.become_any(rows)
+    now.run.show("state", lambda: describe(table.real))
+    wanted = CALLS[name](table, rows, NUMBER.any("given index"))
+    now.run.show("after", lambda: describe(table.real))
+    table.claim(wanted)

@@ -1,0 +1,289 @@
+"""What stands for `Configurations`: a log with gaps. `row_contracts.py` checks the real class.
+
+The real class has two sorted lists. Facts about them speak of each position together with each
+index, and would cost Z3 seconds for each claim. A log with gaps needs only the index.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable
+from dataclasses import dataclass, replace
+from itertools import pairwise
+from typing import Any, NoReturn, cast
+
+from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
+from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.paths.last_index import last_where
+from ionian.model_check.symbolic.shapes import build
+from ionian.model_check.symbolic.shapes.constants import alike
+from ionian.model_check.symbolic.values import direct, terms
+from ionian.model_check.symbolic.values.choices import resolve, type_of
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.membership.encoding import is_marked
+from ionian.proofs.code.raft.membership.summaries import (
+    AnyMembers,
+    AnyVoters,
+    call_as,
+    count_alike,
+    own_attribute,
+    string_in,
+)
+
+_ROW = terms.variable(terms.Int, "each row")
+_FIELD = "the rows"
+"""A field of `AnyConfigurations` that no code can name."""
+IN_ORDER = "The configurations are sorted by their indexes, and the node uses the last."
+
+
+@dataclass(frozen=True)
+class Rows:
+    """A *row* is an index from `first` to `last` whose string is marked. Both ends are rows."""
+
+    read: Callable[[int], bytes]
+    first: int
+    last: int
+
+    @classmethod
+    def any(cls, name: str) -> Rows:
+        """Any rows."""
+        read, first = now.run.function(name, bytes), number(f"{name}.first")
+        last = number(f"{name}.last", first)
+        now.run.define(all_of(is_marked(read(first)), is_marked(read(last))))
+        return cls(read, first, last)
+
+    def at(self, index: int) -> bytes:
+        """The string at any index."""
+        return ite(all_of(self.first <= index, index <= self.last), self.read(index), b"")
+
+    def in_force(self, index: int) -> int:
+        """The last row up to an index, or else the first of all."""
+        earlier = last_where(self.first, index, lambda i: is_marked(self.read(i)))
+        return ite(index >= self.last, self.last, earlier)
+
+    def before(self, index: int) -> Rows:
+        """Without the rows from an index on. The first one stays."""
+        return replace(self, last=self.in_force(index - 1))
+
+    def since(self, index: int) -> Rows:
+        """Without the rows that have a successor up to an index."""
+        return replace(self, first=self.in_force(index))
+
+    def with_row(self, index: int, members: bytes) -> Rows:
+        """With one more row, after the last."""
+        return Rows(self._then(index, lambda _: members), self.first, index)
+
+    def with_commands(self, first: int, last: int, command: Callable[[int], bytes]) -> Rows:
+        """With a row for each marked one of some commands, after the last row."""
+        found = last_where(first - 1, last, lambda i: is_marked(command(i)))
+        return Rows(self._then(first, command), self.first, ite(found < first, self.last, found))
+
+    def _then(self, first: int, read: Callable[[int], bytes]) -> Callable[[int], bytes]:
+        return lambda i: ite(i <= self.last, self.read(i), ite(i < first, b"", read(i)))
+
+
+def commands_of(entries: Entries) -> tuple[int, int, Callable[[int], bytes]]:
+    """The arguments of `Rows.with_commands`."""
+    first, commands = entries.first_index, items_of(entries.commands)
+    return first, first + commands.size - 1, lambda i: _or_empty(commands.read(i - first))
+
+
+def _or_empty(command: bytes | None) -> bytes:
+    return b"" if command is None else command
+
+
+def string_of(members: Members) -> bytes:
+    """A marked string with these members."""
+    return string_in(members) if isinstance(members, AnyMembers) else members.encode()
+
+
+# --- From rows to objects, and back
+
+
+def table_of(rows: Rows, new: Configurations) -> Configurations:
+    """A replay gets the real class, with any further field as in a new object."""
+    if now.is_symbolic:
+        return cast("Configurations", AnyConfigurations(rows))
+    return build(Configurations, **fields_of(new) | plain_fields(rows))
+
+
+def plain_fields(rows: Rows) -> dict[str, object]:
+    """The fields of the real class in a replay."""
+    indexes = [i for i in range(rows.first, rows.last + 1) if is_marked(rows.read(i))]
+    members = [cast("Members", members_in(rows.read(i))) for i in indexes]
+    latest = members[-1]
+    voters = Voters(latest.voters, latest.old_voters)
+    lists = {"_indexes": indexes, "_members": members}
+    return {**lists, "index": rows.last, "latest": latest, "voters": voters}
+
+
+def rows_in(table: Configurations | AnyConfigurations) -> Rows:
+    """The rows as they are now."""
+    if isinstance(table, AnyConfigurations):
+        term, first, last, _ = getattr(table, _FIELD)
+
+        def read(index: int) -> bytes:
+            now.path.note("", index)
+            return terms.make(Bytes, _at_row, term, index)
+
+        return Rows(read, first, last)
+    indexes, members, latest = table._indexes, table._members, table.latest
+    rises = len(indexes) == len(members) and all(a < b for a, b in pairwise(indexes))
+    now.run.claim(IN_ORDER, rises and (indexes[-1:], members[-1:]) == ([table.index], [latest]))
+    now.run.claim(IN_ORDER, alike(table.voters, Voters(latest.voters, latest.old_voters)))
+    strings = {index: each.encode() for index, each in zip(indexes, members, strict=True)}
+    return Rows(lambda index: strings.get(index, b""), indexes[0], indexes[-1])
+
+
+def _at_row(term: Any, index: Any) -> Any:
+    return direct.substituted(term, terms.lift(_ROW), index)
+
+
+def checked_rows(table: Configurations | AnyConfigurations) -> Rows:
+    """The same, with the claim that `voters` are those of the last row. The code may set them."""
+    rows = rows_in(table)
+    if now.is_symbolic:
+        now.run.claim(
+            IN_ORDER, count_alike(_of(Voters, table.voters), cast("Members", table.latest))
+        )
+    return rows
+
+
+def set_rows(table: AnyConfigurations, rows: Rows) -> None:
+    """Replace them, without a note for joins and loops."""
+    latest = AnyMembers.of(rows.read(rows.last))
+    setattr(table, _FIELD, (*_as_field(rows), latest))
+    vars(table)["voters"] = AnyVoters.of(latest)
+
+
+def _as_field(rows: Rows) -> tuple[bytes, int, int]:
+    """Only terms, so that a join can blend them."""
+    path = now.path
+    points, path.points = path.points, {}  # that variable is no point
+    try:
+        return rows.read(_ROW), rows.first, rows.last
+    finally:
+        path.points = points
+
+
+class AnyConfigurations(hooks.Trusted):
+    """Stands for `Configurations`. A method that `Methods` lacks runs as it is."""
+
+    def __init__(self, rows: Rows) -> None:
+        set_rows(self, rows)
+        now.path.writes.allow(self, {_FIELD, "voters"})
+
+    def _refuse(self, *_: object) -> NoReturn:
+        raise Undecided("an operator on Configurations has no model")
+
+    __bool__ = __eq__ = __hash__ = __repr__ = _refuse
+
+    def __getattr__(self, name: str) -> object:
+        if name in ("_indexes", "_members"):
+            return Opaque()
+        if name == "index":
+            return rows_in(self).last
+        if name == "latest":
+            return getattr(self, _FIELD)[-1]
+        if is_summarized(name):
+            return _Summary(self, name)
+        return own_attribute(Configurations, self, name)
+
+
+def new_configurations(first_voters: tuple[int, ...]) -> AnyConfigurations:
+    """Stands for the constructor."""
+    first = string_of(hooks.callee(Members)(first_voters))
+    return AnyConfigurations(Rows(lambda _: first, 0, 0))
+
+
+def is_summarized(name: str) -> bool:
+    """Whether a method has a summary with the types of its parameters."""
+    summary, real = vars(Methods).get(name), getattr(Configurations, name, None)
+    if name.startswith("_") or summary is None or not inspect.isfunction(real):
+        return False
+    now.path.search.dependencies.add(f".{name}")
+    return [*summary.__annotations__.values()] == [*real.__annotations__.values()]
+
+
+@dataclass
+class _Summary(hooks.Trusted):
+    """One of `Methods`, under the names that the real method gives its parameters."""
+
+    table: AnyConfigurations
+    name: str
+
+    def __call__(self, *given: object, **named: object) -> object:
+        real, summary = getattr(Configurations, self.name), getattr(Methods, self.name)
+        return call_as(real, summary, Methods(self.table), *given, **named)
+
+
+def _of(kind: type, value: Any) -> Any:
+    if type_of(value) is not kind:
+        raise Undecided(f"the model of Configurations needs a value of {kind.__name__} here")
+    return resolve(value)
+
+
+class Methods(hooks.Trusted):
+    """The methods of `Configurations` that use its lists."""
+
+    def __init__(self, table: AnyConfigurations) -> None:
+        self._table = table
+
+    def _set(self, rows: Rows) -> None:
+        for name in vars(self._table):
+            now.path.writes.field(self._table, name)
+        set_rows(self._table, rows)
+
+    def at(self, index: int) -> Members:
+        """Those of the row in force."""
+        rows = checked_rows(self._table)
+        return AnyMembers.of(rows.read(rows.in_force(_of(int, index))))
+
+    def changed_by(self, index: int) -> bool:
+        """Whether there is a row from 1 up to an index."""
+        found = checked_rows(self._table).in_force(_of(int, index))
+        return all_of(found > 0, found <= index)
+
+    def replaced_by(self, index: int) -> int:
+        """Any number that is 0 just if the first row is in force."""
+        rows = checked_rows(self._table)
+        return ite(rows.in_force(_of(int, index)) == rows.first, 0, number("replaced rows", 1))
+
+    def add(self, index: int, members: Members) -> None:
+        """The index must follow the last row."""
+        rows = checked_rows(self._table)
+        now.run.claim(IN_ORDER, rows.last < _of(int, index))
+        self._set(rows.with_row(index, string_of(_of(Members, members))))
+
+    def store(self, entries: Entries) -> None:
+        """The entries must follow the last row."""
+        rows, entries = checked_rows(self._table), _of(Entries, entries)
+        now.run.claim(IN_ORDER, rows.last < entries.first_index)
+        self._set(rows.with_commands(*commands_of(entries)))
+
+    def truncate(self, index: int) -> None:
+        """For any index."""
+        self._set(checked_rows(self._table).before(_of(int, index)))
+
+    def forget_compacted(self, snapshot: Snapshot) -> None:
+        """For any snapshot."""
+        rows, snapshot = checked_rows(self._table), _of(Snapshot, snapshot)
+        kept = rows.since(snapshot.last_index)
+        if all_of(kept.first != rows.first, not_(is_marked(snapshot.data))):
+            raise StorageError(Text())
+        self._set(kept)
+
+
+def describe(table: Configurations) -> str:
+    """The configurations in a replay."""
+    lines = []
+    for index, members in zip(table._indexes, table._members, strict=False):
+        groups = [f"{name} {group}" for name, group in vars(members).items() if group]
+        lines.append(f"from index {index}: {', '.join(groups)}")
+    return "\n".join(lines)

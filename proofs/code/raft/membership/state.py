@@ -1,0 +1,89 @@
+"""The spec's state, in which the commands of the node's log say what its configurations are.
+
+The spec keeps a configuration for each entry. A leader that makes an entry must give it that of
+the last marked command in its log, and the spec's proof shows that it never changes afterwards.
+All logs with this entry are equal up to it. So each node can read the configuration off its log.
+"""
+
+from __future__ import annotations
+
+from typing import Any, cast
+
+from ionian.model_check.symbolic.paths.last_index import last_where
+from ionian.model_check.symbolic.spec.state import Spec, State
+from ionian.model_check.symbolic.spec.values import Group, Members, Universe, equal
+from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero, unseen_in
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, implies, ite
+from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
+from ionian.proofs.code.raft.world import Log, World, term_at
+from ionian.spec.raft_family import members
+
+Configuration: Any = members.Configuration
+_LEMMAS = ("configurations_stay", "logs_follow_leaders")
+_IS_THE_SPECS = Claim("A new entry has the voters that the spec's step gives it.")
+
+
+def command_at(log: Log, index: int) -> bytes:
+    """The command of an entry."""
+    return cast("bytes", log.at(index).value)
+
+
+class StateWithMembers(State):
+    """Its variable `configuration` is a view of the own log."""
+
+    def __init__(self, spec: Spec, encoding: Encoding) -> None:
+        ids = tuple(encoding.ids) if is_zero(unseen_in(encoding.ids)) else encoding.ids
+        super().__init__(spec, Universe({"Node": ids}, strings=("Value",), ids=ids))
+        self.encoding = encoding
+        for name in _LEMMAS:
+            now.run.cite(name)
+
+    @property
+    def _log(self) -> Log:
+        return cast("Log", self.read("log", (self.universe.own,)))
+
+    def last_change(self, index: int) -> bytes:
+        """The last marked command of the log up to an index. It is empty if there is none."""
+        log = self._log
+        place = last_where(0, index, lambda i: is_marked(command_at(log, i)))
+        return ite(place == 0, b"", command_at(log, place))
+
+    def members_at(self, index: int) -> bytes:
+        """The configuration of the log up to an index."""
+        return self.encoding.in_force(self.last_change(index))
+
+    def set_of(self, group: Subset) -> Members[int]:
+        """A group as a set of the spec."""
+        if isinstance(self.universe.ids, Cluster):
+            return Group(self.encoding.ids, group)
+        return Members(list(zip(group.flags, self.encoding.ids, strict=True)))
+
+    def read(self, variable: str, keys: tuple[int, ...] = ()) -> Any:
+        """The spec's configurations have no learners."""
+        if variable != "configuration":
+            return super().read(variable, keys)
+        term, index = keys
+        now.run.claim("The spec reads only the node's own log.", term == term_at(self._log, index))
+        groups = self.encoding.groups(self.members_at(index))
+        return Configuration(*map(self.set_of, groups[:2]))
+
+    def write(self, variable: str, keys: tuple[int, ...], value: object) -> None:
+        """The log must already have the configuration that a step sets."""
+        if variable == "configuration":
+            now.run.claim(_IS_THE_SPECS, equal(value, self.read(variable, keys)))
+        else:
+            super().write(variable, keys, value)
+
+
+def spec_of(w: World) -> StateWithMembers:
+    """The spec's state in a world whose members may change."""
+    return cast("StateWithMembers", w.spec)
+
+
+def define_snapshot(w: World, index: int) -> None:
+    """Say what `state_after` means at a committed index: the members there, and then the state."""
+    spec = spec_of(w)
+    has_them = spec.encoding.begin_alike(w.state_after(index), spec.last_change(index))
+    now.run.assume(implies(all_of(index > 0, index <= w.mine.commit_index), has_them))

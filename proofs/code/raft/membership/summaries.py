@@ -1,0 +1,318 @@
+"""What stands for `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
+
+Each object is the rank of a string with its groups, so lists and joins can hold it.
+"""
+
+from __future__ import annotations
+
+import inspect
+import operator
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from types import BuiltinMethodType, FunctionType
+from typing import Any, cast
+
+from ionian.impl.raft import members, removal
+from ionian.impl.raft.members import MARK, Members
+from ionian.impl.raft.quorum import Voters
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.shapes.ids import any_cluster
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values.choices import resolve, type_of
+from ionian.model_check.symbolic.values.clusters import Subset
+from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
+from ionian.model_check.symbolic.values.per_node_containers import Crowd, ids_in
+from ionian.model_check.symbolic.values.rows import as_set
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.summaries import Summaries
+from ionian.model_check.symbolic.values.tables import elements_of
+from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, not_
+from ionian.proofs.code.raft.membership.encoding import (
+    ROLE,
+    Encoding,
+    Flags,
+    Groups,
+    are_equal,
+    is_marked,
+    rest_of,
+)
+from ionian.proofs.code.raft.membership.quorums import (
+    flags_of,
+    is_quorum,
+    is_veto,
+    reached_by_quorum,
+    values_of,
+)
+
+
+def summaries() -> OfMembers:
+    """Those of the present path."""
+    return cast("OfMembers", now.path.summaries)
+
+
+def _encoding() -> Encoding:
+    return summaries().encoding
+
+
+def _groups(term: Term) -> Groups:
+    return _encoding().groups(cast("bytes", term))
+
+
+def _group(nodes: Subset) -> tuple[int, ...]:
+    return ids_in(_encoding().ids, nodes)
+
+
+def _itself(rank: object) -> object:
+    return rank
+
+
+def string_in(term: Term) -> bytes:
+    """The marked string whose rank an object is."""
+    return terms.make(terms.Bytes, _itself, term)
+
+
+@dataclass
+class _Bound(hooks.Trusted):
+    """A method of the code, with a summary as its `self`."""
+
+    function: FunctionType
+    thing: object
+
+    def __call__(self, *given: object, **named: object) -> object:
+        return hooks.callee(self.function)(self.thing, *given, **named)
+
+
+def own_attribute(cls: type, thing: object, name: str) -> object:
+    """A method or a property of a class, for the summary of one of its objects."""
+    if name.startswith("__"):  # Python and libraries probe for these
+        raise AttributeError(name)
+    found = vars(cls).get(name)
+    if isinstance(found, property):
+        return hooks.callee(found.fget)(thing)
+    if not isinstance(found, FunctionType):
+        raise Undecided(f"`.{name}` of {cls.__name__} has no model")
+    return _Bound(found, thing)
+
+
+def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: object) -> Any:
+    """Call a summary with the keywords of the real code. Its contract knows only positions."""
+    if named:
+        function = inspect.getattr_static(real, "__init__") if isinstance(real, type) else real
+        hooks.program.prepare(function)  # so a renamed parameter repeats this obligation
+        signature = inspect.signature(real)
+        signature.bind(*given, **named)
+        own = dict(zip(signature.parameters, inspect.signature(summary).parameters, strict=False))
+        _demand(named.keys() <= own.keys(), "only the parameters of its summary")
+        named = {own[name]: value for name, value in named.items()}
+    return summary(*given, **named)
+
+
+class AnyMembers(Term):
+    """`Members`, with the ids of a group in any order. Other methods than these run as they are."""
+
+    __slots__ = ()
+    stands_for = Members
+    __dataclass_fields__ = Members.__dataclass_fields__
+
+    @classmethod
+    def of(cls, data: object) -> Members:
+        """The configuration in a marked string."""
+        return cast("Members", terms.make(cls, _itself, data))
+
+    def __getattr__(self, name: str) -> Any:
+        if name == "nodes":
+            return _group(_encoding().union(string_in(self), len(Groups._fields)))
+        if name in Groups._fields:
+            return _group(getattr(_groups(self), name))
+        return own_attribute(Members, self, name)
+
+    def __bool__(self) -> bool:
+        _demand(not (hasattr(Members, "__bool__") or hasattr(Members, "__len__")), "`is None`")
+        return True
+
+    def encode(self) -> bytes:
+        """The command of an entry."""
+        return _encoding().encoded(string_in(self))
+
+
+class AnyVoters(Term):
+    """Stands for `Voters`. Its methods are those of that class."""
+
+    __slots__ = ()
+    stands_for = Voters
+
+    @classmethod
+    def of(cls, held: object) -> Voters:
+        """The quorums of a configuration."""
+        return cast("Voters", terms.make(cls, _itself, held))
+
+    @property
+    def nodes(self) -> tuple[int, ...]:
+        """In an order that the proof does not know."""
+        return _group(_encoding().union(string_in(self), 2))
+
+    @property
+    def majority(self) -> int:
+        """Of the voters."""
+        return _groups(self).voters.size() // 2 + 1
+
+    def is_quorum(self, nodes: Collection[int]) -> bool:
+        """For a set or a list."""
+        return is_quorum(_groups(self), _supporters(nodes))
+
+    def is_veto(self, nodes: Collection[int]) -> bool:
+        """For a set or a list."""
+        return is_veto(_groups(self), _supporters(nodes))
+
+    def reached_by_quorum(self, reached: Mapping[int, int]) -> int:
+        """For a dict with a number for each voter."""
+        ids, groups = _encoding().ids, _groups(self)
+        _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
+        has_all = all_of(*map(implies, groups.deciding, flags_of(ids, reached)))
+        now.run.claim("A count has a number for each voter.", has_all)
+        return reached_by_quorum(groups, values_of(ids, reached))
+
+
+terms.KINDS.update({AnyMembers: AnyMembers, AnyVoters: AnyVoters})
+
+
+def count_alike(voters: Voters, members: Members | bytes) -> bool:
+    """Whether `Voters` have the quorums of a configuration."""
+    groups = _encoding().groups
+    return are_equal(groups(cast("bytes", voters))[:2], groups(members)[:2])
+
+
+def _demand(holds: bool, wanted: str) -> None:
+    if not holds:
+        raise Undecided(f"the model of members needs {wanted} here")
+
+
+def _are_ids(nodes: Collection[int]) -> bool:
+    ids = _encoding().ids
+    return all_of(*[implies(present, holds_item(ids, n)) for present, n in elements_of(nodes)])
+
+
+def _supporters(nodes: Collection[int]) -> Flags:
+    _demand(type_of(nodes) in (set, list) and _are_ids(nodes), "a set or a list of ids")
+    return flags_of(_encoding().ids, nodes)
+
+
+def subset_of(ids: Sequence[int], group: tuple[int, ...]) -> Subset:
+    """The nodes in a tuple. It must not name one twice, which would then count twice."""
+    found: object = resolve(group)
+    _demand(type_of(found) is tuple, "a tuple of ids")
+    if isinstance(found, Crowd):
+        nodes = as_set(found.rows).subset()
+        count = sum(present for present, _ in found.watched_items())
+    else:
+        _demand(all_of(*[holds_item(ids, n) for n in group]), "the ids of the cluster")
+        nodes, count = Subset(flags_of(ids, group)), len(group)
+    now.run.claim("No group names a node twice.", sum(nodes.flags) == count)
+    return nodes
+
+
+def _members(
+    voters: tuple[int, ...],
+    old_voters: tuple[int, ...] = (),
+    learners: tuple[int, ...] = (),
+    next_voters: tuple[int, ...] = (),
+) -> Members:
+    encoding, given = _encoding(), (voters, old_voters, learners, next_voters)
+    groups = Groups(*[subset_of(encoding.ids, group) for group in given])
+    has_the_first = groups.voters.equals(encoding.groups(encoding.first).voters)
+    if has_the_first is True and all(group.is_filled() is False for group in groups[1:]):
+        return AnyMembers.of(encoding.first)  # without a new input, so all paths share a template
+    _demand(groups.voters.is_filled(), "a voter")
+    return AnyMembers.of(encoding.with_groups(groups))
+
+
+def _voters(voters: tuple[int, ...], old_voters: tuple[int, ...] = ()) -> Voters:
+    return AnyVoters.of(_members(voters, old_voters))
+
+
+def _string(data: bytes) -> bytes:
+    _demand(type_of(data) is bytes, "bytes")
+    return resolve(data)
+
+
+def _members_in(data: bytes) -> Members | None:
+    data = _string(data)
+    return AnyMembers.of(data) if is_marked(data) else None
+
+
+def _has_members(commands: list[bytes]) -> bool:
+    _demand(type_of(commands) is list and bool(commands), "a list with a command")
+    if not is_open(commands):
+        return any_of(*[is_marked(_string(command)) for command in commands])
+    items = items_of(commands)
+    found = now.run.first(0, items.size - 1, lambda i: is_marked(_string(items.read(i))))
+    return found is not None and bool(is_marked(_string(items.read(found))))
+
+
+class _Match(terms.Opaque):
+    """The code may only test it."""
+
+    __slots__ = ()
+
+    def __bool__(self) -> bool:
+        return True
+
+
+class OfMembers(Summaries):
+    """The summaries of a path on which the members may change."""
+
+    orders_bytes = True
+
+    def __init__(self, encoding: Encoding) -> None:
+        self.encoding = encoding
+        self.functions: dict[int, Callable[..., Any]] = {
+            id(Members): _members,
+            id(Voters): _voters,
+            id(members.members_in): _members_in,
+            id(members.without_members): lambda data: rest_of(_string(data)),
+            id(members.has_members): _has_members,
+        }
+
+    def instead_of(self, function: object) -> Callable[..., Any] | None:
+        """A method of a pattern is made anew for each use, so it has no lasting id."""
+        if isinstance(function, BuiltinMethodType) and function == members._ENCODED.match:
+            return lambda data, /: _Match() if is_marked(_string(data)) else None
+        real = Members if function is AnyMembers else function  # for `dataclasses.replace`
+        summary = self.functions.get(id(real))
+        return None if summary is None else partial(call_as, real, summary)
+
+    def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
+        """Only marked strings sort after the mark. The contexts of a removal are never symbolic."""
+        if constant == MARK:
+            return cast("bool", ite(is_marked(data), relation(1, 0), relation(0, 1)))
+        if constant in removal.CONTEXTS and relation in (operator.eq, operator.ne):
+            return relation is operator.ne
+        return super().compare(relation, data, constant)
+
+    def concatenate(self, left: bytes, right: bytes) -> bytes:
+        """The data of a snapshot."""
+        right = _string(right)
+        fits = all_of(is_marked(left), rest_of(left) == b"", not_(is_marked(right)))
+        _demand(fits, "a configuration and a state")
+        return self.encoding.encoded(left, right)
+
+    def plain(self, rank: int, value: Callable[[Any], Any]) -> bytes | None:
+        """A real configuration."""
+        return self.encoding.plain(rank, value)
+
+
+def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
+    """Choose the ids, the own one first, and the first members. The path gets its summaries."""
+    encoding = Encoding(any_cluster(ROLE, nodes, lowest))
+    if now.is_symbolic:
+        now.path.summaries = OfMembers(encoding)
+        now.path.search.reserved = b""
+        now.run.approximate()  # the length of a configuration has no model
+    return encoding
+
+
+def decoded(data: bytes) -> Members:
+    """The members in a marked string."""
+    return AnyMembers.of(data) if now.is_symbolic else cast("Members", members.members_in(data))

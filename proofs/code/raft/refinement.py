@@ -1,0 +1,335 @@
+"""Takes the spec's steps for one call of a node, and claims that both have done the same.
+
+The choice of steps is a guess from what has changed. A wrong guess fails a correct node. It cannot
+pass a wrong one, because the spec's own actions take the steps, and each guard is a claim.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+
+from ionian.conformance.raft.refinement.translation import spec_message
+from ionian.impl.raft import Ready, Role, TermsExhausted, messages, removal
+from ionian.impl.raft.messages import Message
+from ionian.model_check.symbolic.proving.obligations import Refused, call
+from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.spec import values
+from ionian.model_check.symbolic.spec.values import agree
+from ionian.model_check.symbolic.values.choices import cases_of, is_none, resolve, same
+from ionian.model_check.symbolic.values.lists import added_to, length
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
+from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.arbitrary import Scene
+from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
+from ionian.proofs.code.raft.ownership import Ownership
+from ionian.proofs.code.raft.scope import RESERVED
+from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
+from ionian.spec import raft
+
+T = TypeVar("T")
+_WAITS = {
+    "vote_requests": Claim(
+        "A RequestVote waits for the write.", "a request for votes waits for the write"
+    ),
+    "vote_replies": Claim("A vote waits for the write.", "a vote waits for the write"),
+    "append_replies": Claim(
+        "An acknowledgement waits for the write.", "an acknowledgement waits for the write"
+    ),
+}
+
+
+class Judge:
+    """Remembers a node before a call, and judges it afterwards."""
+
+    def __init__(self, scene: Scene) -> None:
+        self.scene = scene
+        self.w = scene.world
+        node = self.w.node
+        self.early, self.late, self.answers = node.outbox, node.outbox_after_write, node.read_states
+        self.arrival: Arrival | None = None
+        self.commands: list[bytes] | None = None
+        """What clients propose in this call."""
+        self.context: bytes | None = None
+        """The read that a client begins in this call."""
+        self._judged = {id(box): 0 for box in (self.early, self.late, self.answers)}
+        self._refusals: list[bool] = []
+        self.lists = Ownership(scene)
+
+    def call(
+        self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
+    ) -> T | Refused:
+        """Make any call but `ready`. If the node refuses it, the caller may try again."""
+        node, before = self.w.node, self._effects()
+        found = call(method, *given, may_raise=may_raise)
+        # Any other move of an outbox could send a message before its write.
+        is_same = node.outbox is self.early and node.outbox_after_write is self.late
+        is_same = is_same and node.read_states is self.answers
+        now.run.claim("Only a Ready empties an outbox.", is_same)
+        if isinstance(found, Refused) and not isinstance(found.error, TermsExhausted):
+            self._refusals.append(same(before, self._effects()))
+        return found
+
+    def _effects(self) -> tuple[object, ...]:
+        """What other nodes or clients could come to see. The invariant ties the rest to it."""
+        node, log = self.w.node, self.w.node.log
+        waiting = map(length, (self.early, self.late, self.answers, node.reads))
+        of_term = node.current_term, node.voted_for, node.role, node.leader, node.transfer_target
+        of_log = log.last_index, log.last_term, log.offset, node.commit_index, self.w.is_idle
+        return *waiting, *of_term, *of_log
+
+    # --- The message that arrives
+
+    def before(self, arrival: Arrival) -> None:
+        """Take the step for a reply that counts. It does not depend on what the node does."""
+        self.arrival, m, w = arrival, arrival.message, self.w
+        if isinstance(m, messages.AppendEntries):
+            self.lists.share(m.entries.terms, m.entries.commands)
+        if isinstance(m, messages.Proposal):
+            self.commands = m.commands if arrival.is_from_a_peer else None
+            self.lists.share(m.commands)
+        if isinstance(m, messages.ReadRequest) and m.context != removal.QUESTION:
+            reads.arrive(w, m.sender, m.context)
+        is_timely = all_of(arrival.in_spec is not None, m.term == w.mine.current_term)
+        if isinstance(m, messages.VoteReply) and all_of(is_timely, w.has_role(Role.CANDIDATE)):
+            w.spec.take("handle_vote_reply", w.me, arrival.in_spec)
+        if isinstance(m, messages.AppendReply) and all_of(is_timely, w.has_role(Role.LEADER)):
+            w.spec.take("handle_append_reply", w.me, arrival.in_spec)
+
+    def after(self, arrival: Arrival) -> None:
+        """Take the step for a request, if the node has granted it."""
+        m, w = arrival.message, self.w
+        sent = added_to(self.late) + added_to(self.early)
+        votes = [r.vote_granted for r in sent if isinstance(r, messages.VoteReply)]
+        replies = [r for r in sent if isinstance(r, messages.AppendReply)]
+        if isinstance(m, messages.RequestVote) and arrival.in_spec is not None and any_of(*votes):
+            w.spec.take("handle_request_vote", w.me, arrival.in_spec)
+        if arrival.probe is not None and any_of(*[reply.success for reply in replies]):
+            if (
+                isinstance(m, messages.InstallSnapshot)
+                and m.snapshot.last_index <= w.mine.commit_index
+            ):
+                self.approach()
+                w.spec.take("acknowledge_committed", w.me)
+            else:
+                w.spec.take("handle_append_entries", w.me, arrival.in_spec)
+        if arrival.probe is not None:
+            echoes = any_of(*[reply.read_round > 0 for reply in replies])
+            w.spec.take("answer_probe", w.me, arrival.probe, when=echoes)
+
+    # --- What else has changed
+
+    def approach(self) -> None:
+        """Take the steps that lead to the node's term, role, log and commit index."""
+        w, mine = self.w, self.w.mine
+        leads = w.has_role(Role.LEADER)
+        is_active = any_of(w.has_role(Role.CANDIDATE), leads)
+        if w.node.current_term > mine.current_term:
+            if is_active:
+                w.spec.take("timeout", w.me)
+            else:
+                w.spec.take("adopt_term", w.me, w.node.current_term)
+        if all_of(not_(is_active), not_(same(mine.role, raft.Role.FOLLOWER))):
+            w.spec.take("abdicate", w.me)
+        if leads:
+            if not same(mine.role, raft.Role.LEADER):
+                with w.spec.with_quorum(shows=mine.disk_term == mine.current_term):
+                    w.spec.take("become_leader", w.me)
+            self._append()
+            if w.node.commit_index > mine.commit_index:
+                with w.spec.with_quorum(first=True):
+                    self._commit()
+
+    def _append(self) -> None:
+        """One `client_request` for each new entry. By induction, an arbitrary one is enough."""
+        w, old, tail = self.w, self.w.mine.log, self.w.tail
+        if not tail.last > old.last:
+            return
+        now.run.claim("A leader's new entries are in its tail.", tail.after <= old.last)
+
+        def up_to(last: int) -> Log:
+            return old.then(old.last + 1, last, tail)
+
+        for index in _each("new entry", old.last + 1, tail.last):
+            w.mine.log = up_to(index - 1)
+            w.spec.take("client_request", w.me, tail.at(index).value)
+            is_the_step = all_of(
+                w.mine.log.last == index, same(w.mine.log.at(index), tail.at(index))
+            )
+            now.run.claim("A leader's new entry has the leader's term.", is_the_step)
+        w.mine.log = up_to(tail.last)
+        proposed = values.Entries(old.last, tail.last, lambda _: entry(w.node.current_term, b""))
+        if self.commands is not None:
+            commands = as_log(old.last + 1, self.commands, self.commands)  # type: ignore[arg-type]  # no term is read
+            proposed = values.Entries(
+                old.last,
+                commands.last,
+                lambda i: entry(w.node.current_term, commands.at(i).value),  # type: ignore[arg-type]  # bytes
+            )
+        sentence = "A leader appends the commands that it was given, or an empty one."
+        now.run.claim(sentence, tail.last == proposed.last)
+        now.run.claim(sentence, agree(proposed, tail, old.last + 1, tail.last))
+
+    def _commit(self) -> None:
+        """One `advance_commit` for each entry: the first, and by induction any later one."""
+        w, mine, goal = self.w, self.w.mine, self.w.node.commit_index
+        w.spec.take("advance_commit", w.me, goal)
+        first, counted = mine.commit_index, mine.counted
+        for index in _each("committed entry", first, goal):
+            mine.commit_index = index
+            w.spec.take("advance_commit", w.me, goal, when=index < goal)
+            is_one_more = implies(index < goal, mine.commit_index == index + 1)
+            now.run.claim("A step commits one entry.", all_of(is_one_more, mine.counted == counted))
+        mine.commit_index, mine.counted = goal, counted
+
+    # --- What the node sends
+
+    def judge_output(self) -> None:
+        """Claim that the spec sends each new message and answers each read, and none too early."""
+        w = self.w
+        for box in (self.early, self.late):
+            for m in self._new_in(box):
+                now.run.show("sends" if box is self.early else "later", m.__repr__)
+                self._message(m, waits=box is self.late)
+                claim_declared(m, Message)
+        reply = self.arrival and self.arrival.is_from_a_peer and self.arrival.message
+        for read in self._new_in(self.answers):
+            now.run.show("answers", read.__repr__)
+            is_relayed = isinstance(reply, messages.ReadReply) and all_of(
+                reply.context == read.context, reply.read_index <= read.read_index
+            )
+            reads.answer(w, w.me, read.context, read.read_index, when=not_(is_relayed))
+
+    def forwards(self) -> int:
+        """How many proposals the node has forwarded."""
+        sent = added_to(self.early) + added_to(self.late)
+        return sum(type(m) is messages.Proposal for m in sent)
+
+    def _new_in(self, box: list[Any]) -> list[Any]:
+        added = added_to(box)
+        count, self._judged[id(box)] = self._judged[id(box)], len(added)
+        new = [resolve(item) for item in added[count:]]
+        for item in new if now.run.is_symbolic else ():  # each is judged once, perhaps at a loop
+            for part in (item, *fields_of(item).values()):
+                for _, case in cases_of(part):
+                    now.run.writes.freeze(case)
+        return new
+
+    def _message(self, m: Message, waits: bool) -> None:
+        w, kind = self.w, type(m).__name__
+        now.run.claim("A message names its sender.", m.sender == w.me)
+        if isinstance(m, messages.AppendReply):
+            echo = w.spec.contains("echoes", Echo(m.term, w.me, m.read_round), m.read_round > 0)
+            sentence = "A reply confirms only the round of its request, in that request's term."
+            now.run.claim(Claim(sentence, "confirm no earlier term"), echo)
+        elif isinstance(m, messages.ReadReply):
+            # No obligation receives such a reply.
+            now.run.claim(
+                "No first voter is told that it was removed.", not m.context.startswith(RESERVED)
+            )
+            reads.answer(w, m.receiver, m.context, m.read_index)
+        elif isinstance(m, messages.ReadRequest) and m.context != removal.QUESTION:
+            now.run.claim("A node asks for a read when it arrives.", same(m.context, self.context))
+        elif isinstance(m, messages.Proposal):
+            self._proposal(m)
+        found = spec_message(m, SymbolicNames(lambda: w.mine.log))
+        if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
+            self._request(m, found and found[1])
+        elif found is not None:
+            now.run.claim(f"The spec can send the same {kind}.", w.spec.contains(*found))
+            now.run.claim(_WAITS[found[0]], waits or found[0] not in RELEASED)
+
+    def _proposal(self, m: messages.Proposal) -> None:
+        sentence = "A follower forwards the commands that it was given."
+        now.run.claim(sentence, self.commands is not None)
+        self.lists.share(m.commands)
+        commands = m.commands if self.commands is None else self.commands
+        sent, given = (as_log(1, xs, xs) for xs in (m.commands, commands))  # type: ignore[arg-type]  # both columns are the commands
+        now.run.claim(sentence, sent.last == given.last)
+        now.run.claim(sentence, agree(sent, given, 1, sent.last))
+
+    def _request(self, m: messages.AppendEntries | messages.InstallSnapshot, wanted: Any) -> None:
+        w, window = self.w, wanted.entries
+        if isinstance(m, messages.InstallSnapshot):
+            w.spec.take("send_snapshot", w.me, window.last)
+            is_right = m.snapshot.data == w.state_after(window.last)
+            now.run.claim("A snapshot has the state after its last entry.", is_right)
+        else:
+            w.spec.take("choose_next_index", w.me, m.receiver, m.prev_log_index + 1)
+            w.spec.take("append_entries", w.me, m.receiver, window.last)
+            run = resolve(m.entries)
+            follows = any_of(window.last == window.after, run.first_index == window.after + 1)
+            is_even = length(run.terms) == length(run.commands)
+            now.run.claim("The entries follow prev_log_index.", all_of(follows, is_even))
+            self.lists.share(run.terms, run.commands)
+        w.spec.take("send_probe", w.me, m.read_round)
+        _, made = w.spec.read("append_requests").known[-1]
+        claim = Claim(f"The spec can send the same {type(m).__name__}.")
+        for name in ("term", "leader", "prev_log_index", "prev_log_term", "leader_commit"):
+            now.run.claim(claim, getattr(made, name) == getattr(wanted, name))
+        now.run.claim(
+            claim, all_of(made.entries.after == window.after, made.entries.last == window.last)
+        )
+        now.run.claim(claim, agree(made.entries, window, window.after + 1, window.last))
+
+    # --- What the state machine gets. `membership/` replaces these methods.
+
+    def for_the_machine(self, data: bytes) -> bytes:
+        """Its part of a command, or of a snapshot's data."""
+        return data
+
+    def state_after(self, index: int) -> bytes:
+        """Its state after an applied entry."""
+        return self.w.state_after(index)
+
+    def judge_members(self, work: Ready) -> None:
+        """Claim that a Ready names the right members."""
+        now.run.claim("A Ready has members only after a change.", is_none(work.members))
+
+    # --- The end of a call
+
+    def finish(self) -> None:
+        """Take the remaining steps, and claim the invariant."""
+        w = self.w
+        now.run.show("after", lambda: describe(w))
+        now.run.observe(w.node, w.storage)
+        self.scene.check_shapes()
+        self.approach()
+        self.judge_output()
+        self.lists.judge()
+        self.scene.claim_invariant()
+        now.run.claim("A refused call has no effect.", all_of(*self._refusals))
+
+
+def _each(name: str, low: int, high: int) -> list[int] | range:
+    """All numbers from low to high in a replay; an arbitrary one in a proof."""
+    return [number(name, low, high)] if now.run.is_symbolic else range(low, high + 1)
+
+
+def describe(w: World) -> str:
+    """A world in a replay, in a few lines."""
+    node, log, storage = w.node, w.node.log, w.storage
+    lines = [
+        f"{node.role.value} of term {node.current_term}, voted for {node.voted_for}, "
+        f"commit_index {node.commit_index}, handed_index {node.handed_index}",
+        f"terms in memory from index {log.offset}: {log._terms}; "
+        f"stored from {storage._first}: {storage._terms}",
+    ]
+    if tuple(node.config.voters) != tuple(range(1, len(w.peers) + 2)):
+        lines.insert(0, f"has the id {w.me} among the voters {node.config.voters}")
+    if log.snapshot is not None:
+        lines.append(f"has received a snapshot up to {log.snapshot.last_index}")
+    if node._writing is not None:
+        lines.append(f"is writing up to {node._writing[0]}, unchanged up to {w.noted_unchanged}")
+    if node.role is Role.CANDIDATE or node.role is Role.PRE_CANDIDATE:
+        lines.append(f"votes {node.votes}")
+    if node.followers:
+        each = [f"n{p.id} {p.flow.value} {p.match_index}/{p.next_index}" for p in node.followers]
+        lines.append(f"match/next: {', '.join(each)}")
+    if node.reads:
+        rounds = [p.read_round for p in node.followers]
+        lines.append(f"reads {node.reads}, round {node.read_round}, confirmed {rounds}")
+    return "\n".join(lines)

@@ -1,0 +1,170 @@
+"""Runs of three nodes that break the properties of Raft."""
+
+from __future__ import annotations
+
+from ionian.model_check.explain_proofs.record import Moment, Story
+from ionian.spec.rules import raft as rules
+from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
+
+Steps = tuple[str, ...]
+
+
+def _stands(node: str) -> Steps:
+    return (f"timeout(n={node})",)
+
+
+def _votes(voter: str, node: str, term: int) -> Steps:
+    return (f"handle_request_vote(n={voter}, m=RequestVote(term={term}, candidate={node}",)
+
+
+def _wins(node: str, term: int) -> Steps:
+    return (f"handle_vote_reply(n={node}, m=VoteReply(term={term}", f"become_leader(n={node})")
+
+
+def _elected(node: str, term: int, voter: str = "n3") -> Steps:
+    return _stands(node) + _votes(voter, node, term) + _wins(node, term)
+
+
+def _appends(node: str, value: str) -> Steps:
+    return (f"client_request(n={node}, v={value})",)
+
+
+def _sends(node: str, peer: str, term: int, *, after: int, last: int) -> Steps:
+    return (f"append_entries(n={node}, peer={peer}, last={last})", *_gets(peer, node, term, after))
+
+
+def _gets(node: str, leader: str, term: int, after: int, rest: str = "") -> Steps:
+    message = f"AppendEntries(term={term}, leader={leader}, prev_log_index={after}{rest}"
+    return (f"handle_append_entries(n={node}, m={message}",)
+
+
+def _hears(node: str, term: int, *, success: bool = True) -> Steps:
+    reply = f"AppendReply(term={term}, follower=n3, success={success}"
+    return (f"handle_append_reply(n={node}, m={reply}",)
+
+
+def _commits(node: str, term: int) -> Steps:
+    return (*_hears(node, term), f"advance_commit(n={node}, i=1)")
+
+
+def _repairs_n3(node: str, term: int) -> Steps:
+    """A new leader's first AppendEntries is refused, so it goes one entry back."""
+    refused = _sends(node, "n3", term, after=1, last=1) + _hears(node, term, success=False)
+    return refused + _sends(node, "n3", term, after=0, last=1)
+
+
+_N1_LEADS = Moment("n1 wins, appends an entry", _elected("n1", 1, "n2") + _appends("n1", "v1"))
+_N2_LEADS = Moment("n2 wins, appends another", _elected("n2", 2) + _appends("n2", "v2"))
+
+SECOND_VOTE = Story(
+    ONE_TERM,
+    (
+        Moment("n1 and n2 stand in term 1", _stands("n1") + _stands("n2")),
+        Moment("n1 wins with n3's vote", _votes("n3", "n1", 1) + _wins("n1", 1)),
+        Moment("n3 votes again, for n2", _votes("n3", "n2", 1)),
+        Moment("n2 wins the same term", _wins("n2", 1)),
+    ),
+    without=rules.VOTE_ONCE.name,
+)
+
+CANCELLED_REQUEST = Story(
+    ONE_TERM,
+    (
+        _N1_LEADS,
+        Moment("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
+        Moment("n1 deletes the entry", ("cancel_request(n=n1)",)),
+    ),
+    mistake="ionian.proofs.raft.properties.mutant:Cancelling",
+    moral="n1's next entry would have the index and the term of n3's entry, but another command.",
+)
+
+UNCHECKED_APPEND = Story(
+    TWO_TERMS.replace(index=2, value=2),
+    (
+        _N1_LEADS,
+        _N2_LEADS,
+        Moment("n3 stores n2's entry", _sends("n2", "n3", 2, after=0, last=1) + _hears("n2", 2)),
+        Moment("n2 appends entry 2", _appends("n2", "v2")),
+        Moment(
+            "n1 accepts entry 2 alone",
+            ("append_entries(n=n2, peer=n3, last=2)", *_gets("n1", "n2", 2, after=1)),
+        ),
+    ),
+    without=rules.CONSISTENCY_CHECK.name,
+    moral="n1 and n2 have the same entry at index 2, but different entries before it.",
+    explains_rule=True,
+)
+
+KEPT_CONFLICT = Story(
+    TWO_TERMS.replace(index=2, value=2),
+    (
+        _N1_LEADS,
+        _N2_LEADS,
+        Moment("n2 appends entry 2", _appends("n2", "v2")),
+        Moment("n1 gets both, keeps its own entry 1", _sends("n2", "n1", 2, after=0, last=2)),
+    ),
+    without=rules.TRUNCATE.name,
+    explains_rule=True,
+)
+
+STALE_WINNER = Story(
+    TWO_TERMS,
+    (
+        _N1_LEADS,
+        Moment("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
+        Moment("n3 votes for n2", _stands("n2") + _votes("n3", "n2", 2)),
+        Moment("n2 wins without the entry", _wins("n2", 2)),
+        Moment("n1 commits the entry", _commits("n1", 1)),
+    ),
+    without=rules.UP_TO_DATE.name,
+)
+
+FIGURE_8 = Story(
+    ONE_TERM.replace(term=4, value=2),
+    (
+        Moment("(a) n1 wins term 1, and appends an entry", _N1_LEADS.steps),
+        Moment(
+            "(b) n1 crashes; n2 wins term 2, appends another",
+            ("restart(n=n1)", *_N2_LEADS.steps),
+        ),
+        Moment(
+            "(c) n2 crashes; n1 wins term 3, and copies its old entry to n3",
+            ("restart(n=n2)", *_stands("n1"), *_elected("n1", 3), *_repairs_n3("n1", 3)),
+        ),
+        Moment("n1 commits that entry: a majority has it", _commits("n1", 3)),
+        Moment(
+            "(d) n1 crashes; n2 gets n3's vote, because its last term is later",
+            ("restart(n=n1)", *_stands("n2"), *_elected("n2", 4)[:-1]),
+        ),
+        Moment("n2 wins term 4 without the entry", ("become_leader(n=n2)",)),
+        Moment(
+            "n2 overwrites the committed entry",
+            _repairs_n3("n2", 4) + _gets("n1", "n2", 4, after=0),
+        ),
+    ),
+    without=rules.COMMIT_OWN_TERM.name,
+    title="Figure 8",
+    moral=(
+        "n1 is the paper's S1, n2 is S5, and n3 stands for the others. n3 stored the entry of "
+        "term 1 only in term 3, so the entry was not choosable. With the rule, n1 first copies an "
+        "entry of term 3 to a majority, as in (e). Then n2 cannot win."
+    ),
+    explains_rule=True,
+)
+
+BLIND_COMMIT = Story(
+    TWO_TERMS.replace(value=2),
+    (
+        _N1_LEADS,
+        _N2_LEADS,
+        Moment("n2 commits its entry", _sends("n2", "n3", 2, after=0, last=1) + _commits("n2", 2)),
+        Moment(
+            "n2's heartbeat makes n1 commit its old entry",
+            (
+                "append_entries(n=n2, peer=n1, last=0)",
+                *_gets("n1", "n2", 2, after=0, rest=", prev_log_term=0, entries=[after"),
+            ),
+        ),
+    ),
+    without=rules.CLAMP_COMMIT.name,
+)

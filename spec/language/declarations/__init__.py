@@ -1,0 +1,1 @@
+"""What a spec can declare: methods, channels, quorums, switches and scopes."""

@@ -1,0 +1,1 @@
+"""What CPython needs to run a spec."""

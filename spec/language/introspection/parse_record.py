@@ -1,0 +1,96 @@
+"""The record of what the parser has read, so that later changes to a class are noticed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from typing import Any, TypeVar
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.conversions import install, written_code
+from ionian.spec.language.introspection.functions import ABSENT, Definition
+from ionian.spec.language.introspection.snapshots import Snapshot
+from ionian.spec.language.ir import Helper, Property
+from ionian.spec.language.types import Type
+
+F = TypeVar("F", bound=Callable[..., Any])
+_SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")
+
+
+@dataclass(eq=False)
+class Reading:
+    """An IR, and the objects that it was made from."""
+
+    whole: ir.ProtocolIR
+    """The IR with the parts of the class's `dropped_switches`."""
+    ir: ir.ProtocolIR
+    methods: dict[str, Definition]
+    functions: list[Definition]
+    """The helpers outside the class."""
+    numbers: dict[str, object]
+    """The attributes of the class that the spec reads: numbers, and other fixed values."""
+    types: list[Type]
+    snapshots: tuple[Snapshot, ...] = ()
+    members: tuple[object, ...] = ()
+    """The result of `members_of` at that time."""
+    helpers: dict[str, Helper] = field(default_factory=dict)
+    """The methods that return a value, also those that only a proof of progress uses."""
+    theorems: tuple[Property, ...] = ()
+    """The methods marked `@progress`."""
+
+    def definitions(self) -> Iterator[Definition]:
+        """All functions that were read."""
+        yield from self.functions
+        for method in self.methods.values():
+            yield from method.chain()
+
+    def install_conversions(self) -> None:
+        """Make CPython convert plain values wherever the parser has."""
+        for read in self.definitions():
+            if read.source.edits or (read.is_rewritten and read.kind != "lane"):
+                install(read.function, read.tree, read.source.edits)
+
+    def is_outdated(self, cls: type) -> bool:
+        """Whether something that the parser has read was replaced since."""
+        if list(map(id, members_of(cls))) != list(map(id, self.members)):
+            return True
+        if any(snapshot.is_outdated for snapshot in self.snapshots):
+            return True
+        for read in self.definitions():
+            names = read.source.names
+            if written_code(read.function) is not read.code:
+                return True
+            if any(names.get(name, ABSENT) is not value for name, value in read.seen.items()):
+                return True
+        return False
+
+
+def members_of(cls: type) -> tuple[object, ...]:
+    """The names and values of all members of a class and its bases, except notes and settings."""
+    found: list[object] = []
+    for owner in cls.__mro__[:-1]:
+        for name, member in vars(owner).items():
+            if not name.startswith("__") and name not in _SETTINGS:
+                found += [name, member]
+    return tuple(found)
+
+
+def reading_of(cls: type) -> Reading:
+    """The reading of a protocol, or of the one from which a program has derived it."""
+    found: Reading = cls.__reading__  # type: ignore[attr-defined]  # every protocol has one
+    return found
+
+
+_caches: list[Any] = []
+
+
+def until_read_again(cached: F) -> F:
+    """Clear a `functools` cache keyed by protocol classes whenever a class is read again."""
+    _caches.append(cached)
+    return cached
+
+
+def clear_caches() -> None:
+    """Forget all that was computed from earlier readings."""
+    for cached in _caches:
+        cached.cache_clear()

@@ -1,0 +1,281 @@
+"""Parses a protocol's actions, and what a subclass adds to them."""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ionian.spec.language import ir
+from ionian.spec.language.declarations.captions import read_caption
+from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.parsing.desugaring import without_jumps
+from ionian.spec.language.parsing.environment import Environment
+from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.narrowing import after
+from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
+from ionian.spec.language.parsing.statements.bodies import BodyParser
+from ionian.spec.language.parsing.statements.loops import refuse_members_beyond_scope
+from ionian.spec.language.source import Source, docstring, without_docstring
+from ionian.spec.language.types import (
+    KeyType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    TupleType,
+    Type,
+    WindowType,
+    closure,
+)
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.parser import Definitions
+
+_EXTENSION = (
+    "set only history variables and variables of this class, "
+    "or declare a variant: `class Name(Base, variant=True)`"
+)
+
+
+def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
+    """The IR of an action, or of `init`."""
+    source, tree = method.source, method.tree
+    check_signature(source, tree)
+    arguments = tree.args.args
+    if tree.returns is not None and ast.unparse(tree.returns) != "None":
+        source.error(
+            tree.returns,
+            f"the action `{tree.name}` returns {ast.unparse(tree.returns)}",
+            "an action returns nothing: write `-> None`",
+        )
+    env = Environment({arguments[0].arg: False}, in_action=True, writable=True, method=method)
+    annotated = [(a.arg, annotation_of(source, a)) for a in arguments[1:]]
+    types = [parameter_type(source, node, definitions.quorums) for _, node in annotated]
+    names = [env.bind(name, type_) for (name, _), (type_, _) in zip(annotated, types, strict=True)]
+    errors = len(definitions.errors)
+    body = action_body(method, BodyParser(source, definitions, env))
+    parameters: list[ir.Binder] = []
+    for (_, node), name, (type_, domain) in zip(annotated, names, types, strict=True):
+        chosen = domain or _membership_domain(body, name, [p.name for p in parameters])
+        if chosen is None and method.kind == "init":
+            chosen = _any_value(source, node, name, type_)
+        chosen = chosen or _implied_domain(body, name, [p.name for p in parameters])
+        if chosen is None:
+            if definitions.errors[errors:]:
+                # The refused line may be the guard that gives the parameter its values.
+                raise definitions.errors[errors]
+            found = f"the parameter `{name}: {type_}` would go through every possible {type_}"
+            source.error(node, found, _instead_of_parameter(name, type_, body))
+        parameters.append(ir.Binder(name, type_, chosen))
+    _check_shared_maps(definitions, body)
+    action = ir.Action(
+        tree.name,
+        tuple(parameters),
+        tuple(body),
+        docstring(tree),
+        source.place(tree),
+        _caption(method),
+    )
+    refuse_members_beyond_scope(action, definitions.loops_over_sets)
+    return action
+
+
+def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
+    """The domain of a parameter of `init` that is a map, a record or another composed value."""
+    for part in closure([type_]):
+        is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
+        if is_wide_set or isinstance(part, SeqType | WindowType):
+            found = f"the parameter `{name}: {type_}` would go through every possible {part}"
+            source.error(node, found, "choose its parts as parameters, and build it from them")
+    return ir.TypeDomain(type_)
+
+
+def _instead_of_parameter(name: str, type_: Type, body: list[ir.Statement]) -> str:
+    """What to write instead of a parameter of an action that has too many values."""
+    if isinstance(type_, MapType):
+        return "only `init` can choose a whole map; let an action choose one key and its value"
+    if isinstance(type_, OptionType) and isinstance(type_.of, KeyType):
+        return f"write {name}: {type_.of}, and a further parameter of type bool for None"
+    if isinstance(type_, SetType):
+        return (
+            "choose the senders as `q: Quorum[Node]`, and select their messages from the variable"
+        )
+    if isinstance(type_, TupleType):
+        return (
+            f"take each value as a parameter, or start with require({name} in self.x) for a set x"
+        )
+    if isinstance(type_, RecordType) and _is_tested_by_helper(name, body):
+        fields = ", ".join(f"{field}: {of}" for field, of in type_.fields)
+        made = f"{type_}({', '.join(field for field, _ in type_.fields)})"
+        return f"take its fields as parameters ({fields}), and begin with {name} = {made}"
+    return f"start the action with require({name} in self.x), where x is a set of them"
+
+
+def _is_tested_by_helper(name: str, body: list[ir.Statement]) -> bool:
+    """Whether an action begins with a guard such as `require(e in EDGES)`."""
+    match body:
+        case [ir.Require(condition=ir.Call(arguments=[ir.Name(name=tested), *_])), *_]:
+            return tested == name
+    return False
+
+
+def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> None:
+    """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
+    if not definitions.shared_maps:
+        return
+    writes = [
+        s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)
+    ]
+    changed = {statement.variable for statement in writes if statement.keys}
+    for statement in writes:
+        name = definitions.shared_maps.get(statement.place)
+        if name and statement.variable in changed:
+            copy_ = map_form(definitions.variables[statement.variable].type, name)
+            found = f"this step also changes an entry of `{statement.variable}`"
+            raise statement.place.error(f"{found}, so it needs a copy of `{name}`; write {copy_}")
+
+
+def _caption(method: Definition) -> str:
+    """An action's caption.
+
+    An action without one inherits it from the action that it extends, if their parameters match.
+    """
+    own = read_caption(method.source, method.tree) if method.kind == "action" else ""
+    if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):
+        return own
+    return _caption(method.above)
+
+
+def _parameter_names(method: Definition) -> list[str]:
+    return [argument.arg for argument in method.tree.args.args]
+
+
+def action_body(method: Definition, parser: BodyParser) -> list[ir.Statement]:
+    """An action's statements. Only a variant may change what the inherited action does."""
+    tree, above, env = method.tree, method.above, parser.env
+    body = without_jumps(tree.body, ast.Return)
+    statements = without_docstring(body)
+    calls = [_plain_call(method, statement) for statement in statements]
+    call = next(filter(None, calls), None)
+    if call is None:
+        if above is not None and above.kind in ("action", "init") and not method.may_replace:
+            form = f"super().{tree.name}({', '.join(_parameter_names(method)[1:])})"
+            method.source.error(
+                tree,
+                f"`{tree.name}` would replace the method of the base class",
+                f"begin with `{form}`, then set only history variables and variables of this "
+                "class; or declare a variant: `class Name(Base, variant=True)`",
+            )
+        return list(parser.block(body))
+    at = calls.index(call)
+    # The inherited statements are read first, so that their names and rules are those of the base.
+    with env.inner():
+        env.known = frozenset()
+        inherited = parser.inherited_statements(call)
+    with env.inner():
+        before = parser.statements(statements[:at])
+        env.known = after(inherited, env.known)
+        added = parser.statements(statements[at + 1 :])
+    if not method.may_replace:
+        _check_extension(parser.definitions, method, (*before, *added))
+    front = _tests_of_members(inherited) if all(isinstance(s, ir.Let) for s in before) else 0
+    return [*inherited[:front], *before, *inherited[front:], *added]
+
+
+def _plain_call(method: Definition, statement: ast.stmt) -> ast.Call | None:
+    """The call, if a statement passes all parameters on to the same method of the base class."""
+    match statement:
+        case ast.Expr(value=ast.Call() as call) if name_after_super(call) == method.tree.name:
+            if list(map(ast.unparse, call.args)) == _parameter_names(method)[1:]:
+                return call
+    return None
+
+
+def _tests_of_members(body: list[ir.Statement]) -> int:
+    """The number of leading guards, up to the last that may give a parameter its values."""
+    count = 0
+    for number, statement in enumerate(body, start=1):
+        if not isinstance(statement, ir.Require):
+            break
+        if isinstance(statement.condition, ir.Member):
+            count = number
+    return count
+
+
+def _check_extension(
+    definitions: Definitions, method: Definition, added: tuple[ir.Statement, ...]
+) -> None:
+    """Refuse whatever could change what the extended action does."""
+    name = method.tree.name
+    for item in ir.walk_all(added):
+        if isinstance(item, ir.Require):
+            raise item.place.error(
+                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
+            )
+        if (
+            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
+            and definitions.variables[item.variable].kind != "history"
+        ):
+            if definitions.members.adds(method, definitions.owners[item.variable]):
+                continue
+            raise item.place.error(
+                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
+            )
+
+
+def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
+    """The state set that `require(name in self.set)` draws a parameter from.
+
+    The guard becomes the domain. No statement before it may change the set.
+    """
+    changed: set[str] = set()
+    for i, statement in enumerate(body):
+        match statement:
+            case ir.Require(
+                condition=ir.Member(element=ir.Name(name=element), set=ir.Read() as members),
+                rule="",
+            ) if element == name and members.variable not in changed:
+                if all(isinstance(key, ir.Name) and key.name in earlier for key in members.keys):
+                    del body[i]
+                    return ir.SetDomain(members)
+        changed |= ir.written(statement)
+    return None
+
+
+def _implied_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
+    """The same for a guard such as `m in self.sent and ...`, or `m in some` for a part of it."""
+    locals_: dict[str, ir.Expr] = {}
+    tried: list[ir.Statement] = []
+    for position, statement in enumerate(body):
+        match statement:
+            case ir.Require(condition=ir.Junction(operator="and", operands=tests), rule=""):
+                guards = [replace(statement, condition=test) for test in tests]
+                body[position : position + 1] = guards
+                return _membership_domain(body, name, earlier) or _implied_domain(
+                    body, name, earlier
+                )
+            case ir.Require(condition=ir.Member() as test):
+                wider = replace(test, set=_superset(test.set, locals_))
+                tried.append(replace(statement, condition=wider))
+            case ir.Let():
+                locals_[statement.name] = statement.value
+            case _:
+                tried.append(statement)
+    return _membership_domain(tried, name, earlier)
+
+
+def _superset(members: ir.Expr, locals_: dict[str, ir.Expr]) -> ir.Expr:
+    """The set from which an expression selects its members."""
+    match members:
+        case ir.Name(name=name) if name in locals_:
+            return _superset(locals_[name], locals_)
+        case ir.SetComprehension(
+            element=ir.Name(name=name), binders=[ir.Binder(domain=ir.SetDomain(set=whole)) as only]
+        ) if name == only.name:
+            return _superset(whole, locals_)
+        case ir.Call(helper=helper):
+            found = _superset(helper.body, {})
+            return found if isinstance(found, ir.Read) and not found.keys else members
+    return members

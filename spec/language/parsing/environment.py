@@ -1,0 +1,124 @@
+"""The names that are visible at a place of a spec, and what is known of their values there."""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass, field
+
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.parsing.narrowing import Known
+from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
+from ionian.spec.language.types import Type
+
+
+@dataclass(frozen=True)
+class Closure:
+    """A function within a method, the local names at its definition, and its arguments' types."""
+
+    function: ast.FunctionDef | ast.Lambda
+    locals: dict[str, tuple[str, Type]]
+    types: list[Type] = field(default_factory=list)
+
+
+class Environment:
+    """The local names with their types, and the Options that are known not to be None.
+
+    Attributes:
+        states: The names of states: False for the present one (`self`), True for the next one
+            (`after`).
+        in_action: Whether the variables may still change after an expression has read them.
+        writable: Whether a statement may change variables.
+        method: The method whose text is read. It gives `super()` its meaning.
+    """
+
+    def __init__(
+        self,
+        states: dict[str, bool],
+        in_action: bool,
+        writable: bool = False,
+        method: Definition | None = None,
+    ) -> None:
+        self.method = method
+        self.states, self.in_action, self.writable = states, in_action, writable
+        self.locals: dict[str, tuple[str, Type]] = {}
+        self.closures: dict[str, Closure] = {}
+        self.known: Known = frozenset()
+        self.taken: set[str] = set()
+        self.plain_sets: set[str] = set()
+        """The unique forms of the names that hold one of Python's mutable sets."""
+        self.entries: dict[str, ir.Expr] = {}
+        """The values of the names that the IR does not bind, by their unique forms.
+
+        For example, `for x in sequence` binds a position, and x is the entry there.
+        """
+        self.values: dict[str, ir.Expr] = {}
+        """The expression that each local name was set to, by its unique form."""
+        self.lengths: dict[str, ir.Expr] = {}
+        """The same for the length of a list, of which the name itself holds only the set."""
+        self.listed: dict[str, str] = {}
+        """For a local name that was set to a `list` or a `tuple`, that word."""
+        self.without_none: set[ir.Expr] = set()
+        """The set comprehensions of Options whose filters exclude None."""
+        self.above_loop: set[str] = set()
+        """The local names that are set above the `for` around this place."""
+        self.aliases: dict[str, str] = {}
+        """For a set or a sequence that a local name may share, that name. Keys are source text."""
+        self.origins: dict[str, str] = {}
+        """For a local name that may share its collection with a variable, its text, if known."""
+        self.refused: dict[str, SpecError] = {}
+        """Expressions that a refused line would have defined or shown not to be None, as text.
+
+        Their use is no new error.
+        """
+
+    @contextmanager
+    def inner(self, known: Known = frozenset()) -> Iterator[None]:
+        """A part in which more is known; the locals and the knowledge that it adds end with it."""
+        saved = dict(self.locals), self.known, self.above_loop, self.closures
+        self.known |= known
+        try:
+            yield
+        finally:
+            self.locals, self.known, self.above_loop, self.closures = saved
+
+    def within(self, method: Definition) -> Environment:
+        """The names for the body of a method that takes the place of its call."""
+        states = {method.tree.args.args[0].arg: False}
+        inner = Environment(states, self.in_action, self.writable, method)
+        inner.taken, inner.entries, inner.known = self.taken, self.entries, self.known
+        return inner
+
+    def bind(self, name: str, type_: Type) -> str:
+        """Enter a name; returns its unique form in the IR."""
+        self.locals[name] = (self.unique(name), type_)
+        return self.locals[name][0]
+
+    def bind_parameter(self, name: str, type_: Type) -> list[tuple[str, Type]]:
+        """Enter a helper's parameter. Returns those of the IR: a tuple may need several."""
+        whole = ir.Name(type=type_, name=self.bind(name, type_))
+        if not is_split(type_):
+            return [(whole.name, type_)]
+        value = rebuilt(whole, lambda part: ir.Name(type=part.type, name=self.unique(name)))
+        self.entries[whole.name] = value
+        return [(part.name, part.type) for part in split(value) if isinstance(part, ir.Name)]
+
+    def forget_names_except(self, kept: set[str]) -> None:
+        """Free the unique forms that a trial has used."""
+        for name in self.taken - kept:
+            for notes in (self.entries, self.values, self.lengths):
+                notes.pop(name, None)
+        self.plain_sets &= kept
+        self.taken &= kept
+
+    def unique(self, name: str) -> str:
+        """A form of a name that nothing else in the definition has."""
+        found, count = name, 0
+        while found in self.taken:
+            count += 1
+            found = f"{name}_{count}"
+        self.taken.add(found)
+        return found

@@ -1,0 +1,1 @@
+"""Parses expressions, with one module for each kind."""

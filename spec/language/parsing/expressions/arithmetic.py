@@ -1,0 +1,259 @@
+"""Parses unary and binary operators, and plain numbers.
+
+Examples are `self.term[n] + 2`, `a | b`, `len(votes)` and `sum(...)`.
+
+An element plus a number is an element, which may lie beyond the scope (`scope_bounds/`). A number plus an
+element is a number.
+"""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from typing import NoReturn
+
+from ionian.spec.language import ir
+from ionian.spec.language.parsing.annotations import type_of_class
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.source import count
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    SeqType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    WindowType,
+    content_of,
+    is_ordered,
+    is_undecided,
+)
+
+SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-", ast.BitXor: "^"}
+_ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
+
+
+class Arithmetic(Binders):
+    """Turns arithmetic into IR."""
+
+    def _BinOp(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
+        if isinstance(expected, SetType) or type(node.op) not in _ARITHMETIC:
+            return self._set_operation(node, expected)
+        if isinstance(node.left, ast.List) and isinstance(node.op, ast.Add):
+            rest = self.parse(node.right, expected and content_of(expected))
+            return ir.Concat(type=rest.type, left=self.parse(node.left, rest.type), right=rest)
+        left = self.parse_empty(node.left, expected) or self.value(node.left)
+        if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
+            return self._joined(node, left, left.type)
+        if left.type != INT and not is_ordered(left.type):
+            return self._set_operation(node, expected)
+        operator = _ARITHMETIC[type(node.op)]
+        by = self.parse(node.right)
+        right = self.number(node.right, by)
+        if is_ordered(left.type) and operator in ("+", "-"):
+            if is_ordered(by.type) and by.type != left.type:
+                instead = f"write int({ast.unparse(node.right)}) if you mean its number"
+                self.source.error(
+                    node, f"`{ast.unparse(node)}` combines {left.type} and {by.type}", instead
+                )
+            return self._shifted(left, operator, right)
+        if operator in ("//", "%"):
+            self._check_divisor(node, right)
+        return ir.Arithmetic(
+            type=INT, operator=operator, left=self.number(node.left, left), right=right
+        )
+
+    def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
+        operator = SET_OPERATORS.get(type(node.op))
+        left = self.parse(node.left, expected if isinstance(expected, SetType) else None)
+        left = self._unwrapped(left)
+        if operator is None or not isinstance(left.type, SetType):
+            self._refuse_operator(node, left.type)
+        right = self.parse(node.right, None if is_undecided(left.type) else left.type)
+        left = self.coerce(node.left, left, right.type)
+        found = ir.SetOperation(type=left.type, operator=operator, left=left, right=right)
+        if operator != "^":
+            return found
+        only_left = replace(found, operator="-")
+        only_right = replace(only_left, left=right, right=left)
+        return replace(found, operator="|", left=only_left, right=only_right)
+
+    def _refuse_operator(self, node: ast.BinOp, type_: Type) -> NoReturn:
+        """Refuse an operator that values of a type lack, and name those that they have."""
+        a, b = node.left, node.right
+        of_bools = {
+            ast.BitOr: ast.BoolOp(ast.Or(), [a, b]),
+            ast.BitAnd: ast.BoolOp(ast.And(), [a, b]),
+            ast.BitXor: ast.Compare(a, [ast.NotEq()], [b]),
+        }
+        instead = f"values of type {type_} have no such operator"
+        if isinstance(type_, SetType):
+            instead = "sets have only |, &, - and ^"
+        elif type_ == INT or is_ordered(type_):
+            self._refuse_arithmetic(node)
+        elif type_ == BOOL and type(node.op) in of_bools:
+            instead = f"write {ast.unparse(of_bools[type(node.op)])}"
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
+
+    def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
+        self.source.error(
+            node,
+            f"`{ast.unparse(node)}` is not allowed in a spec",
+            "numbers have only +, -, *, // and %",
+        )
+
+    def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
+        """One sequence after another."""
+        if isinstance(node.right, ast.List | ast.Tuple):
+            return self.appended(left, node.right)
+        right = self.parse(node.right, type_)
+        return ir.Concat(type=type_, left=left, right=right)
+
+    def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
+        if isinstance(node.op, ast.Not):
+            return ir.Not(type=BOOL, operand=self.condition(node.operand))
+        if not isinstance(node.op, ast.USub):
+            self._refuse_arithmetic(node)
+        zero = ir.Const(type=INT, value=0)
+        return ir.Arithmetic(
+            type=INT,
+            operator="-",
+            left=zero,
+            right=self.number(node.operand, self.parse(node.operand)),
+        )
+
+    @staticmethod
+    def _shifted(of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
+        """The element that is a number away from another one."""
+        if isinstance(by, ir.Const) and by.value == 1:
+            return ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
+        return ir.Shift(type=of.type, of=of, operator=operator, by=by)
+
+    def _check_divisor(self, node: ast.BinOp, right: ir.Expr) -> None:
+        """Refuse a divisor that may be 0."""
+        if not (
+            isinstance(right, ir.SortSize)
+            or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)
+        ):
+            text = ast.unparse(node.right)
+            self.source.error(
+                node.right,
+                f"the divisor `{text}` may be 0",
+                "divide by a positive number that is written out, by a constant of the module, "
+                "or by len(Node)",
+            )
+
+    def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
+        """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
+        (argument,) = self._plain_arguments(
+            node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)"
+        )
+        of, place = self.value(argument), self.source.place(node)
+        if not is_ordered(of.type):
+            self.source.error(
+                argument,
+                f"values of type {of.type} form no ring",
+                "a ring needs an ordered sort: `class Node(Ordered)`",
+            )
+        moved = ir.Arithmetic(
+            type=INT,
+            operator=operator,
+            left=self.number(argument, of),
+            right=ir.Const(type=INT, value=1),
+            place=place,
+        )
+        wrapped = ir.Arithmetic(
+            type=INT,
+            operator="%",
+            left=moved,
+            right=ir.SortSize(type=INT, of=of.type, place=place),
+            place=place,
+        )
+        return ir.Shift(
+            type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place
+        )
+
+    def _len(self, node: ast.Call) -> ir.Expr:
+        (argument,) = self._plain_arguments(
+            node, 1, "a set, a sequence or a sort", "len(self.votes)"
+        )
+        if isinstance(cls := self._global(argument), type):
+            sort = type_of_class(self.source, argument, cls)
+            if isinstance(sort, EnumType):
+                return ir.Const(type=INT, value=len(sort.members))
+            if not isinstance(sort, SortType):
+                self.source.error(
+                    argument,
+                    f"`len` cannot count `{sort}`",
+                    "write the len of a set, a sequence or a sort",
+                )
+            return ir.SortSize(type=INT, of=sort)
+        if fixed := self.fixed.collection(argument):
+            return self.fixed.size(fixed)
+        argument = self.simplified(argument)
+        if isinstance(argument, ast.ListComp):
+            with self.env.inner():
+                binders = self.binders(argument.generators)
+                one = self.after_evaluating([self.parse(argument.elt)], ir.Const(type=INT, value=1))
+            return ir.Total(type=INT, binders=binders, body=one)
+        of = self.value(argument)
+        if (
+            isinstance(argument, ast.Name)
+            and isinstance(of, ir.Name)
+            and of.name in self.env.lengths
+        ):
+            return self.env.lengths[of.name]
+        if isinstance(of.type, TupleType):
+            return self.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
+        if not isinstance(of.type, (SetType, SeqType, WindowType)):
+            self.source.error(
+                argument,
+                f"`{ast.unparse(argument)}` has type {of.type}, so it has no length",
+                "write the len of a set, a sequence or a sort",
+            )
+        return self.size_of(of, self.source.place(node))
+
+    def _int(self, node: ast.Call) -> ir.Expr:
+        (argument,) = self._plain_arguments(
+            node, 1, "an element of an ordered sort", "int(self.term[n])"
+        )
+        return self._counted(argument)
+
+    def _counted(self, node: ast.expr) -> ir.Expr:
+        """A plain number for `int`, which counts True as 1."""
+        found = self.parse(node)
+        if found.type != BOOL:
+            return self.number(node, found)
+        one, zero = ir.Const(type=INT, value=1), ir.Const(type=INT, value=0)
+        return ir.Conditional(type=INT, condition=found, then=one, otherwise=zero)
+
+    def _plain_arguments(
+        self, node: ast.Call, number: int, what: str, example: str
+    ) -> list[ast.expr]:
+        """The arguments of a function that takes a fixed number of them, by position."""
+        if len(node.args) != number or node.keywords:
+            self.source.error(
+                node,
+                f"`{ast.unparse(node.func)}` takes {what}, got {self._given(node)}",
+                f"write {example}",
+            )
+        return node.args
+
+    @staticmethod
+    def _given(node: ast.Call) -> str:
+        """How many arguments a call has."""
+        return count(len(node.args) + len(node.keywords), "argument")
+
+    def _sum(self, node: ast.Call, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
+        with self.env.inner():
+            binders = self.binders(generator.generators)
+            body = self.parse(generator.elt)
+            if body.type == BOOL:
+                # As a filter, the reductions can see that the sum rises with the condition.
+                *outer, last = binders
+                binders = (*outer, replace(last, filters=(*last.filters, body)))
+                body = ir.Const(type=INT, value=1)
+            body = self.number(generator.elt, body)
+        return ir.Total(type=INT, binders=binders, body=body)

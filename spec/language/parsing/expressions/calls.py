@@ -1,0 +1,554 @@
+"""Parses function and method calls in a spec into IR: `max(a, b)`, `all(...)`, `log.append(x)`."""
+
+from __future__ import annotations
+
+import ast
+import dataclasses
+import inspect
+import itertools
+from typing import NoReturn
+
+from ionian.spec.language import ir, values
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.execution.action_arguments import enabled
+from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.introspection.functions import unwrapped
+from ionian.spec.language.parsing.annotations import type_of_class
+from ionian.spec.language.parsing.desugaring import Parsed
+from ionian.spec.language.parsing.expressions.extrema import Extrema
+from ionian.spec.language.parsing.expressions.fixed_constants import NAMED_ELEMENTS
+from ionian.spec.language.parsing.expressions.operators import SET_METHODS
+from ionian.spec.language.parsing.idioms.calls import with_defaults
+from ionian.spec.language.parsing.idioms.templates import names_in
+from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
+from ionian.spec.language.source import class_text, count
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    MapType,
+    NoneType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    are_channels,
+    is_ordered,
+)
+
+_FIRST = "write first(i for i in log.indices() if condition)"
+_OF_PYTHON = ("all", "any", "min", "max", "len", "sum")
+_CALLABLE = (*_OF_PYTHON, "first", "is_quorum", "is_majority", "in_force", "enabled")
+
+
+class ExpressionParser(Extrema):
+    """Turns the expressions of one definition into IR."""
+
+    def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        if self.source.value_of(node.func) is dataclasses.replace:
+            return self._changed_record(node)
+        if isinstance(node.func, ast.Attribute) and not self.called(node.func):
+            if node.func.attr == "filled" and self._global(node.func.value) is values.Map:
+                return self._filled_map(node, expected)
+            return self._method(node, node.func)
+        function = self._global(node.func)
+        if function in (all, any):
+            return self._quantifier(node, "all" if function is all else "any")
+        if function in (min, max):
+            extreme = self._extremum(node, "min" if function is min else "max")
+            self.note_choice(node, Site.of(node), extreme.type)
+            return extreme
+        if function is len:
+            return self._len(node)
+        if function is int:
+            return self._int(node)
+        if function is bool:
+            (tested,) = self._plain_arguments(node, 1, "a set or a sequence", "bool(self.votes)")
+            return self.condition(tested)
+        if function is enabled:
+            return self._enabled(node)
+        if function is sum:
+            return self._sum(node, self._generator(node))
+        if function in (values.next_in_ring, values.previous_in_ring):
+            return self._in_ring(node, "+" if function is values.next_in_ring else "-")
+        if function is values.first:
+            return self._first(node)
+        if function is values.is_quorum:
+            return self._is_quorum(node)
+        if function is values.is_majority:
+            return self._is_majority(node)
+        if function is values.in_force:
+            (rule,) = self._plain_arguments(node, 1, "one rule", 'in_force("vote once per term")')
+            return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
+        if function in (set, frozenset):
+            return self._set_call(node, expected)
+        if function is values.Map:
+            return self._map_call(node, expected)
+        if isinstance(function, type) and function.__module__ != "itertools":
+            return self._construct(node, function)
+        if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
+            "ionian.spec.language"
+        ):
+            return self._helper(node, self.definitions.function(function), primed=False)
+        if isinstance(expected, SeqType) and self.called(node.func) in (list, sorted) and node.args:
+            self.refuse_as_sequence(node)
+        self._refuse_function(node)
+
+    def _refuse_function(self, node: ast.Call) -> NoReturn:
+        given = ", ".join(map(ast.unparse, node.args))
+        same = f"write set({given})"
+        by_position = "go through the positions, which count from 1: for i in log.indices()"
+        fixes = {
+            "dict": "write {k: value for k in Node}",
+            "list": same if given else "write []",
+            "tuple": same if given else "write []",
+            "enumerate": "positions count from 1: write for i, entry in enumerate(log, 1)",
+            "combinations": "write itertools.permutations(s, 2) for pairs, else subsets(Node)",
+            "isinstance": "a set holds one kind of record: write an action for each kind",
+            "zip": by_position,
+            "pairwise": by_position,
+            "reversed": by_position,
+            "abs": "write max(a, b) - min(a, b) for a distance",
+            "next": (
+                "to choose an element, make it a parameter of the action: "
+                "`x: Node`, with require(x in self.s)"
+            ),
+            "sorted": "a set has no order; use first(...), all(...) or any(...)",
+        }
+        called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
+        instead = nearest_or(called, _CALLABLE, f"call a method of the protocol, or {known}")
+        self.source.error(
+            node, f"a spec cannot call `{called}`", fixes.get(called.rpartition(".")[2], instead)
+        )
+
+    def _is_quorum(self, node: ast.Call) -> ir.Expr:
+        members, of = self._plain_arguments(
+            node, 2, "a set and its sort", "is_quorum(members, Node)"
+        )
+        if names_in(of) & {*self.env.locals, *self.env.states}:
+            instead = f"write is_majority({ast.unparse(members)}, {ast.unparse(of)})"
+            self.source.error(node, f"`{ast.unparse(node)}` needs a sort, not a set", instead)
+        quorums = self.definitions.quorums.domain(self.source, of)
+        tested = self.parse(members, SetType(quorums.sort))
+        if quorums.sort.ordered:
+            # A sum may have put a member beyond the scope into the set.
+            each = ir.Name(type=quorums.sort, name=self.env.unique("each"))
+            is_member = ir.Member(type=BOOL, element=each, set=tested)
+            binder = ir.Binder(each.name, each.type, ir.SortDomain(each.type), (is_member,))
+            tested = ir.SetComprehension(type=tested.type, element=each, binders=(binder,))
+        return ir.IsQuorum(type=BOOL, members=tested, sort=quorums.sort, kind=quorums.kind)
+
+    def _is_majority(self, node: ast.Call) -> ir.Expr:
+        members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
+        if isinstance(self._global(whole), type):
+            instead = f"write is_quorum({ast.unparse(members)}, {ast.unparse(whole)})"
+            self.source.error(node, f"`{ast.unparse(node)}` needs a set, not a sort", instead)
+        of = self.parse(whole)
+        if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType):
+            found = f"`{ast.unparse(whole)}` has type {of.type}"
+            self.source.error(whole, found, "`is_majority` needs a set of a sort's elements here")
+        tested, place = self.parse(members, of.type), self.source.place(node)
+        if not of.type.of.ordered:
+            return ir.IsMajority(type=BOOL, members=tested, of=of)
+        both = ir.SetOperation(type=of.type, operator="&", left=tested, right=of)
+        two, size = ir.Const(type=INT, value=2), self.size_of(both, place)
+        twice = ir.Arithmetic(type=INT, operator="*", left=two, right=size, place=place)
+        return ir.Compare(type=BOOL, operator=">", left=twice, right=self.size_of(of, place))
+
+    def _generator(self, node: ast.Call) -> ast.GeneratorExp | ast.ListComp:
+        """The `for` inside a call of `all`, `any`, `sum` or `first`."""
+        name = ast.unparse(node.func)
+        match node:
+            case ast.Call(args=[ast.GeneratorExp() as generator], keywords=[]):
+                return generator
+            case ast.Call(args=[given], keywords=[]) if self._global(node.func) is not values.first:
+                is_of_map = self.called_on_value(given) == "values"
+                if (
+                    name == "sum"
+                    or is_of_map
+                    or isinstance(self.simplified(given), ast.ListComp | ast.GeneratorExp)
+                ):
+                    return self.generator_over(given)
+        inside = "value" if name == "sum" else "condition"
+        instead = _FIRST if name == "first" else f"write {name}({inside} for x in some_set)"
+        self.source.error(node, f"`{name}` needs a `for` inside", instead)
+
+    def _quantifier(self, node: ast.Call, operator: str) -> ir.Expr:
+        generator = self._generator(node)
+        with self.env.inner():
+            binders = self.binders(generator.generators)
+            body = self.condition(generator.elt)
+        found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+        if isinstance(generator, ast.ListComp):
+            # Python builds the whole list, even if its first entry decides.
+            each = self.after_evaluating([body], ir.Const(type=BOOL, value=True))
+            whole = dataclasses.replace(found, operator="all", body=each)
+            return self.after_evaluating([whole], found)
+        return found
+
+    def _refuse_fixed_order(
+        self, generator: ast.GeneratorExp | ast.ListComp, reason: str, kind: type
+    ) -> None:
+        """Refuse to go through a fixed value where the order matters. Python's is not ascending."""
+        for loop in generator.generators:
+            if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
+                found = f"the result depends on the order of `{fixed.name}`, because {reason}"
+                test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
+                self.source.error(loop.iter, found, f"go through the sort, with `if {test}`")
+
+    def _enabled(self, node: ast.Call) -> ir.Expr:
+        match node:
+            case ast.Call(
+                args=[ast.Attribute(value=ast.Name(id=owner)) as method, *given], keywords=[]
+            ) if owner in self.env.states and owner not in self.env.locals:
+                action = self.definitions.asked_action(self.source, method)
+            case _:
+                instead = "write enabled(self.vote) or enabled(self.vote, n)"
+                self.source.error(
+                    node, "`enabled` takes an action, and then its arguments", instead
+                )
+        if action is None:
+            return self.after_evaluating(
+                [*map(self.parse, given)], ir.Const(type=BOOL, value=False)
+            )
+        if len(given) > len(action.parameters):
+            found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
+            self.source.error(node, f"{found}, got {count(len(given), 'argument')}", "remove some")
+        helper = self.definitions.enabled(action, len(given), self.source.place(node))
+        typed = zip(given, helper.parameters, strict=True)
+        arguments = tuple(self.kept(argument, type_) for argument, (_, type_) in typed)
+        return ir.Call(type=BOOL, helper=helper, arguments=arguments, primed=self.env.states[owner])
+
+    def _first(self, node: ast.Call) -> ir.Expr:
+        generator = self._generator(node)
+        with self.env.inner():
+            (binder, *more) = self.binders(generator.generators)
+            same = (
+                isinstance(generator.elt, ast.Name)
+                and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
+            )
+            self._refuse_fixed_order(generator, "`first` takes a list as it is", list)
+        has_order = is_ordered(binder.type) or isinstance(binder.type, EnumType)
+        if more or not same or not has_order or binder.name in self.env.entries:
+            found = "`first` finds the least element of an ordered sort or an enumeration"
+            self.source.error(node, f"{found}, and nothing else", _FIRST)
+        if isinstance(binder.type, EnumType):
+            return _first_member(binder, binder.type)
+        return ir.First(type=OptionType(binder.type), binder=binder)
+
+    def _set_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        if len(node.args) > 1 or node.keywords:
+            self.source.error(
+                node,
+                f"`Set` takes one set, got {self._given(node)}",
+                "write Set({a, b}), or Set() for the empty set",
+            )
+        if not node.args:
+            type_ = expected if isinstance(expected, SetType) else SetType(NoneType())
+            return ir.SetExpr(type=type_, elements=())
+        if isinstance(self._global(node.args[0]), type):
+            domain, of = self.domain(node.args[0])
+            each = ir.Name(type=of, name=self.env.unique("each"))
+            return ir.SetComprehension(
+                type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),)
+            )
+        if fixed := self.fixed.collection(node.args[0]):
+            return self.fixed.as_set(fixed, expected)
+        given = self.simplified(node.args[0])
+        if isinstance(given, ast.GeneratorExp | ast.ListComp):
+            return self._SetComp(given, expected)
+        if isinstance(given, ast.List | ast.Tuple) and given.elts:
+            return self._Set(ast.Set(given.elts), expected)
+        if self.called_on_value(given) in ("values", "indices"):
+            return self._SetComp(self.generator_over(given), None)
+        is_read = isinstance(given, ast.Name | ast.Attribute | ast.Subscript)
+        if is_read and not self.fixed.find(given):
+            found = self.value(given)
+        else:
+            found = self.parse(given, expected if isinstance(expected, SetType) else None)
+        if isinstance(found.type, SeqType | WindowType):
+            return self._SetComp(self.generator_over(given), None)
+        if not isinstance(found.type, SetType):
+            text = ast.unparse(node.args[0])
+            self.source.error(
+                node,
+                f"`Set` takes a set, got `{text}` of type {found.type}",
+                f"write Set({{{text}}})",
+            )
+        return found
+
+    def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
+        type_ = type_of_class(self.source, node, cls)
+        place = self.source.place(node)
+        if isinstance(type_, RecordType):
+            text = class_text(cls)
+            fields = (line for line in text.tree.body if isinstance(line, ast.AnnAssign))
+            defaults = {ast.unparse(line.target): line.value for line in fields}
+            return self._record(with_defaults(self, node, defaults, text.source), type_)
+        if isinstance(type_, EnumType):
+            self.source.error(
+                node,
+                f"`{ast.unparse(node)}` does not name a member of {type_}",
+                f"write {type_}.{type_.members[0]}",
+            )
+        if not (isinstance(type_, SortType) and type_.ordered):
+            found = f"a spec cannot name the element `{ast.unparse(node)}`"
+            instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
+            self.source.error(node, found, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
+        (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
+        number = self.written_number(argument)
+        if (
+            number is None
+            and isinstance(constant := self.parse(argument), ir.Constant)
+            and constant.type == INT
+        ):
+            self.definitions.named_elements.append(
+                ir.Constant(type=type_, name=constant.name, place=place)
+            )
+            return self.definitions.named_elements[-1]
+        if number is None or number < 0:
+            self.convert(node, type_)
+            return self._element_for(argument, self._counted(argument), type_)
+        return self.definitions.element(type_, number, place)
+
+    def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
+        names = [name for name, _ in type_.fields]
+        given = dict(zip(names, node.args, strict=False))
+        given.update({k.arg: k.value for k in node.keywords if k.arg})
+        for unknown in (name for name in given if name not in names):
+            self.source.error(
+                node,
+                f"{type_} has no field `{unknown}`",
+                nearest_or(unknown, names, f"it has {', '.join(names)}"),
+            )
+        if len(given) != len(names) or len(node.args) + len(node.keywords) != len(names):
+            self.source.error(
+                node,
+                f"{type_} has {count(len(names), 'field')}, got {self._given(node)}",
+                f"write {type_}({', '.join(names)})",
+            )
+        fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
+        return ir.RecordExpr(type=type_, fields=fields)
+
+    def _changed_record(self, node: ast.Call) -> ir.Expr:
+        """`dataclasses.replace(record, field=value)`."""
+        old = self.value(node.args[0]) if len(node.args) == 1 else None
+        if old is None or type(old.type) is not RecordType:
+            self.source.error(node, "`replace` takes one record", "write replace(m, field=value)")
+        changed = {keyword.arg for keyword in node.keywords}
+        kept = [
+            ast.keyword(name, Parsed(ir.Field(type=type_, record=old, name=name), node))
+            for name, type_ in old.type.fields
+            if name not in changed
+        ]
+        call = ast.copy_location(ast.Call(node.func, [], [*kept, *node.keywords]), node)
+        return self.after_evaluating([] if kept else [old], self._record(call, old.type))
+
+    def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
+        owner = func.value
+        if isinstance(owner, ast.Name) and owner.id not in self.env.locals:
+            if owner.id in self.env.states:
+                member = inspect.getattr_static(self.definitions.members.cls, func.attr, None)
+                if type(member) is staticmethod and inspect.isfunction(member.__func__):
+                    return self._helper(node, self.definitions.function(member.__func__), False)
+                helper = self.definitions.method(self.source, node, func.attr)
+                return self._helper(node, helper, primed=self.env.states[owner.id])
+            if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
+                self.source.error(
+                    node,
+                    "this empty sequence does not say what it holds",
+                    "assign it to a variable or a record's field, whose type says it",
+                )
+        if (
+            func.attr in ("send", "receive")
+            and isinstance(owner, ast.Subscript)
+            and are_channels(self.parse(owner.value).type)
+        ):
+            owner = owner.value
+        if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
+            instead = (
+                f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
+            )
+            self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
+        sequence = self.value(owner)
+        if type(sequence.type) is RecordType:
+            member = vars(sequence.type.cls).get(func.attr)
+            if inspect.isfunction(member):
+                helper = self.definitions.function(member, sequence.type)
+                return self._helper(node, helper, False, sequence)
+        if isinstance(sequence.type, SeqType):
+            return self._sequence_operation(node, func.attr, sequence, sequence.type)
+        if isinstance(sequence.type, SetType) and (written := _with_operators(node, func)):
+            return self.parse(written)
+        if are_channels(sequence.type):
+            self.refuse_use_of_channels(node, owner, sequence.type)
+        instead = "write a method of the protocol that takes the value as a parameter"
+        if isinstance(sequence.type, SetType):
+            instead = "combine sets with |, &, - and ^"
+        if isinstance(sequence.type, MapType):
+            key = ast.unparse(node.args[0]) if node.args else "key"
+            instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
+            if func.attr in ("keys", "values", "items"):
+                instead = f"go through the keys: for k in {sequence.type.keys[0]}"
+        self.source.error(
+            node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
+        )
+
+    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
+        """The value of a `@property` of a record, or of the protocol. None for another member."""
+        type_ = record.type if record else None
+        if type_ is None and node.attr in (
+            *self.definitions.variables,
+            *self.definitions.constants,
+        ):
+            return None
+        members = self.definitions.members
+        cls = type_.cls if isinstance(type_, RecordType) else members.cls
+        member = inspect.getattr_static(cls, node.attr, None)
+        is_own = type(member) is property and member is not vars(members.base).get(node.attr)
+        if not is_own or not inspect.isfunction(function := unwrapped(member)):
+            return None
+        helper = self.definitions.function(function, type_, method=record is None)
+        primed = record is None and self.env.states[ast.unparse(node.value)]
+        return self._helper(ast.copy_location(ast.Call(node, [], []), node), helper, primed, record)
+
+    def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
+        """Refuse a call on channels, and say which ones there are."""
+        assert isinstance(type_, MapType)
+        name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
+        instead = (
+            f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
+            "line of its own"
+        )
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
+
+    def _sequence_operation(
+        self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType
+    ) -> ir.Expr:
+        window = WindowType(type_.index, type_.of)
+        match name, node.args:
+            case "append", [entry]:
+                return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of))
+            case "window", [after, last]:
+                return ir.Slice(
+                    type=window,
+                    sequence=sequence,
+                    after=self.parse(after, type_.index),
+                    last=self.parse(last, type_.index),
+                )
+            case "part", [first, last]:
+                return ir.Part(
+                    type=type_,
+                    sequence=sequence,
+                    first=self.position(first, type_.index),
+                    last=self.position(last, type_.index, least=0),
+                )
+            case "splice", [at, other]:
+                return ir.Splice(
+                    type=type_,
+                    sequence=sequence,
+                    at=self.parse(at, type_.index),
+                    window=self.parse(other, window),
+                )
+            case "extend", [other]:
+                return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
+            case "pop", [] | [ast.Constant(0)]:
+                instead = f"write entry = {ast.unparse(node)} on a line of its own"
+                self.source.error(node, "an expression cannot change a sequence", instead)
+            case "index", [entry] if isinstance(node.func, ast.Attribute):
+                whole, value = ast.unparse(node.func.value), ast.unparse(entry)
+                found = f"`{ast.unparse(node)}` would count from 0, but positions count from 1"
+                least = f"min(at for at in {whole}.indices() if {whole}[at] == {value})"
+                self.source.error(node, found, f"write {least}")
+            case _:
+                self.source.error(
+                    node,
+                    f"a sequence has no `.{name}(...)` with {self._given(node)}",
+                    "it has append(entry), part(first, last), window(after, last), splice(at, "
+                    "window), extend(window), indices()",
+                )
+
+    def _helper(
+        self,
+        node: ast.Call,
+        helper: ir.Helper | ir.Procedure,
+        primed: bool,
+        record: ir.Expr | None = None,
+    ) -> ir.Expr:
+        if isinstance(helper, ir.Procedure):
+            self.source.error(
+                node,
+                f"`{helper.name}` returns no value",
+                "call it on a line of its own, in an action",
+            )
+        arguments, place = self.arguments(node, helper.name, record), self.source.place(node)
+        numbers = itertools.count()
+
+        def call(body: ir.Expr) -> ir.Expr:
+            called = helper
+            if is_split(helper.body.type):
+                name = f"{helper.name}_{next(numbers)}"
+                part = dataclasses.replace(helper, name=name, body=body, part_of=helper.name)
+                called = self.definitions.generated(part)
+            return ir.Call(
+                type=body.type, helper=called, arguments=arguments, primed=primed, place=place
+            )
+
+        return rebuilt(helper.body, call)
+
+    def arguments(
+        self, node: ast.Call, name: str, record: ir.Expr | None = None
+    ) -> tuple[ir.Expr, ...]:
+        """The arguments of a helper's call, in the order of its parameters."""
+        own, text = [record] if record else [], self.definitions.texts[name]
+        parameters = dict(list(self.definitions.signatures[name].items())[len(own) :])
+        defaults = dict(zip(reversed(parameters), reversed(text.tree.args.defaults), strict=False))
+        node = with_defaults(self, node, {p: defaults.get(p) for p in parameters}, text.source)
+        given = dict(zip(parameters, node.args, strict=False))
+        given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
+        if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
+            self.check_arguments(node, name, list(parameters))
+        values_ = (self.kept(given[parameter], type_) for parameter, type_ in parameters.items())
+        return tuple(part for value in (*own, *values_) for part in split(value))
+
+    def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
+        """Refuse a call unless it has one argument for each parameter, by position."""
+        if len(node.args) != len(parameters) or node.keywords:
+            given = "arguments with names" if node.keywords else self._given(node)
+            form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
+            self.source.error(
+                node,
+                f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
+                f"write {form}",
+            )
+
+
+def _with_operators(call: ast.Call, method: ast.Attribute) -> ast.expr | None:
+    """`a | b` for `a.union(b)`, and so on. None for another method of a set."""
+    if len(call.args) != 1 or call.keywords:
+        return None
+    a, b = method.value, call.args[0]
+    forms: dict[str, ast.expr] = {name: ast.BinOp(a, op, b) for name, op in SET_METHODS.items()}
+    forms["issubset"] = ast.Compare(a, [ast.LtE()], [b])
+    forms["issuperset"] = ast.Compare(a, [ast.GtE()], [b])
+    forms["isdisjoint"] = ast.UnaryOp(ast.Not(), ast.copy_location(forms["intersection"], call))
+    return ast.copy_location(forms[method.attr], call) if method.attr in forms else None
+
+
+def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:
+    """`first` of an enumeration tries its members in turn. They have no order in an export."""
+    option, name = OptionType(type_), ir.Name(type=type_, name=binder.name)
+    tests = list(binder.filters) or [ir.Const(type=BOOL, value=True)]
+    if isinstance(binder.domain, ir.SetDomain):
+        tests.insert(0, ir.Member(type=BOOL, element=name, set=binder.domain.set))
+    passes = ir.Junction(type=BOOL, operator="and", operands=tuple(tests))
+    found: ir.Expr = ir.Const(type=option, value=None)
+    for number in reversed(range(len(type_.members))):
+        member = ir.Const(type=type_, value=number)
+        test = ir.LetIn(type=BOOL, name=binder.name, value=member, body=passes)
+        some = ir.Some(type=option, value=member)
+        found = ir.Conditional(type=option, condition=test, then=some, otherwise=found)
+    return found

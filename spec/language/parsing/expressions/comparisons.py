@@ -1,0 +1,360 @@
+"""Parses comparisons: `a < b`, `x is None`, `m in self.sent`, `(a, b) <= (c, d)`."""
+
+from __future__ import annotations
+
+import ast
+import enum
+from dataclasses import replace
+
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.introspection.functions import name_after_super
+from ionian.spec.language.parsing.annotations import read_type
+from ionian.spec.language.parsing.desugaring import Parsed
+from ionian.spec.language.parsing.expressions.names import Names
+from ionian.spec.language.parsing.tuples import parts
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    MapType,
+    NoneType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    WindowType,
+    closure,
+    content_of,
+    is_ordered,
+)
+
+_COMPARE = {ast.Eq: "==", ast.NotEq: "!=", ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">="}
+
+
+class Comparisons(Names):
+    """Turns comparisons into IR."""
+
+    def _Compare(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
+        lefts = [node.left, *node.comparators[:-1]]
+        tests = tuple(
+            self._comparison(node, left, op, right)
+            for left, op, right in zip(lefts, node.ops, node.comparators, strict=True)
+        )
+        return (
+            tests[0] if len(tests) == 1 else ir.Junction(type=BOOL, operator="and", operands=tests)
+        )
+
+    def _comparison(
+        self, node: ast.expr, left: ast.expr, op: ast.cmpop, right: ast.expr
+    ) -> ir.Expr:
+        place = self.source.place(node)
+        if isinstance(op, (ast.Is, ast.IsNot)):
+            test = self._identity(node, left, right)
+            return test if isinstance(op, ast.Is) else ir.Not(type=BOOL, operand=test, place=place)
+        if isinstance(op, (ast.In, ast.NotIn)):
+            test = self._membership(left, right, place)
+            return test if isinstance(op, ast.In) else ir.Not(type=BOOL, operand=test, place=place)
+        if isinstance(left, ast.Tuple) and isinstance(right, ast.Tuple):
+            return self._tuples(node, left.elts, op, right.elts)
+        operator = _COMPARE[type(op)]
+        a, b = self._compared(left, right)
+        kinds, is_order = {self.listed_as(left), self.listed_as(right)}, operator[0] in "<>"
+        is_unlike = isinstance(a.type, SetType) and any(kinds) and (is_order or len(kinds) > 1)
+        if is_unlike or kinds == {"list", "tuple"}:
+            found = f"`{ast.unparse(node)}` compares a list by its order or its type"
+            self.source.error(node, found, "put set(...) around both sides to compare the members")
+        if operator not in ("==", "!="):
+            a, b = self._unwrapped(a), self._unwrapped(b)
+        if isinstance(a.type, TupleType):
+            lefts, rights = parts(a), parts(b)
+            return self._tuples(
+                node, [Parsed(e, left) for e in lefts], op, [Parsed(e, right) for e in rights]
+            )
+        if a.type == NoneType() and operator in ("==", "!="):
+            return ir.Const(type=BOOL, value=operator == "==", place=place)
+        if operator not in ("==", "!="):
+            return self._order(node, ir.Compare(type=BOOL, operator=operator, left=a, right=b))
+        if ir.is_variable(a) or ir.is_variable(b):
+            assert isinstance(a.type, MapType)
+            self.source.error(
+                node,
+                "a spec cannot compare whole maps",
+                f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})",
+            )
+        return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
+
+    def listed_as(self, node: ast.expr) -> str:
+        """`list` or `tuple` if Python makes one for a value that is a set or a sequence here."""
+        match node:
+            case ast.ListComp():
+                return "list"
+            case ast.Call(func=function) if self.called(function) in (list, tuple):
+                return ast.unparse(function)
+            case ast.Name(id=name) if name in self.env.locals:
+                return self.env.listed.get(name, "")
+        return ""
+
+    def _identity(self, node: ast.expr, left: ast.expr, right: ast.expr) -> ir.Expr:
+        """`x is None`, or `role is Role.LEADER`."""
+        if not (isinstance(right, ast.Constant) and right.value is None):
+            type_ = content_of(self.parse(right).type)
+            if type_ != BOOL and not isinstance(type_, EnumType):
+                found = f"`is` cannot compare values of type {type_}"
+                self.source.error(node, found, "write == instead")
+            return self._comparison(node, left, ast.Eq(), right)
+        option = self.parse(left)
+        if option.type == NoneType():
+            return ir.Const(type=BOOL, value=True)
+        if not isinstance(option.type, OptionType):
+            self.source.error(
+                node,
+                f"`{ast.unparse(left)}` has type {option.type}, so it is never None",
+                "remove the comparison, or declare it as an Option",
+            )
+        return ir.IsNone(type=BOOL, option=option, place=self.source.place(node))
+
+    def _order(self, node: ast.expr, test: ir.Compare) -> ir.Expr:
+        """A comparison with `<`, `<=`, `>` or `>=`."""
+        test = replace(test, place=self.source.place(node))
+        a, b = test.left, test.right
+        if isinstance(a.type, SetType):
+            if test.operator in ("<=", ">="):
+                return test
+            both = replace(test, operator=f"{test.operator}="), replace(test, operator="!=")
+            return ir.Junction(type=BOOL, operator="and", operands=both, place=test.place)
+        if (
+            isinstance(a.type, EnumType)
+            and a.type.cls.__bases__ == (enum.IntEnum,)
+            and {"__lt__", "__le__", "__gt__", "__ge__"}.isdisjoint(vars(a.type.cls))
+        ):
+            return self.after_evaluating([a, b], _order_of_members(test.ascending, a.type))
+        if a.type != INT and not is_ordered(a.type):
+            found = f"values of type {a.type} have no order"
+            self.source.error(node, found, self.instead_of_order(a.type))
+        if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
+            # The number may lie beyond the scope.
+            return replace(test, left=self._plain(a), right=self._plain(b))
+        return test
+
+    @staticmethod
+    def instead_of_order(type_: Type) -> str:
+        """How to compare values of a type that has no order."""
+        if isinstance(type_, SortType):
+            return f"declare `class {type_}(Ordered)`"
+        if isinstance(type_, RecordType):
+            fields = [f"x.{name}" for name, of in type_.fields if is_ordered(of)]
+            if fields:
+                return f"compare their fields: ({', '.join(fields)})"
+        return "only numbers, elements of an Ordered sort and tuples of these have one"
+
+    def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
+        """Both sides of a comparison.
+
+        Only here may a number stand for an element of an ordered sort.
+        """
+        if self.written_number(left) is not None and self.written_number(right) is None:
+            b, a = self._compared(right, left)
+            return a, b
+        number = self.written_number(right)
+        if number is None or number < 0:
+            return self._alike(left, right, None, compared=True)
+        a = self.parse(left)
+        if a.type == INT:
+            return a, self.parse(right)
+        type_ = a.type.of if isinstance(a.type, OptionType) else a.type
+        if not is_ordered(type_):
+            self.source.error(
+                right,
+                f"the number {number} is compared with a value of type {a.type}",
+                "only values of an ordered sort compare with numbers",
+            )
+        return a, self.coerce(
+            right, ir.Const(type=type_, value=number, place=self.source.place(right)), a.type
+        )
+
+    def _tuples(
+        self, node: ast.expr, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]
+    ) -> ir.Expr:
+        """`(time, n) < (other, m)`: the first pair that differs decides."""
+        if len(left) != len(right):
+            self.source.error(
+                node,
+                f"the tuples have {len(left)} and {len(right)} values",
+                "compare tuples of one length: (a, b) < (c, d)",
+            )
+        found: ir.Expr = ir.Const(
+            type=BOOL,
+            value=isinstance(op, (ast.Eq, ast.LtE, ast.GtE)),
+            place=self.source.place(node),
+        )
+        for a, b in reversed(list(zip(left, right, strict=True))):
+            equal, decided = (
+                self._comparison(node, a, ast.Eq(), b),
+                self._comparison(node, a, op, b),
+            )
+            found = ir.Conditional(
+                type=BOOL, condition=equal, then=found, otherwise=decided, place=found.place
+            )
+        # Python evaluates all values before it compares the first.
+        for part in reversed([part for part in (*left, *right) if not self._untyped(part)]):
+            found = self.after_evaluating([self.parse(part)], found)
+        return found
+
+    @staticmethod
+    def _plain(e: ir.Expr) -> ir.Expr:
+        """The number of an element."""
+        return (
+            ir.Const(type=INT, value=e.value, place=e.place)
+            if isinstance(e, ir.Const)
+            else ir.Ordinal(type=INT, of=e, place=e.place)
+        )
+
+    def _membership(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
+        if fixed := self.fixed.collection(right):
+            return self.fixed.contains(fixed, left)
+        if isinstance(right, ast.Tuple | ast.List):
+            return self._among(left, right, place)
+        if isinstance(self._global(right), type):
+            return self._of_sort(left, right, place)
+        if self.called_on_value(right) in ("indices", "values"):
+            return self._among_entries(left, right)
+        try:
+            members = self.value(right)
+        except SpecError:
+            # No set of the language holds plain numbers, but the test is the same as for a tuple.
+            if isinstance(right, ast.Set) and any(self.parse(e).type == INT for e in right.elts):
+                return self._among(left, right, place)
+            raise
+        if isinstance(members.type, SeqType | WindowType):
+            return self._among_entries(left, right)
+        if isinstance(members.type, TupleType):
+            return self._among(left, ast.Tuple([Parsed(e, right) for e in parts(members)]), place)
+        if not isinstance(members.type, SetType):
+            instead = "write a set, or the values: x in (a, b)"
+            if isinstance(members.type, MapType):
+                entry = f"{ast.unparse(right)}[{ast.unparse(left)}]"
+                instead = f"a map has every key: let it hold Options, and write {entry} is not None"
+            self.source.error(
+                right,
+                f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}",
+                instead,
+            )
+        if not self._is_element(left, members.type.of):
+            return self._among_entries(left, right)
+        return ir.Member(
+            type=BOOL, element=self.parse(left, members.type.of), set=members, place=place
+        )
+
+    def _is_element(self, node: ast.expr, type_: Type) -> bool:
+        """False for what Python can look for among values of a type, but may not be one of them."""
+        if self._untyped(node) or not isinstance(type_, SortType | EnumType | TupleType):
+            return True
+        # This is only a trial, so it must not use up names.
+        taken = set(self.env.taken)
+        found = self.parse(node)
+        self.env.forget_names_except(taken)
+        if isinstance(found.type, OptionType):
+            return found in self.env.known
+        return INT not in closure([found.type])
+
+    def called_on_value(self, node: ast.expr) -> str:
+        """The name in a call such as `self.log.indices()`. Empty for a helper, and all else."""
+        match node:
+            case ast.Call(func=ast.Attribute(value=owner, attr=name), args=[], keywords=[]):
+                is_helper = name_after_super(node) or ast.unparse(owner) in self.env.states
+                return "" if is_helper else name
+        return ""
+
+    def _among_entries(self, left: ast.expr, right: ast.expr) -> ir.Expr:
+        """`x in s` as `any(x == each for each in s)`."""
+        value = self.parse(left)
+        each = ast.copy_location(ast.Name("each", ast.Load()), right)
+        with self.env.inner():
+            binders = self.binders([ast.comprehension(each, right, [], 0)])
+            entry = Parsed(self.parse(each), right)
+            same = self._comparison(left, entry, ast.Eq(), Parsed(value, left))
+        found = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same)
+        return self.after_evaluating([value], found)
+
+    def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
+        """See `binders.py`."""
+        raise NotImplementedError
+
+    def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
+        """`n in Node`, which is true unless n is a sum beyond the last element."""
+        type_ = read_type(self.source, right)
+        if not isinstance(type_, SortType | EnumType):
+            self.source.error(right, f"`in` needs a set, got the type {type_}", "remove the test")
+        if not self._is_element(left, type_):
+            return self._among_entries(left, right)
+        element = self.parse(left, type_)
+        if not type_.ordered:
+            return self.after_evaluating([element], ir.Const(type=BOOL, value=True, place=place))
+        each = ir.Name(type=type_, name=self.env.unique("each"))
+        same = ir.Compare(type=BOOL, operator="==", left=element, right=each, place=place)
+        binders = (ir.Binder(each.name, type_, ir.SortDomain(type_)),)
+        return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same, place=place)
+
+    def _among(
+        self, left: ast.expr, right: ast.Tuple | ast.List | ast.Set, place: ir.Place
+    ) -> ir.Expr:
+        """`x in (a, b)`."""
+        if not right.elts:
+            self.source.error(right, "`in ()` is always false", "write the values: x in (a, b)")
+        pairs = [self._compared(left, choice) for choice in right.elts]
+        if any(isinstance(a.type, TupleType) for a, _ in pairs):
+            equal = tuple(self._comparison(left, left, ast.Eq(), choice) for choice in right.elts)
+            some = ir.Junction(type=BOOL, operator="or", operands=equal, place=place)
+            return self.after_evaluating([choice for _, choice in pairs], some)
+        later = [choice for _, choice in pairs[1:]]
+        partial = ir.may_lack_value(*later) or ir.may_leave_scope(*later)
+        if ir.may_lack_value(*later) and all(choice.type != INT for _, choice in pairs):
+            return self._among_all(pairs, place)
+        tests = [
+            ir.Compare(type=BOOL, operator="==", left=a, right=b, place=place) for a, b in pairs
+        ]
+        found = ir.Junction(type=BOOL, operator="or", operands=tuple(tests), place=place)
+        # No set holds plain numbers. Local names evaluate them all before the first comparison.
+        return self.after_evaluating([*pairs[0], *later] if partial else [], found)
+
+    @staticmethod
+    def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
+        """Membership in some values, as a set and not as one comparison after another.
+
+        Python evaluates all the values before it compares the first.
+        """
+        type_ = next((a.type for a, _ in pairs if isinstance(a.type, OptionType)), pairs[0][0].type)
+        element, *choices = (
+            e if e.type == type_ else ir.Some(type=type_, value=e, place=e.place)
+            for e in (pairs[0][0], *(b for _, b in pairs))
+        )
+        return ir.Member(
+            type=BOOL,
+            element=element,
+            set=ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place),
+            place=place,
+        )
+
+
+def _order_of_members(test: ir.Compare, type_: EnumType) -> ir.Expr:
+    """`a < b` or `a <= b` for an IntEnum, as a list of the pairs for which it holds."""
+
+    def is_member(value: ir.Expr, index: int) -> ir.Expr:
+        member = ir.Const(type=type_, value=index)
+        return ir.Compare(type=BOOL, operator="==", left=value, right=member)
+
+    numbers = [getattr(type_.cls, name).value for name in type_.members]
+    cases = tuple(
+        ir.Junction(
+            type=BOOL, operator="and", operands=(is_member(test.left, i), is_member(test.right, j))
+        )
+        for i, low in enumerate(numbers)
+        for j, high in enumerate(numbers)
+        if low < high or (low == high and test.operator == "<=")
+    )
+    never = ir.Const(type=BOOL, value=False)
+    return ir.Junction(type=BOOL, operator="or", operands=(never, *cases), place=test.place)

@@ -1,0 +1,110 @@
+"""Parses `min` and `max`: of some values or of a generator, with a default, and of tuples."""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+
+from ionian.spec.language import ir
+from ionian.spec.language.parsing.desugaring import Parsed
+from ionian.spec.language.parsing.expressions.maps import Maps
+from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.types import BOOL, INT, TupleType, Type, content_of, is_ordered
+
+
+class Extrema(Maps):
+    """Turns the calls of `min` and `max` into IR."""
+
+    def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
+        options = {keyword.arg: keyword.value for keyword in node.keywords}
+        default = options.pop("default", None) if len(node.args) == 1 else None
+        if "key" in options and node.args:
+            self._refuse_key(node, operator, options["key"])
+        if options or not node.args:
+            instead = f"write {operator}(a, b), or {operator}(self.term[n] for n in Node)"
+            self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
+        match node.args:
+            case [ast.List(elts=[_, *_] as given) | ast.Tuple(elts=[_, *_] as given)] if (
+                not default
+            ):
+                return self._of_values(node, operator, given)
+            case [_]:
+                return self._of_generator(node, operator, default)
+        return self._of_values(node, operator, node.args)
+
+    def _refuse_key(self, node: ast.Call, operator: str, key: ast.expr) -> None:
+        name, value = "x", f"{ast.unparse(key)}(x)"
+        if isinstance(key, ast.Lambda) and key.args.args:
+            name, value = key.args.args[0].arg, ast.unparse(key.body)
+        members = ast.unparse(ast.Set(node.args) if node.args[1:] else node.args[0])
+        extreme = f"{operator}({value} for {name} in {members})"
+        guard = f"require({name} in {members} and {value} == {extreme})"
+        found = f"`{operator}` with `key` would break ties by the order of the members"
+        self.source.error(node, found, f"make `{name}` a parameter of the action, with {guard}")
+
+    def _of_values(self, node: ast.Call, operator: str, given: list[ast.expr]) -> ir.Expr:
+        found, *others = (self.value(each) for each in given)
+        for other in others:
+            found, other = self._of_one_type(node, found, other)
+            self._check_order(node, operator, found.type)
+            if isinstance(found.type, TupleType):
+                wins = ast.GtE() if operator == "max" else ast.LtE()
+                test = self._comparison(node, Parsed(found, node), wins, Parsed(other, node))
+                found = ir.Conditional(type=found.type, condition=test, then=found, otherwise=other)
+            else:
+                found = ir.Extremum(type=found.type, operator=operator, left=found, right=other)
+        return found
+
+    def _of_one_type(self, node: ast.Call, a: ir.Expr, b: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
+        """Two values, either of which a call may return."""
+        type_ = self.common_type(a, b)
+        if a.type != b.type:
+            self.convert(node, type_)
+        first, last = Parsed(a, node.args[0]), Parsed(b, node.args[-1])
+        return self.coerce(first, a, type_), self.coerce(last, b, type_)
+
+    def _of_generator(self, node: ast.Call, operator: str, default: ast.expr | None) -> ir.Expr:
+        generator = self.generator_over(node.args[0])
+        with self.env.inner():
+            binders = self.binders(generator.generators)
+            body = self.parse(generator.elt)
+            # Python returns a single None without comparing it.
+            body = self.coerce(generator.elt, body, content_of(body.type))
+        self._check_order(node, operator, body.type)
+        found = self._over(operator, binders, body)
+        if default is None:
+            return found
+        found, otherwise = self._of_one_type(node, found, self.parse(default))
+        true = ir.Const(type=BOOL, value=True)
+        exists = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=true)
+        chosen = ir.Conditional(type=found.type, condition=exists, then=found, otherwise=otherwise)
+        return self.after_evaluating([otherwise], chosen)
+
+    def _over(self, operator: str, binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
+        """Each value of an extreme tuple is extreme among the tuples that tie before it."""
+        if not isinstance(body.type, TupleType):
+            return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body)
+        *outer, last = binders
+        lets: list[ir.Let] = []
+        ties: list[ir.Expr] = []
+
+        def extreme(part: ir.Expr) -> ir.Expr:
+            if isinstance(part.type, TupleType):
+                return tuple_of(map(extreme, parts(part)))
+            tied = (*outer, replace(last, filters=(*last.filters, *ties)))
+            value = self._over(operator, tied, self.after_evaluating([] if ties else [body], part))
+            name = ir.Name(type=part.type, name=self.env.unique(operator))
+            lets.append(ir.Let(name=name.name, value=replace(value, place=body.place)))
+            ties.append(ir.Compare(type=BOOL, operator="==", left=part, right=name))
+            return name
+
+        found = extreme(body)
+        return ir.below(lets, found)
+
+    def _check_order(self, node: ast.Call, operator: str, type_: Type) -> None:
+        if isinstance(type_, TupleType):
+            for part in type_.parts:
+                self._check_order(node, operator, part)
+        elif type_ != INT and not is_ordered(type_):
+            found = f"`{operator}` cannot compare values of type {type_}"
+            self.source.error(node, found, self.instead_of_order(type_))

@@ -1,0 +1,343 @@
+"""Parses the uses of fixed values: `ROOT`, `(m, n) in EDGES`, `NEIGHBOURS[n]`, `for a, b in EDGES`.
+
+Python has computed such a value in the file or the class. The parser reads the object, and writes
+its content into the IR (`tables.py`). So no engine knows of fixed values, and a digest of the IR
+changes with them.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.snapshots import is_fixed
+from ionian.spec.language.parsing.desugaring import Parsed
+from ionian.spec.language.parsing.expressions.fixed_constants import (
+    EMPTY,
+    NAMED_ELEMENTS,
+    Constants,
+    Fixed,
+    merged_type,
+    order,
+)
+from ionian.spec.language.parsing.expressions.tables import Row, has_row, value_of_row
+from ionian.spec.language.parsing.tuples import parts as parts_of
+from ionian.spec.language.parsing.tuples import tuple_of
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    NoneType,
+    OptionType,
+    SetType,
+    SortType,
+    TupleType,
+    Type,
+    is_ordered,
+)
+from ionian.spec.language.values import Map, Ordered, sort_key
+from ionian.spec.language.values.tuples import FIELDS
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.expressions.operators import Operators
+
+_COLLECTIONS = (set, frozenset, tuple, list, dict)
+
+
+class FixedValues(Constants):
+    """Finds the fixed values in the expressions of one definition, and turns them into IR."""
+
+    def __init__(self, parser: Operators, named: Callable[[ast.expr], Any]) -> None:
+        super().__init__(parser)
+        self.named = named
+        """Gives the object that a name of the file or the class stands for."""
+
+    def find(self, node: ast.expr) -> Fixed | None:
+        """The fixed value that an expression names. None for any other expression."""
+        match node:
+            case ast.Name(id=name) | ast.Attribute(attr=name):
+                value = self.named(node)
+                if is_fixed(value):
+                    self.definitions.note_fixed(value)
+                    return Fixed(name, node, (), (((), value),))
+            case ast.Subscript(value=owner, slice=key):
+                table = self.collection(owner)
+                if table and table.has(dict, Map, tuple, list):
+                    return self._entry(table, node, key)
+            case ast.Call(func=ast.Attribute(value=owner, attr="get"), args=[key, *rest]):
+                table = self.collection(owner)
+                if table and table.has(dict) and len(rest) < 2 and not node.keywords:
+                    default = rest[0] if rest else ast.copy_location(ast.Constant(None), node)
+                    return self._entry(table, node, key, default)
+        return None
+
+    def collection(self, node: ast.expr) -> Fixed | None:
+        """The same where members are wanted. The result of `.get` is parsed like any other set."""
+        found = self.find(node)
+        return found if found and found.default is None else None
+
+    def _entry(
+        self, table: Fixed, node: ast.expr, key: ast.expr, default: ast.expr | None = None
+    ) -> Fixed:
+        found = Fixed(table.name, node, table.keys, (), default)
+        self._check_all(table, (dict,) if default else (dict, Map, tuple, list), "a table")
+        rows = [(keys, *entry) for keys, value in table.rows for entry in _entries(value)]
+        number = self.parser.written_number(key)
+        if number is not None and default is None:
+            chosen = tuple((keys, value) for keys, own, value in rows if own == number)
+            if len(chosen) < len(table.rows):
+                self._refuse(found, f"has no entry for {number}", "add one")
+            return replace(found, rows=chosen)
+        parts = key.elts if isinstance(key, ast.Tuple) else [key]
+        given = tuple(map(self.parser.kept, parts))
+        if default is None:
+            given = tuple(map(self._key, parts, given))
+        split = tuple(((*keys, *self._parts(found, own, key)), value) for keys, own, value in rows)
+        return replace(found, keys=(*table.keys, *given), rows=split)
+
+    def _key(self, node: ast.expr, key: ir.Expr) -> ir.Expr:
+        """A key for which a table must have an entry, so it cannot be None."""
+        if isinstance(key.type, OptionType):
+            return self.parser.coerce(node, key, key.type.of)
+        return key
+
+    def _parts(self, fixed: Fixed, value: Any, node: ast.expr) -> tuple[Any, ...]:
+        """A member or key, split like the tuple that it is compared with."""
+        if not isinstance(node, ast.Tuple):
+            return (value,)
+        if not isinstance(value, tuple) or len(value) != len(node.elts):
+            needed = f"a tuple of {len(node.elts)} values is needed for `{ast.unparse(node)}`"
+            self._refuse(fixed, f"holds `{value!r}`", needed)
+        return value
+
+    def _check_all(self, fixed: Fixed, classes: tuple[type, ...], what: str) -> None:
+        for _, value in fixed.rows:
+            if not isinstance(value, classes):
+                self._refuse(fixed, f"holds a `{type(value).__name__}`", f"{what} is needed here")
+
+    # --- uses
+
+    def value(self, fixed: Fixed, expected: Type | None) -> ir.Expr:
+        """A fixed value in the place of any other value."""
+        text = ast.unparse(fixed.node)
+        lengths = {len(value) if type(value) is tuple else 0 for _, value in fixed.rows}
+        is_tuple = len(lengths) == 1 and 0 < max(lengths) <= len(FIELDS)
+        if is_tuple and fixed.default is None and not isinstance(expected, SetType):
+            found = tuple_of(self._selected(fixed, itemgetter(i), None) for i in range(*lengths))
+            self.parser.convert(fixed.node, found.type)
+            return found
+        if fixed.has(tuple, list, dict):
+            wrapper = "Map" if fixed.has(dict) else "Set"
+            instead = f"use it with `in`, `for` or [key], or write {wrapper}({text})"
+            self.source.error(fixed.node, f"`{text}` is not a value of the language", instead)
+        return self._selected(fixed, lambda value: value, expected)
+
+    def as_set(self, fixed: Fixed, expected: Type | None = None) -> ir.Expr:
+        """`Set(MEMBERS)`."""
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        return self._selected(fixed, lambda value: self._frozen(fixed, value), expected)
+
+    def _frozen(self, fixed: Fixed, members: Iterable[Any]) -> frozenset[Any]:
+        for member in members:
+            self._check_unchanging(fixed, member)
+        return frozenset(members)
+
+    def as_map(self, fixed: Fixed, expected: Type | None) -> ir.Expr:
+        """`Map(TABLE)`."""
+        self._check_all(fixed, (dict,), "a dictionary")
+        for _, table in fixed.rows:
+            self._map_type(fixed, table.items())
+        return self._selected(fixed, Map, expected)
+
+    def size(self, fixed: Fixed) -> ir.Expr:
+        """`len(MEMBERS)`."""
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        return self._selected(fixed, len, None)
+
+    def is_filled(self, fixed: Fixed) -> ir.Expr:
+        """`if MEMBERS`. It needs no number, so a proof can use it."""
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        return self._selected(fixed, bool, None)
+
+    def contains(self, fixed: Fixed, node: ast.expr) -> ir.Expr:
+        """`x in MEMBERS` and `(m, n) in EDGES`."""
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        # Python can look for a plain set among the members of a set, but not among keys.
+        parse = self.parser.kept if fixed.has(dict) else self.parser.parse
+        given = map(self.parser.kept, node.elts) if isinstance(node, ast.Tuple) else [parse(node)]
+        values = tuple(given)
+        if isinstance(values[0].type, TupleType) and not isinstance(node, ast.Tuple):
+            values = tuple(parts_of(values[0]))
+            node = ast.Tuple([Parsed(value, node) for value in values])
+        return self._has(fixed, values, node)
+
+    def _has(self, fixed: Fixed, given: tuple[ir.Expr, ...], node: ast.expr) -> ir.Expr:
+        self._note_keys(fixed)
+        # Python evaluates the left side of `in` first.
+        names = _parameters(given, "x") + _parameters(fixed.keys, "key")
+        rows = [
+            (*self._parts(fixed, member, node), *keys)
+            for keys, members in fixed.rows
+            for member in members
+        ]
+        tests = [(row, self._tests(fixed, names, row)) for row in rows]
+        body = has_row([found for _, found in sorted(tests, key=lambda pair: order(pair[0]))])
+        return self._call(fixed, f"in_{fixed.name}", names, body, (*given, *fixed.keys))
+
+    def domain(self, fixed: Fixed) -> tuple[ir.Domain, Type]:
+        """`for x in MEMBERS`."""
+        self._check_members(fixed)
+        if any(isinstance(member, tuple) for _, members in fixed.rows for member in members):
+            self._refuse(fixed, "holds tuples", f"name their parts: for a, b in {fixed.name}")
+        members = self.as_set(fixed)
+        if not isinstance(members.type, SetType) or members.type == EMPTY:
+            self._refuse(fixed, "is empty, so its members have no type", _over_sort(fixed, "x"))
+        return ir.SetDomain(members), members.type.of
+
+    def binders(self, fixed: Fixed, target: ast.Tuple) -> list[ir.Binder]:
+        """`for a, b in EDGES` goes through both sorts, and skips the pairs that are no members."""
+        self._check_members(fixed)
+        rows = [self._parts(fixed, row, target) for _, members in fixed.rows for row in members]
+        instead = _over_sort(fixed, *map(ast.unparse, target.elts))
+        if not rows:
+            self._refuse(fixed, "is empty, so its members have no type", instead)
+        found = []
+        for part, column in zip(target.elts, zip(*rows, strict=True), strict=True):
+            type_ = self._common_type(fixed, column)
+            if not isinstance(part, ast.Name):
+                self.source.error(
+                    part, "`for` takes plain names", f"write for a, b in {fixed.name}"
+                )
+            if not _is_listed(type_):
+                self._refuse(fixed, f"holds values of type {type_} for `{part.id}`", instead)
+            name = self.parser.env.bind(part.id, type_)
+            found.append(ir.Binder(name, type_, ir.SortDomain(type_)))
+        names = tuple(ir.Name(type=binder.type, name=binder.name) for binder in found)
+        return [*found[:-1], replace(found[-1], filters=(self._has(fixed, names, target),))]
+
+    def _check_members(self, fixed: Fixed) -> None:
+        self._check_all(fixed, _COLLECTIONS, "a set")
+        for _, members in fixed.rows:
+            if isinstance(members, tuple | list) and any(members.count(m) > 1 for m in members):
+                self._refuse(fixed, "holds a member twice", "remove one, or write a set")
+
+    def _selected(self, fixed: Fixed, view: Callable[[Any], Any], expected: Type | None) -> ir.Expr:
+        """A function of the value that the keys select."""
+        self._note_keys(fixed)
+        values = [view(value) for _, value in fixed.rows]
+        type_ = self._result_type(fixed, values, expected)
+        arguments, fallback = list(fixed.keys), None
+        names = _parameters(fixed.keys, "key")
+        if not fixed.keys:
+            return self._constant(fixed, values[0], type_)
+        if type_ in (NoneType(), EMPTY):
+            self._refuse(fixed, "has no entry that shows a type", "write the value itself")
+        rows = [
+            (keys, Row(self._tests(fixed, names, keys), self._constant(fixed, value, type_)))
+            for (keys, _), value in zip(fixed.rows, values, strict=True)
+        ]
+        if fixed.default is not None:
+            arguments.append(self.parser.kept(fixed.default, type_))
+            names.append(fallback := ir.Name(type=type_, name="default"))
+        ordered = [row for _, row in sorted(rows, key=lambda pair: order(pair[0]))]
+        return self._call(
+            fixed, f"{fixed.name}_at", names, value_of_row(ordered, fallback), arguments
+        )
+
+    def _result_type(self, fixed: Fixed, values: list[Any], expected: Type | None) -> Type:
+        """The type of the entries and the default. The place decides for None and `Set()`."""
+        found = self._common_type(fixed, values)
+        if fixed.default is not None:
+            default = self.parser.parse(fixed.default).type
+            if found == INT and default == NoneType():
+                self._refuse(fixed, "holds plain numbers", "give `.get` a number as its default")
+            found = (merged_type(found, default) or found) if values else default
+        return expected if expected and merged_type(found, expected) == expected else found
+
+    def _call(
+        self,
+        fixed: Fixed,
+        name: str,
+        parameters: Sequence[ir.Name],
+        body: ir.Expr,
+        arguments: Sequence[ir.Expr],
+    ) -> ir.Expr:
+        """A helper evaluates each key once, and gives the table its name in an export."""
+        place, doc = self.source.place(fixed.node), f"The fixed value `{fixed.name}`."
+        typed = tuple((parameter.name, parameter.type) for parameter in parameters)
+        has_entry = None
+        if fixed.keys and fixed.default is None:
+            names = _parameters(fixed.keys, "key")
+            has_entry = has_row([self._tests(fixed, names, keys) for keys, _ in fixed.rows])
+        helper = self.definitions.generated(ir.Helper(name, typed, body, doc, place, has_entry))
+        return ir.Call(type=body.type, helper=helper, arguments=tuple(arguments), place=place)
+
+    # --- keys
+
+    def _note_keys(self, fixed: Fixed) -> None:
+        """A lookup without a default needs an entry for every key."""
+        if not fixed.keys or fixed.default is not None:
+            return
+        instead = f"write {fixed.name}.get(key, default) with a dictionary"
+        for key in fixed.keys:
+            if not _is_listed(key.type):
+                self._refuse(fixed, f"may have no entry for a key of type {key.type}", instead)
+        names = _parameters(fixed.keys, "key")
+        for keys, _ in fixed.rows:
+            self._tests(fixed, names, keys)
+        rows = frozenset(tuple(int(sort_key(key)) for key in keys) for keys, _ in fixed.rows)
+        types = tuple(key.type for key in fixed.keys)
+        table = ir.Table(f"`{fixed.name}`", types, rows, self.source.place(fixed.node))
+        self._note(table, f"add one, or {instead}")
+
+    def _tests(
+        self, fixed: Fixed, names: Sequence[ir.Name], values: Sequence[Any]
+    ) -> tuple[ir.Expr, ...]:
+        pairs = zip(names, values, strict=True)
+        return tuple(
+            ir.Compare(type=BOOL, operator="==", left=name, right=self._like(fixed, v, name.type))
+            for name, v in pairs
+        )
+
+    def _like(self, fixed: Fixed, value: Any, type_: Type) -> ir.Expr:
+        """A value that is only compared. Here a plain number may stand for an element."""
+        place = self.source.place(fixed.node)
+        if isinstance(type_, OptionType) and value is not None:
+            return ir.Some(type=type_, value=self._like(fixed, value, type_.of), place=place)
+        if type(value) is int and value >= 0 and is_ordered(type_):
+            return ir.Const(type=type_, value=value, place=place)
+        if type(value) is int and isinstance(type_, SortType) and not type_.ordered:
+            found = f"numbers the elements of {type_}, which are interchangeable"
+            self._refuse(fixed, found, NAMED_ELEMENTS.format(type_))
+        if isinstance(value, set | frozenset) and isinstance(type_, SetType):
+            sort = type_.of.cls if isinstance(type_.of, SortType) and type_.of.ordered else int
+            value = frozenset(sort(m) if type(m) is int else m for m in value)
+        is_number = type_ == INT and isinstance(value, Ordered)
+        return self._constant(fixed, int(value) if is_number else value, type_)
+
+
+def _entries(table: Any) -> Iterable[tuple[Any, Any]]:
+    return table.items() if isinstance(table, dict | Map) else enumerate(table)
+
+
+def _parameters(arguments: Sequence[ir.Expr], stem: str) -> list[ir.Name]:
+    numbered = len(arguments) > 1
+    return [
+        ir.Name(type=argument.type, name=f"{stem}{i}" if numbered else stem)
+        for i, argument in enumerate(arguments, start=1)
+    ]
+
+
+def _is_listed(type_: Type) -> bool:
+    """Whether a `for` can go through a type."""
+    return isinstance(type_, SortType | EnumType) or type_ == BOOL
+
+
+def _over_sort(fixed: Fixed, *names: str) -> str:
+    loops = " ".join(f"for {name} in Node" for name in names)
+    tested = names[0] if len(names) == 1 else f"({', '.join(names)})"
+    return f"go through the sort: {loops} if {tested} in {ast.unparse(fixed.node)}"

@@ -1,0 +1,113 @@
+"""Parses new maps: `Map({k: value for k in Node})`, `Map({Node(0): a, ...})` and `Map.filled`."""
+
+from __future__ import annotations
+
+import ast
+
+from ionian.spec.language import ir
+from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
+from ionian.spec.language.parsing.expressions.fixed_constants import numbers
+from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.types import KeyType, MapType, SetType, SortType, Type
+
+
+class Maps(Arithmetic):
+    """Turns the calls of `Map` into IR."""
+
+    def _DictComp(self, node: ast.DictComp | ast.Dict, expected: Type | None) -> ir.Expr:
+        if isinstance(node, ast.Dict) and not node.keys:
+            form = "set()" if isinstance(expected, SetType) else map_form(expected)
+            self.source.error(node, "`{}` is a dictionary without keys", f"write {form}")
+        call = ast.copy_location(ast.Call(ast.Name("Map"), [node], []), node)
+        found = self._map_call(call, expected)
+        self.convert(node, found.type)
+        return found
+
+    def _Dict(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
+        return self._DictComp(node, expected)
+
+    def _map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        match node:
+            case ast.Call(args=[ast.Dict() as literal], keywords=[]) if literal.keys:
+                return self._literal_map(literal, expected)
+            case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.collection(given):
+                return self.fixed.as_map(fixed, expected)
+        if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
+            self.source.error(
+                node,
+                "`Map` needs a `for` over each key's sort inside",
+                f"write {map_form(expected)}",
+            )
+        comprehension = node.args[0]
+        if not comprehension.value:  # Python 3.15 has {**x for x in y}
+            self.source.error(node, "a spec cannot use `**`", f"write {map_form(expected)}")
+        wanted = expected.value if isinstance(expected, MapType) else None
+        with self.env.inner():
+            binders = self.binders(comprehension.generators)
+            value = self.kept(comprehension.value, wanted)
+            keys = (
+                comprehension.key.elts
+                if isinstance(comprehension.key, ast.Tuple)
+                else [comprehension.key]
+            )
+            used = [self.parse(k) if isinstance(k, ast.Name) else None for k in keys]
+        names = [key.name if isinstance(key, ir.Name) else "" for key in used]
+        total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
+        if sorted(names) != sorted(b.name for b in binders) or not total:
+            self.source.error(
+                node,
+                "a map needs a value for every element of its key's sort",
+                f"write {map_form(expected)}, without `if`",
+            )
+        binders = tuple(sorted(binders, key=lambda binder: names.index(binder.name)))
+        type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
+        return ir.MapComprehension(type=type_, binders=binders, value=value)
+
+    def _filled_map(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        form = "Map.filled((Term, Index), value)"
+        sorts, given = self._plain_arguments(node, 2, "the sorts of the keys, and a value", form)
+        binders = []
+        for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
+            domain, of = self.domain(sort)
+            binders.append(ir.Binder(self.env.unique("key"), of, domain))
+        keys = tuple(
+            b.type
+            for b in binders
+            if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain)
+        )
+        if not keys or len(keys) < len(binders):
+            self.source.error(
+                sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}"
+            )
+        value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
+        return ir.MapComprehension(
+            type=MapType(keys, value.type), binders=tuple(binders), value=value
+        )
+
+    def _literal_map(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
+        wanted = expected if isinstance(expected, MapType) else None
+        entries: dict[tuple[ir.Expr, ...], ir.Expr] = {}
+        for key, value in zip(node.keys, node.values, strict=True):
+            if key is None:
+                self.source.error(value, "a map cannot use `**`", "write each key with its value")
+            keys = self._literal_keys(key, wanted)
+            if keys in entries:
+                self.source.error(key, f"the key `{ast.unparse(key)}` is there twice", "remove one")
+            entries[keys] = self.kept(value, wanted.value if wanted else None)
+            types = tuple(part.type for part in keys if isinstance(part.type, KeyType))
+            wanted = wanted or MapType(types, entries[keys].type)
+        assert wanted is not None
+        ascending = sorted(entries.items(), key=lambda entry: numbers(entry[0]))
+        return self.fixed.listed_map("this map", node, wanted, ascending)
+
+    def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:
+        parts = node.elts if isinstance(node, ast.Tuple) else [node]
+        keys = self.keys(node, wanted, node) if wanted else tuple(map(self.parse, parts))
+        if not keys or not all(
+            isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys
+        ):
+            instead = f"write an element such as Node(0) or Role.IDLE, or {map_form(wanted)}"
+            self.source.error(
+                node, f"the key `{ast.unparse(node)}` is not a fixed element", instead
+            )
+        return keys

@@ -1,0 +1,270 @@
+"""Parses literals, names, fields and entries: `None`, `m.term`, `self.log[n][i]`."""
+
+from __future__ import annotations
+
+import ast
+import enum
+
+from ionian.spec.language import ir
+from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.execution.plain_values import TUPLE
+from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.parsing.annotations import type_of_class
+from ionian.spec.language.parsing.expressions.fixed_constants import number
+from ionian.spec.language.parsing.expressions.sequences import Sequences
+from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.source import count
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    MapType,
+    NoneType,
+    RecordType,
+    SeqType,
+    TupleType,
+    Type,
+    WindowType,
+    content_of,
+)
+from ionian.spec.language.values import Ordered, Sort
+from ionian.spec.language.values.tuples import FIELDS
+
+
+class Names(Sequences):
+    """Turns whatever reads a value into IR."""
+
+    def _Constant(self, node: ast.Constant, expected: Type | None) -> ir.Expr:
+        if isinstance(node.value, bool):
+            return ir.Const(type=BOOL, value=node.value)
+        if node.value is None:
+            return ir.Const(type=NoneType(), value=None)
+        if isinstance(node.value, int):
+            return ir.Const(type=INT, value=node.value)
+        self.source.error(
+            node,
+            f"`{ast.unparse(node)}` is not allowed in a spec",
+            "use an enumeration or an element of a sort",
+        )
+
+    def _Name(self, node: ast.Name, expected: Type | None) -> ir.Expr:
+        if node.id in self.env.locals:
+            unique, type_ = self.env.locals[node.id]
+            return self.env.entries.get(unique) or ir.Name(type=type_, name=unique)
+        if node.id in self.env.refused:
+            raise self.env.refused[node.id]
+        if node.id in self.env.states:
+            self.source.error(
+                node,
+                f"`{node.id}` is the whole state, not a value",
+                f"name a variable: {node.id}.x",
+            )
+        if fixed := self._fixed_number(node):
+            return fixed
+        if node.id in self.definitions.constants:
+            self.source.error(
+                node,
+                f"`{node.id}` is a constant of the protocol",
+                f"write self.{node.id}, in a method",
+            )
+        if node.id == "self":
+            self.source.error(
+                node,
+                "a function outside the class has no `self`",
+                "write it as a method of the protocol",
+            )
+        if any(self._global(node) is owner for owner in self.definitions.members.owners):
+            instead = "write self.name for a member, or super().name(...) for an inherited method"
+            self.source.error(node, f"`{node.id}` is a class, not a state", instead)
+        if isinstance(sort := self._global(node), type) and issubclass(sort, Sort | Ordered):
+            instead = f"write set({node.id}) for all its elements"
+            self.source.error(node, f"`{node.id}` is a sort, not a value", instead)
+        if node.id in self.source.local and node.id not in self.source.names:
+            found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
+            instead = "set it above, or in each branch of the `if`"
+            self.source.error(node, found, instead)
+        instead = nearest_or(
+            node.id,
+            (*self.env.locals, *self.env.states),
+            "use a parameter, a local name, or a variable: self.x",
+        )
+        self.source.error(
+            node,
+            f"`{node.id}` is not a value"
+            if node.id in self.source.names
+            else f"unknown name `{node.id}`",
+            instead,
+        )
+
+    def _fixed_number(self, node: ast.expr) -> ir.Expr | None:
+        """A number or a truth value that the module or the class sets."""
+        value = self._global(node)
+        if type(value) is int:
+            return number(value)
+        return ir.Const(type=BOOL, value=value) if type(value) is bool else None
+
+    def _Attribute(self, node: ast.Attribute, expected: Type | None) -> ir.Expr:
+        if isinstance(node.value, ast.Name) and node.value.id not in self.env.locals:
+            if node.value.id in self.env.states:
+                primed = self.env.states[node.value.id]
+                known = self._fixed_number(node) or self._property(node, None)
+                return known or self._variable(node, primed)
+            owner = self._global(node.value)
+            if isinstance(owner, type) and issubclass(owner, enum.Enum):
+                type_ = type_of_class(self.source, node, owner)
+                assert isinstance(type_, EnumType)
+                if node.attr not in type_.members:
+                    self.source.error(
+                        node,
+                        f"{type_} has no member `{node.attr}`",
+                        nearest_or(node.attr, type_.members, f"it has {', '.join(type_.members)}"),
+                    )
+                return ir.Const(type=type_, value=type_.members.index(node.attr))
+        owner_expr = self.value(node.value)
+        if isinstance(owner_expr.type, TupleType):
+            instead = f"write {ast.unparse(node.value)}[0] for its first value"
+            self.source.error(node, f"a tuple has no field `{node.attr}`", instead)
+        if isinstance(owner_expr.type, RecordType):
+            field_type = owner_expr.type.field_type(node.attr)
+            if field_type is None:
+                if computed := self._property(node, owner_expr):
+                    return computed
+                fields = [name for name, _ in owner_expr.type.fields]
+                self.source.error(
+                    node,
+                    f"{owner_expr.type} has no field `{node.attr}`",
+                    nearest_or(node.attr, fields, f"it has {', '.join(fields)}"),
+                )
+            return ir.Field(type=field_type, record=owner_expr, name=node.attr)
+        if isinstance(owner_expr.type, (SeqType, WindowType)) and node.attr in ("last", "after"):
+            return ir.Bound(type=owner_expr.type.index, sequence=owner_expr, which=node.attr)
+        if isinstance(owner_expr.type, SeqType) and node.attr in ("head", "tail"):
+            return self._end(owner_expr, owner_expr.type, node.attr, self.source.place(node))
+        self.source.error(
+            node,
+            f"a value of type {owner_expr.type} has no `.{node.attr}`",
+            "only records have fields; a sequence has .last, .head, .tail and .indices()",
+        )
+
+    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
+        """See `calls.py`."""
+        raise NotImplementedError
+
+    @staticmethod
+    def _end(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:
+        """The first entry of a sequence, or all others."""
+        if which == "head":
+            return ir.At(
+                type=type_.of,
+                sequence=sequence,
+                position=ir.Const(type=type_.index, value=1),
+                place=place,
+            )
+        last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=place)
+        return ir.Part(
+            type=type_,
+            sequence=sequence,
+            first=ir.Const(type=type_.index, value=2),
+            last=last,
+            place=place,
+        )
+
+    def _variable(self, node: ast.Attribute, primed: bool) -> ir.Expr:
+        if node.attr in self.definitions.refused:
+            raise self.definitions.refused[node.attr]
+        if node.attr in self.definitions.constants:
+            return ir.Constant(
+                type=BOOL if node.attr in self.definitions.switches else INT, name=node.attr
+            )
+        variable = self.definitions.variables.get(node.attr)
+        if variable is None:
+            known = [*self.definitions.variables, *self.definitions.constants]
+            instead = nearest_or(
+                node.attr,
+                known,
+                f"declare it in the class body, which has {', '.join(known) or 'none'}",
+            )
+            if node.attr in self.definitions.methods:
+                instead = f"it is a method: call it, self.{node.attr}(...)"
+                if self.definitions.methods[node.attr].mark:
+                    instead = (
+                        f"to ask whether an action is enabled, write enabled({ast.unparse(node)})"
+                    )
+            self.source.error(node, f"unknown variable `{node.attr}`", instead)
+        return ir.Read(type=variable.type, variable=node.attr, primed=primed)
+
+    def _Subscript(self, node: ast.Subscript, expected: Type | None) -> ir.Expr:
+        base = self.value(node.value)
+        if isinstance(base.type, MapType):
+            return self.entry_of(base, self.keys(node.slice, base.type, node))
+        if isinstance(base.type, (SeqType, WindowType)):
+            return self.subscript_of_sequence(node, base)
+        if isinstance(base.type, TupleType):
+            return self._item(node, base, self.signed_number(node.slice))
+        self.source.error(
+            node,
+            f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries",
+            "only maps and sequences have entries: self.x[k]",
+        )
+
+    @staticmethod
+    def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
+        """The entry of a map at some keys."""
+        assert isinstance(whole.type, MapType)
+        type_ = whole.type.value
+        if not isinstance(whole, ir.Read) or whole.keys:
+            return ir.Entry(type=type_, map=whole, keys=keys)
+        return ir.Read(type=type_, variable=whole.variable, keys=keys, primed=whole.primed)
+
+    def _Tuple(self, node: ast.Tuple, expected: Type | None) -> ir.Expr:
+        wanted = expected and content_of(expected)
+        if isinstance(wanted, SeqType):
+            return self._List(node, wanted)
+        if not 0 < len(node.elts) <= len(FIELDS):
+            found = f"a tuple has 1 to {len(FIELDS)} values, got {len(node.elts)}"
+            self.source.error(node, found, "use a @record")
+        if isinstance(wanted, TupleType) and len(wanted.parts) == len(node.elts):
+            whole = tuple_of(map(self.kept, node.elts, wanted.parts))
+        else:
+            whole = tuple_of(map(self.kept, node.elts))
+        self.source.edits.setdefault(Site.of(node), TUPLE)
+        return whole
+
+    def _item(self, node: ast.Subscript, whole: ir.Expr, index: int | None) -> ir.Expr:
+        values = parts(whole)
+        if index is None or not -len(values) <= index < len(values):
+            found = f"`{ast.unparse(node.value)}` is a tuple of {count(len(values), 'value')}"
+            self.source.error(node.slice, found, f"write a number from 0 to {len(values) - 1}")
+        chosen = values.pop(index)
+        is_field = isinstance(chosen, ir.Field) and chosen.record is whole
+        return chosen if is_field else self.after_evaluating(values, chosen)
+
+    def unpacked(self, target: ast.expr, value: ir.Expr) -> list[tuple[ast.expr, ir.Expr]]:
+        """Each simple target within one such as `a, (b, c)`, with its part of a value."""
+        if not isinstance(target, ast.Tuple):
+            return [(target, value)]
+        value, text = self._unwrapped(value), ast.unparse(target)
+        if not isinstance(value.type, TupleType):
+            instead = "use one name"
+            if isinstance(value.type, RecordType):
+                instead += f", then read its fields: m.{value.type.fields[0][0]}"
+            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        values = parts(value)
+        if len(values) != len(target.elts) or any(isinstance(e, ast.Starred) for e in target.elts):
+            instead = f"write {count(len(values), 'name')}, with _ for a value that is not needed"
+            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        return [pair for pairs in map(self.unpacked, target.elts, values) for pair in pairs]
+
+    def keys(self, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
+        """The keys between the brackets of a map read or store."""
+        given = node.elts if isinstance(node, ast.Tuple) else [node]
+        if len(given) == 1 < len(type_.keys) and isinstance(self.parse(node).type, TupleType):
+            return tuple(parts(self.parse(node, TupleType.of(type_.keys))))
+        if len(given) != len(type_.keys):
+            keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
+            self.source.error(
+                whole,
+                f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
+                f"this map takes {keys}, separated by commas",
+            )
+        return tuple(self.parse(part, key) for part, key in zip(given, type_.keys, strict=True))

@@ -1,0 +1,118 @@
+"""Parses lists, and the entries and slices of sequences: `[a]`, `log[i]`, `log[-1]`, `log[:-1]`.
+
+Positions count from 1, and Python's indices from 0. Both count alike from the end. So what counts
+from the end is accepted, and what could mean two things is refused.
+"""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from typing import NoReturn
+
+from ionian.spec.language import ir
+from ionian.spec.language.parsing.expressions.elements import moved
+from ionian.spec.language.parsing.expressions.operators import Operators, in_sum
+from ionian.spec.language.types import BOOL, INT, SeqType, SortType, Type, WindowType, content_of
+
+_FURTHEST_FROM_END = 16
+
+
+class Sequences(Operators):
+    """Turns the uses of sequences that look like those of lists into IR."""
+
+    def _List(self, node: ast.List | ast.Tuple, expected: Type | None) -> ir.Expr:
+        type_ = expected and content_of(expected)
+        if not isinstance(type_, SeqType):
+            found = f"the list `{ast.unparse(node)}` is not used as a Seq here"
+            members = ast.unparse(ast.Set(node.elts)) if node.elts else "set()"
+            instead = f"write {members} for a set, or assign it to a name of a type Seq[Index, T]"
+            self.source.error(node, found, instead)
+        place = self.source.place(node)
+        return self.appended(ir.EmptySeq(type=type_, place=place), node)
+
+    def appended(self, sequence: ir.Expr, entries: ast.List | ast.Tuple) -> ir.Expr:
+        """`sequence + [a, b]`."""
+        type_, place = sequence.type, self.source.place(entries)
+        assert isinstance(type_, SeqType)
+        self.convert(entries, type_)
+        for node in entries.elts:
+            entry = self.kept(node, type_.of)
+            sequence = ir.Append(type=type_, sequence=sequence, entry=entry, place=place)
+        return sequence
+
+    def subscript_of_sequence(self, node: ast.Subscript, sequence: ir.Expr) -> ir.Expr:
+        """An entry or a slice."""
+        type_, text = sequence.type, ast.unparse(node.value)
+        assert isinstance(type_, SeqType | WindowType)
+        last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=sequence.place)
+        if isinstance(node.slice, ast.Slice):
+            return self._slice(node, node.slice, last)
+        if back := self._from_end(node.slice):
+            return ir.At(type=type_.of, sequence=sequence, position=moved(last, 1 - back))
+        if ast.unparse(node.slice) == f"len({text}) - 1":
+            found = f"positions count from 1, so `{ast.unparse(node)}` is not the last entry"
+            instead = f"write {text}[-1] for the last entry, or {text}[-2] for the one before it"
+            self.source.error(node, found, instead)
+        position = self.position(node.slice, type_.index)
+        return ir.At(type=type_.of, sequence=sequence, position=position)
+
+    def position(self, node: ast.expr, index: SortType, least: int = 1) -> ir.Expr:
+        """A position in a sequence."""
+        number = self.signed_number(node)
+        if number is None:
+            return self.parse(node, index)
+        if number < least:
+            instead = "positions count from 1: write 1 for the first entry"
+            self.source.error(node, f"a sequence has no entry at {number}", instead)
+        return self.definitions.element(index, number, self.source.place(node))
+
+    def _from_end(self, node: ast.expr | None) -> int:
+        """2 for the index -2. It is 0 for anything but a negative number."""
+        if node is None or (number := self.signed_number(node)) is None or number >= 0:
+            return 0
+        if number < -_FURTHEST_FROM_END:
+            found = f"an index cannot be below -{_FURTHEST_FROM_END}"
+            self.source.error(node, found, "compute the position from the sequence's .last")
+        return -number
+
+    def _slice(self, node: ast.Subscript, bounds: ast.Slice, last: ir.Bound) -> ir.Expr:
+        """`s[:]`, `s[:-k]` or `s[-k:]`. As in Python, the sequence may be shorter than k."""
+        sequence, place = last.sequence, self.source.place(node)
+        given = [bound for bound in (bounds.lower, bounds.upper) if bound]
+        is_clear = len(given) < 2 and all(map(self._from_end, given))
+        if bounds.step or not is_clear or not isinstance(sequence.type, SeqType):
+            self._refuse_slice(node, bounds, sequence)
+        if not given:
+            return sequence
+        back, one = self._from_end(given[0]), ir.Const(type=last.type, value=1)
+        whole = ir.Part(type=sequence.type, sequence=sequence, first=one, last=last, place=place)
+        size, most = self.size_of(sequence, place), ir.Const(type=INT, value=back)
+        is_short = ir.Compare(type=BOOL, operator="<", left=size, right=most, place=place)
+        if bounds.lower:
+            if_short, part = sequence, replace(whole, first=moved(last, 1 - back))
+        else:
+            if_short, part = ir.EmptySeq(type=whole.type), replace(whole, last=moved(last, -back))
+        return ir.Conditional(type=whole.type, condition=is_short, then=if_short, otherwise=part)
+
+    def _refuse_slice(self, node: ast.Subscript, bounds: ast.Slice, sequence: ir.Expr) -> NoReturn:
+        text, found = ast.unparse(node.value), f"`{ast.unparse(node)}`"
+        if bounds.step or not isinstance(sequence.type, SeqType):
+            instead = f"go through its positions: for i in {text}.indices()"
+            self.source.error(node, f"{found} is not allowed in a spec", instead)
+        first, last = "1", f"{text}.last"
+        if bounds.lower:
+            first = self._position_after(bounds.lower, last)
+        if bounds.upper:
+            back = self._from_end(bounds.upper)
+            last = f"{last} - {back}" if back else ast.unparse(bounds.upper)
+        form = "tail" if first == "2" and not bounds.upper else f"part({first}, {last})"
+        found += " could mean two things, because positions count from 1"
+        self.source.error(node, found, f"write {text}.{form} for what it means in a list")
+
+    def _position_after(self, skipped: ast.expr, last: str) -> str:
+        """The text of the first position of a slice that begins at an index."""
+        number = self.signed_number(skipped)
+        if number is None:
+            return f"{in_sum(skipped)} + 1"
+        return str(number + 1) if number >= 0 else f"{last} - {-number - 1}"

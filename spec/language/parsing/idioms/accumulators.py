@@ -1,0 +1,141 @@
+"""Rewrites a loop that builds up a result as a comprehension.
+
+    for n in Node:                  count += sum(1 for n in Node if self.up[n])
+        if self.up[n]:
+            count += 1
+
+No pass may read a result, so the order of the passes does not matter.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from ionian.spec.language.parsing.desugaring import used_as, without_jumps
+from ionian.spec.language.parsing.idioms.templates import assignment, expression, names_in, union_of
+
+Loops = list[ast.comprehension]
+
+
+class _Result(NamedTuple):
+    """What a loop builds up, the expression that goes through its passes, and the new statement."""
+
+    target: ast.expr
+    passes: ast.expr
+    statement: ast.stmt
+
+
+def without_loop(
+    above: list[ast.stmt], loop: ast.For, outer: set[str], captured: set[str]
+) -> list[ast.stmt] | None:
+    """The statements up to a loop, with one for each of its changes.
+
+    `outer` has the local names, and `captured` those that a function within the method may read.
+    """
+    results: list[_Result] = []
+    for change, loops in _changes([loop], []):
+        result = _accumulated(change, loops)
+        if not result or not names_in(result.target) <= outer:
+            result = _filled(change, loops)
+            if not result or not (start := _emptying(above, result.target)):
+                return None
+            above = [line for line in above if line is not start]
+        if outer & names_in(*(each.target for each in loops)):
+            return None
+        results.append(result)
+    changed = [result.target for result in results]
+    is_read = names_in(*changed) & (captured | names_in(*(result.passes for result in results)))
+    if not results or is_read or len(set(map(ast.unparse, changed))) < len(changed):
+        return None
+    return [*above, *(result.statement for result in results)]
+
+
+def _changes(body: list[ast.stmt], loops: Loops) -> Iterator[tuple[ast.stmt, Loops]]:
+    """The simple statements within some others, each with the `for` and `if` around it."""
+    for line in body:
+        match line:
+            case ast.For(orelse=[]):
+                inner = [*loops, ast.comprehension(line.target, line.iter, [], 0)]
+                yield from _changes(without_jumps(line.body, ast.Continue), inner)
+            case ast.If() if extremum := _as_extremum(line):
+                yield extremum, loops
+            case ast.If(test=test, body=then, orelse=otherwise) if then or otherwise:
+                *around, last = loops
+                for branch, holds in ((then, test), (otherwise, expression(test, "not T", T=test))):
+                    filtered = ast.comprehension(last.target, last.iter, [*last.ifs, holds], 0)
+                    yield from _changes(branch, [*around, filtered])
+            case _:
+                yield line, loops
+
+
+def _as_extremum(choice: ast.If) -> ast.stmt | None:
+    """`best = max(best, x)` for `if x > best: best = x`."""
+    match choice:
+        case ast.If(
+            ast.Compare(new, [ast.Gt() | ast.GtE() | ast.Lt() | ast.LtE() as order], [old]),
+            [ast.Assign([ast.Name() as name], value)],
+            [],
+        ) if (ast.unparse(old), ast.unparse(new)) == (name.id, ast.unparse(value)):
+            function = "max" if isinstance(order, ast.Gt | ast.GtE) else "min"
+            return assignment(name, expression(value, f"{function}(A, B)", A=old, B=value))
+    return None
+
+
+def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
+    """All passes of a change of a local name."""
+    match change:
+        case ast.AugAssign(ast.Name() as name, ast.BitOr(), more):
+            members = union_of(more, loops)
+            union = ast.copy_location(ast.AugAssign(name, ast.BitOr(), members), change)
+            return _Result(name, members, union)
+        case ast.AugAssign(ast.Name() as name, ast.Add(), new) if not isinstance(new, ast.List):
+            text = "{0} + sum(G)"
+        case ast.Assign([ast.Name() as name], ast.BinOp(ast.Name(old), ast.Add(), new)) if (
+            old == name.id and not isinstance(new, ast.List)
+        ):
+            text = "{0} + sum(G)"
+        case ast.Assign([ast.Name() as name], ast.Constant(bool() as value) as new):
+            # A list, because the loop does not stop at the first pass that sets the name.
+            text = "any(L) or {0}" if value else "all(L) and {0}"
+        case ast.Assign(
+            [ast.Name() as name], ast.Call(ast.Name("max" | "min" as how), [ast.Name(old), new], [])
+        ) if old == name.id:
+            text = f"{how}({old}, {how}(G, default={old}))"
+        case _:
+            return None
+    each = ast.copy_location(ast.GeneratorExp(new, loops), change)
+    listed = ast.copy_location(ast.ListComp(new, loops), change)
+    if name.id in ("G", "L"):
+        return None
+    whole = expression(change, text.format(name.id), G=each, L=listed)
+    return _Result(name, each, assignment(name, whole))
+
+
+def _filled(change: ast.stmt, loops: Loops) -> _Result | None:
+    """All passes of `x[key] = value` or `x.append(value)`, for an empty x."""
+    whole: ast.expr
+    match change:
+        case ast.Assign([ast.Subscript(owner, key)], value):
+            whole = ast.DictComp(key, value, loops)
+        case ast.Expr(ast.Call(ast.Attribute(ast.Name() as owner, "append"), [value], [])):
+            whole = ast.ListComp(value, loops)
+        case _:
+            return None
+    target = used_as(owner, ast.Store())
+    return _Result(target, whole, assignment(target, ast.copy_location(whole, change)))
+
+
+def _emptying(above: list[ast.stmt], target: ast.expr) -> ast.stmt | None:
+    """The line `x = {}` or `x = []`, if nothing below it may use x."""
+    for line in reversed(above):
+        if not isinstance(line, ast.Assign | ast.AnnAssign) or line.value is None:
+            break
+        set_here = line.targets[0] if isinstance(line, ast.Assign) else line.target
+        if ast.unparse(set_here) == ast.unparse(target):
+            return line if ast.unparse(line.value) in ("{}", "[]") else None
+        is_plain = isinstance(set_here, ast.Name | ast.Attribute)
+        if not is_plain or names_in(line.value) & names_in(target):
+            break
+    return None

@@ -1,0 +1,161 @@
+"""The calls that stand for another expression: `x.copy()`, `list(x)`, `filter(f, x)`, and so on."""
+
+from __future__ import annotations
+
+import ast
+import copy
+import itertools
+from typing import TYPE_CHECKING
+
+from ionian.spec.language.parsing.idioms.operands import with_entry, without_operator
+from ionian.spec.language.parsing.idioms.templates import expression, moved, names_in
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.expressions.operators import Operators
+
+
+def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
+    """A simpler expression of the same value. None if there is none."""
+    match node:
+        case ast.Call(ast.Attribute(owner, "fromkeys"), [keys, *value], []) if (
+            parser.called(owner) is dict and not value[1:]
+        ):
+            each = value[0] if value else expression(node, "None")
+            return expression(node, "{key: V for key in K}", K=keys, V=each)
+        case ast.Call(function, [given], []) if parser.called(function) in _COPYING:
+            return _copy(parser, node, given)
+        case ast.Call(function, [test, given], []) if parser.called(function) is filter:
+            return expression(node, "(each for each in S if F(each))", S=given, F=test)
+        case ast.Call(function, [test, given], []) if parser.called(function) is map:
+            return expression(node, "(F(each) for each in S)", S=given, F=test)
+        case ast.Call(function, [ast.GeneratorExp() as each], []) if parser.called(function) in (
+            all,
+            any,
+        ):
+            return _over_both_orders(parser, node, each)
+        case ast.Call(ast.Attribute(owner, "copy" | "count" | "get" as name), _, []):
+            is_helper = ast.unparse(owner).partition("(")[0] in (*parser.env.states, "super")
+            return None if is_helper else _method(parser, node, owner, name)
+        case ast.Call(function, [ast.BinOp(a, ast.Sub(), b)], []) if parser.called(function) is abs:
+            return expression(node, "max(int(A) - int(B), int(B) - int(A))", A=a, B=b)
+        case (
+            ast.Call(function, [one, ast.Starred(others)], [])
+            | ast.Call(function, [ast.BinOp(ast.List([one]), ast.Add(), others)], [])
+            | ast.Call(function, [ast.BinOp(others, ast.Add(), ast.List([one]))], [])
+        ) if parser.called(function) in (min, max):
+            same = moved(one, one, "default")
+            return expression(node, "F(A, F(S, default=B))", F=function, A=one, B=same, S=others)
+        case ast.Dict([None, ast.expr() as key], [old, new]):
+            return with_entry(parser, old, key, new)
+    return without_operator(node)
+
+
+_COPYING = (list, tuple, dict, copy.copy, copy.deepcopy)
+
+
+def _method(parser: Operators, call: ast.Call, owner: ast.expr, name: str) -> ast.expr | None:
+    if parser.fixed.find(owner):
+        return None
+    is_listed = isinstance(meaning_of(parser, owner) or owner, ast.ListComp)
+    match name, call.args, None if is_listed else parser.type_of(owner):
+        case "copy", [], MapType() | SetType() | SeqType():
+            return _copy(parser, call, owner)
+        case "count", [value], None | SeqType():
+            listed = meaning_of(parser, owner) or owner
+            if not isinstance(listed, ast.ListComp):
+                return expression(call, "sum(each == V for each in S)", S=owner, V=value)
+            if names_in(value).isdisjoint(names_in(*(loop.target for loop in listed.generators))):
+                same = expression(call, "E == V", E=listed.elt, V=value)
+                each = ast.copy_location(ast.GeneratorExp(same, listed.generators), call)
+                return expression(call, "sum(G)", G=each)
+        # With a default, `get` suggests that a map of Options lacks the keys whose value is None.
+        case "get", [key], MapType():
+            return expression(call, "M[K]", M=owner, K=key)
+        case "get", [key, ast.Constant()], MapType(value=of) if not isinstance(of, OptionType):
+            return expression(call, "M[K]", M=owner, K=key)
+    return None
+
+
+def _copy(parser: Operators, call: ast.Call, given: ast.expr) -> ast.expr | None:
+    function = parser.called(call.func)
+    given = meaning_of(parser, given) or given
+    is_list = function in (list, tuple)
+    match given:
+        case ast.GeneratorExp(entry, loops) | ast.ListComp(entry, loops):
+            return ast.copy_location(ast.ListComp(entry, loops), call) if is_list else None
+        case ast.Call(ast.Attribute(attr="values"), []) if is_list:
+            return expression(call, "[each for each in S]", S=given)
+    if isinstance(parser.called(given), type) or parser.fixed.find(given):
+        return None
+    match parser.type_of(given):
+        case MapType(keys=keys) if not is_list:
+            key = ", ".join(f"key{'s' * i}" for i in range(len(keys)))
+            return expression(call, f"{{({key}): each for ({key}), each in M.items()}}", M=given)
+        case SetType() | SeqType() if function is not dict:
+            return given
+    return given if function in (copy.copy, copy.deepcopy) else None
+
+
+def _over_both_orders(parser: Operators, call: ast.Call, each: ast.GeneratorExp) -> ast.expr | None:
+    """`all(... for a, b in combinations(s, 2))`, if a and b can change places."""
+    match each.generators:
+        case [
+            ast.comprehension(
+                ast.Tuple([ast.Name(a), ast.Name(b)]),
+                ast.Call(function, [members, ast.Constant(2)], []),
+                tests,
+            )
+        ] if parser.called(function) is itertools.combinations and not {a, b} & names_in(members):
+            is_set = isinstance(parser.called(members), type)
+            is_set = is_set or isinstance(parser.type_of(members), SetType)
+            if is_set and all(_form(e, {}) == _form(e, {a: b, b: a}) for e in (each.elt, *tests)):
+                pairs = ast.parse(f"(0 for {a} in 0 for {b} in 0 if {a} != {b})", mode="eval").body
+                assert isinstance(pairs, ast.GeneratorExp)
+                pairs = moved(pairs, each, "pairs")
+                first, second = pairs.generators
+                pairs.elt, first.iter, second.iter = each.elt, members, members
+                second.ifs += tests
+                return expression(call, "F(G)", F=call.func, G=pairs)
+    return None
+
+
+def _form(node: object, renamed: dict[str, str]) -> str:
+    """A text that is the same whichever way round commuting operands stand."""
+    match node:
+        case ast.Name(id=name):
+            return renamed.get(name, name)
+        case ast.Compare(a, [ast.Eq() | ast.NotEq() as how], [b]):
+            return f"{_form(how, {})}{sorted((_form(a, renamed), _form(b, renamed)))}"
+        case ast.BoolOp(junction, operands):
+            return f"{_form(junction, {})}{sorted(_form(e, renamed) for e in operands)}"
+        case ast.AST():
+            return type(node).__name__ + _form([v for _, v in ast.iter_fields(node)], renamed)
+        case list():
+            return f"({', '.join(_form(part, renamed) for part in node)})"
+    return repr(node)
+
+
+def with_defaults(
+    parser: Operators, call: ast.Call, defaults: dict[str, ast.expr | None], origin: Source
+) -> ast.Call:
+    """A call that names the default of each argument that it leaves out, for its conversion."""
+    given = {*list(defaults)[: len(call.args)], *(keyword.arg for keyword in call.keywords)}
+    added = [
+        ast.copy_location(ast.keyword(name, moved(value, call, name)), call)
+        for name, value in defaults.items()
+        if value and name not in given and _means_the_same(parser, value, origin)
+    ]
+    if not added:
+        return call
+    whole = moved(call, call, "with defaults")
+    whole.func, whole.args, whole.keywords = call.func, call.args, [*call.keywords, *added]
+    parser.replace(call, whole)
+    return whole
+
+
+def _means_the_same(parser: Operators, value: ast.expr, origin: Source) -> bool:
+    names = names_in(value)
+    is_hidden = names & {*parser.env.locals, *parser.env.states, *parser.source.local}
+    return not is_hidden and all(parser.source.names.get(n) is origin.names.get(n) for n in names)

@@ -1,0 +1,67 @@
+"""Parses a `lambda` or a `def` within a method. Each call stands for the function's body."""
+
+from __future__ import annotations
+
+import ast
+from typing import TYPE_CHECKING
+
+from ionian.spec.language import ir
+from ionian.spec.language.parsing.annotations import read_value_type
+from ionian.spec.language.parsing.desugaring import free_names, stored_names
+from ionian.spec.language.parsing.environment import Closure
+from ionian.spec.language.types import Type
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.statements.bodies import BodyParser
+
+
+def define(parser: BodyParser, line: ast.stmt) -> bool:
+    """Note the function that a statement defines. False if it defines none that can be read."""
+    function: ast.FunctionDef | ast.Lambda
+    match line:
+        case ast.FunctionDef(name=name, decorator_list=[]) as function:
+            pass
+        case ast.Assign([ast.Name(name)], ast.Lambda() as function):
+            pass
+        case _:
+            return False
+    assert parser.env.method is not None
+    tree = parser.env.method.tree
+    others = [node.name for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)][1:]
+    if [*others, *stored_names(tree)].count(name) > 1 or name in parser.env.locals:
+        return False
+    if parser.called(ast.Name(name)) is not None or name in parser.source.names:
+        return False
+    parser.env.closures = {**parser.env.closures, name: Closure(function, dict(parser.env.locals))}
+    return True
+
+
+def called(parser: BodyParser, call: ast.Call, closure: Closure) -> ir.Expr:
+    """The value of a call."""
+    env, function = parser.env, closure.function
+    names = [parameter.arg for parameter in function.args.args]
+    parser.check_arguments(call, ast.unparse(call.func), names)
+    values = [parser.kept(given) for given in call.args]
+    types: list[Type] = [value.type for value in values]
+    closure.types[:] = closure.types or types
+    body = [function.body] if isinstance(function, ast.Lambda) else function.body
+    free = free_names(body).difference(names)
+    is_rebound = any(env.locals.get(name) != closure.locals.get(name) for name in free)
+    is_hiding = env.locals.keys() & set(stored_names(function))
+    if is_rebound or is_hiding or closure.types != types:
+        found = f"the names or types in `{ast.unparse(call.func)}` differ from place to place"
+        parser.source.error(call, found, "write it as a method of the protocol")
+    with env.inner():
+        env.closures = {name: other for name, other in env.closures.items() if other is not closure}
+        lets: list[ir.Let] = []
+        for name, value in zip(names, values, strict=True):
+            evaluating, named = parser.evaluated_once(name, value, parser.source.place(call))
+            env.entries[env.bind(name, value.type)] = named
+            lets += evaluating
+        if isinstance(function, ast.Lambda):
+            return ir.below(lets, parser.kept(function.body))
+        type_ = read_value_type(parser.source, function.returns) if function.returns else None
+        if type_ is None and sum(isinstance(n, ast.Return) for n in ast.walk(function)) > 1:
+            found = f"`{function.name}` does not say what it returns"
+            parser.source.error(function, found, "add `-> bool` or another type")
+        return ir.below(lets, parser.value_body(function.body, type_, function))

@@ -1,0 +1,74 @@
+"""Parses `for a, b in zip(x, y)`, and the same with `enumerate`, `product` and `permutations`."""
+
+from __future__ import annotations
+
+import ast
+import itertools
+from dataclasses import replace
+from typing import TYPE_CHECKING, NamedTuple
+
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, INT, SeqType
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.expressions.binders import Binders
+
+
+class Passes(NamedTuple):
+    """Some bound variables, and the values that a `for` gives to its names."""
+
+    binders: list[ir.Binder]
+    values: list[ir.Expr]
+
+
+def passes_of(parser: Binders, call: ast.Call) -> Passes | None:
+    """The passes of a `for` through a call of one of these functions. None for any other."""
+    function = parser.called(call.func)
+    options = {keyword.arg: ast.unparse(keyword.value) for keyword in call.keywords}
+    others = [*map(ast.unparse, call.args[1:]), *options.values()]
+    if not call.args:
+        return None
+    if function is zip and len(call.args) == 2 and options in ({}, {"strict": "False"}):
+        return _side_by_side(parser, *call.args)
+    if function is enumerate and others == ["1"]:
+        (binder,), (entry,) = _each(parser, call.args[:1])
+        if isinstance(entry, ir.At) and isinstance(entry.sequence.type, SeqType):
+            return Passes([binder], [ir.Ordinal(type=INT, of=entry.position), entry])
+    if function is itertools.product and options in ({}, {"repeat": "2"}):
+        return _each(parser, call.args * (2 if options else 1))
+    if function in (itertools.permutations, itertools.combinations) and others == ["2"]:
+        (first, second), values = _each(parser, call.args[:1] * 2)
+        a, b = (ir.Name(type=binder.type, name=binder.name) for binder in (first, second))
+        operator = "!=" if function is itertools.permutations else "<"
+        if operator == "!=" or isinstance(first.domain, ir.IndexDomain):
+            test = ir.Compare(type=BOOL, operator=operator, left=a, right=b)
+            return Passes([first, replace(second, filters=(test,))], values)
+    return None
+
+
+def _each(parser: Binders, collections: list[ast.expr]) -> Passes:
+    found = Passes([], [])
+    for node in collections:
+        if parser.fixed.find(node):
+            text = ast.unparse(node)
+            parser.source.error(
+                node, f"`{text}` is fixed", f"write a `for` of its own: for x in {text}"
+            )
+        domain, type_ = parser.domain(node)
+        name = ir.Name(type=type_, name=parser.env.unique("each"))
+        found.binders.append(ir.Binder(name.name, type_, domain))
+        found.values.append(parser.visited(node, domain, name))
+    return found
+
+
+def _side_by_side(parser: Binders, left: ast.expr, right: ast.expr) -> Passes | None:
+    (binder, other), (a, b) = _each(parser, [left, right])
+    if not (isinstance(a, ir.At) and isinstance(b, ir.At) and binder.type == other.type):
+        return None
+    if not all(isinstance(entry.sequence.type, SeqType) for entry in (a, b)):
+        return None
+    last = ir.Bound(type=binder.type, sequence=b.sequence, which="last")
+    is_there = ir.Compare(type=BOOL, operator="<=", left=a.position, right=last)
+    domain = ir.IndexDomain(parser.after_evaluating([b.sequence], a.sequence))
+    binder = replace(binder, domain=domain, filters=(is_there,))
+    return Passes([binder], [a, replace(b, position=a.position)])

@@ -1,0 +1,63 @@
+"""Builds syntax from a text in which capital letters stand for parts of a spec."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from typing import TypeVar
+
+from ionian.spec.language.introspection.conversions import Site
+
+N = TypeVar("N", bound=ast.AST)
+
+
+def expression(at: ast.expr | ast.stmt, text: str, /, **parts: ast.expr) -> ast.expr:
+    """An expression at the place of another node. The names that it binds hide none of a part."""
+    tree = ast.parse(text, mode="eval").body
+    taken = names_in(*parts.values())
+    bound = names_in(*(n.target for n in ast.walk(tree) if isinstance(n, ast.comprehension)))
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Name) and node.id in bound:
+            while node.id in taken:
+                node.id += "_"
+    found: ast.expr = _Filler(parts).visit(moved(tree, at, text))
+    return found
+
+
+def moved(tree: N, at: ast.expr | ast.stmt, purpose: str) -> N:
+    """A copy of a tree at another place. Each of its nodes can have a conversion of its own."""
+    tree = copy.deepcopy(tree)
+    for number, node in enumerate(ast.walk(tree)):
+        if isinstance(node, ast.expr | ast.stmt):
+            ast.copy_location(node, at)
+            vars(node)["made"] = (*Site.of(at).made, purpose, number)
+    return tree
+
+
+def assignment(target: ast.expr, value: ast.expr) -> ast.Assign:
+    """An assignment at the place of its target."""
+    return ast.copy_location(ast.Assign([target], value), target)
+
+
+def union_of(more: ast.expr, loops: list[ast.comprehension]) -> ast.expr:
+    """The union of a set's values in all passes of some loops."""
+    if isinstance(more, ast.Set) and len(more.elts) == 1:
+        return ast.copy_location(ast.SetComp(more.elts[0], loops), more)
+    # The loops are a part only so that the new name differs from theirs.
+    found = expression(more, "{each for each in S}", S=more, L=ast.SetComp(more, loops))
+    assert isinstance(found, ast.SetComp)
+    found.generators[:0] = loops
+    return found
+
+
+def names_in(*nodes: ast.AST) -> set[str]:
+    """All names that some nodes read or set."""
+    return {part.id for node in nodes for part in ast.walk(node) if isinstance(part, ast.Name)}
+
+
+class _Filler(ast.NodeTransformer):
+    def __init__(self, parts: dict[str, ast.expr]) -> None:
+        self.parts = parts
+
+    def visit_Name(self, node: ast.Name) -> ast.expr:
+        return self.parts.get(node.id, node)

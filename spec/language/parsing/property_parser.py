@@ -1,0 +1,172 @@
+"""Parses a protocol's properties and refinement mappings."""
+
+from __future__ import annotations
+
+import ast
+from typing import TYPE_CHECKING
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.parsing.environment import Environment
+from ionian.spec.language.parsing.results import PAIRS, mapped_by, side_of
+from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
+from ionian.spec.language.parsing.statements.bodies import BodyParser
+from ionian.spec.language.scope_bounds.capping import capped
+from ionian.spec.language.source import docstring
+from ionian.spec.language.types import (
+    BOOL,
+)
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.parser import Definitions
+
+
+def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
+    """The IR of a property of one state, or of one step."""
+    source, tree, kind = method.source, method.tree, method.kind
+    check_signature(source, tree)
+    names, called = [a.arg for a in tree.args.args], f"the {kind.replace('_', ' ')} `{tree.name}`"
+    on_step = len(names) == 2
+    if len(names) not in (1, 2) or (kind == "action_property") != on_step and kind != "witness":
+        wanted = (
+            "self and `after`, the state after the step"
+            if kind == "action_property"
+            else "self only"
+        )
+        source.error(
+            tree, f"{called} has the parameters ({', '.join(names)})", f"it takes {wanted}"
+        )
+    if tree.returns is not None and ast.unparse(tree.returns) != "bool":
+        source.error(
+            tree.returns,
+            f"{called} returns {ast.unparse(tree.returns)}",
+            "a property is true or false: write `-> bool`",
+        )
+    states = {name: i == 1 for i, name in enumerate(names)}
+    env = Environment(states, in_action=False, method=method)
+    body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
+    topic = _topic(method) if kind == "lemma" else ""
+    uses = method.mark.uses if method.mark else ()
+    if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
+        source.error(
+            tree,
+            f"`uses` of the lemma `{tree.name}` is not a tuple of names",
+            'write uses=("other_lemma",)',
+        )
+    return ir.Property(
+        tree.name,
+        "invariant" if kind == "lemma" else kind,
+        on_step,
+        capped(body),
+        docstring(tree),
+        source.place(tree),
+        topic,
+        uses=uses,
+    )
+
+
+def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
+    """The IR of a property of whole runs."""
+    source, tree, kind = method.source, method.tree, method.kind
+    check_signature(source, tree)
+    is_pair = kind in PAIRS
+    wanted = "tuple[bool, bool]" if is_pair else "bool"
+    if tree.returns is not None and ast.unparse(tree.returns) != wanted:
+        source.error(
+            tree.returns,
+            f"`{tree.name}` returns {ast.unparse(tree.returns)}",
+            f"with @{kind}, write `-> {wanted}`",
+        )
+    env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
+    parameters = []
+    for argument in tree.args.args[1:]:
+        type_, domain = parameter_type(source, annotation_of(source, argument), definitions.quorums)
+        is_quorum = kind == "progress" and isinstance(domain, ir.QuorumDomain)
+        if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
+            source.error(
+                argument,
+                f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
+                f"use a sort, {'a quorum, ' * (kind == 'progress')}an enumeration or bool",
+            )
+        parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
+
+    def condition(statements: list[ast.stmt]) -> ir.Expr:
+        with env.inner():
+            return BodyParser(source, definitions, env).value_body(
+                statements, BOOL, tree, is_tested=True
+            )
+
+    premise = condition(side_of(method, 0)) if is_pair else None
+    body = condition(tree.body if premise is None else side_of(method, 1))
+    return ir.Property(
+        tree.name,
+        kind,
+        False,
+        capped(body, *parameters),
+        docstring(tree),
+        source.place(tree),
+        "",
+        tuple(parameters),
+        premise and capped(premise, *parameters),
+    )
+
+
+def _topic(method: Definition) -> str:
+    topic = method.mark.argument if method.mark else None
+    if not isinstance(topic, str) or not topic.strip():
+        decorator = next(iter(method.tree.decorator_list), method.tree)
+        method.source.error(
+            decorator,
+            f"the lemma `{method.tree.name}` has no topic",
+            'write one in quotes: @lemma("votes")',
+        )
+    return topic
+
+
+def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinement:
+    """The IR of a `@refines` method."""
+    source, tree = method.source, method.tree
+    target = method.mark.argument if method.mark else None
+    if target is None or isinstance(target, str):
+        source.error(tree, "`@refines` does not name a protocol", "write @refines(Voting)")
+    abstract = getattr(target, "__name__", repr(target))
+    target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
+    if not isinstance(target, type) or target_ir is None:
+        decorator = next(iter(tree.decorator_list), tree)
+        source.error(
+            decorator,
+            f"`{abstract}` is not a protocol",
+            "name the protocol that this one refines, and import it",
+        )
+    check_signature(source, tree)
+    if len(tree.args.args) != 1:
+        source.error(
+            tree,
+            f"the refinement mapping `{tree.name}` has more parameters than self",
+            "remove them",
+        )
+    env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
+    parser = BodyParser(source, definitions, env)
+    # A mapping need not know the optional parts of the abstract protocol.
+    target = target._without_parts()  # type: ignore[attr-defined]  # it is a protocol
+    wanted = {v.name: v.type for v in target.ir.variables}
+    call, given = mapped_by(method, wanted)
+    if set(given) != set(wanted):
+        source.error(
+            call,
+            f"the mapping sets {', '.join(given) or 'nothing'}",
+            f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}",
+        )
+    assignments = tuple((name, parser.kept(given[name], type_)) for name, type_ in wanted.items())
+    for name, value in assignments:
+        _refuse_sums(name, value)
+    return ir.Refinement(tree.name, target, assignments, docstring(tree), source.place(tree))
+
+
+def _refuse_sums(variable: str, value: ir.Expr) -> None:
+    """Every state must have an abstract state within the scope."""
+    for sum_ in ir.leaving_scope(value):
+        found = f"the value of `{variable}` in a refinement mapping may exceed the scope"
+        raise sum_.place.error(
+            f"{found}; compare plain numbers such as int(x) + 1, or use a variable"
+        )

@@ -1,0 +1,73 @@
+"""Reads the decorator and the parameters of a spec's method."""
+
+from __future__ import annotations
+
+import ast
+
+from ionian.spec.language import ir
+from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums, named_by
+from ionian.spec.language.parsing.annotations import (
+    read_type,
+)
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import (
+    BOOL,
+    EnumType,
+    SetType,
+    SortType,
+    Type,
+)
+from ionian.spec.language.values.functions import members_of_kind
+
+
+def check_signature(
+    source: Source, tree: ast.FunctionDef, method: bool = True, has_defaults: bool = False
+) -> None:
+    """Refuse parameters that are not plain and positional."""
+    given = tree.args
+    special = [
+        *given.posonlyargs,
+        *given.kwonlyargs,
+        *(a for a in (given.vararg, given.kwarg) if a),
+    ]
+    if special:
+        source.error(
+            special[0],
+            f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`",
+            f"write {special[0].arg}: type",
+        )
+    if given.defaults and not has_defaults:
+        source.error(
+            given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it"
+        )
+    if method and not given.args:
+        source.error(tree, f"`{tree.name}` has no `self`", "make `self` its first parameter")
+
+
+def annotation_of(source: Source, argument: ast.arg) -> ast.expr:
+    """The annotation of a parameter. Raises SpecError if it has none."""
+    if argument.annotation is None:
+        source.error(
+            argument,
+            f"the parameter `{argument.arg}` has no type",
+            f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]",
+        )
+    return argument.annotation
+
+
+def parameter_type(
+    source: Source, node: ast.expr, quorums: DeclaredQuorums
+) -> tuple[Type, ir.Domain | None]:
+    """A parameter's type, and its domain where the type alone gives it."""
+    if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
+        domain = quorums.domain(source, node.slice)
+        return SetType(domain.sort), domain
+    if members_of_kind(named_by(source, node)):
+        domain = quorums.domain(source, node)
+        return SetType(domain.sort), domain
+    type_ = read_type(source, node)
+    if isinstance(type_, (SortType, EnumType)) or type_ == BOOL:
+        return type_, ir.SortDomain(type_)
+    if isinstance(type_, SetType) and isinstance(type_.of, SortType):
+        return type_, ir.SubsetDomain(type_.of)
+    return type_, None

@@ -1,0 +1,1 @@
+"""Parses the bodies of methods. Start at `bodies.py`."""

@@ -1,0 +1,280 @@
+"""Parses the statements that change variables: `=`, `|=`, `a, b = b, a` and `.add(x)`."""
+
+from __future__ import annotations
+
+import ast
+import copy
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any, NamedTuple
+
+from ionian.spec.language import ir
+from ionian.spec.language.execution.plain_values import IS_MEMBER
+from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.parsing.desugaring import Parsed, used_as, written_out
+from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
+from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.idioms.changes import as_assignment
+from ionian.spec.language.parsing.idioms.templates import expression
+from ionian.spec.language.parsing.narrowing import after
+from ionian.spec.language.parsing.statements.local_names import LocalNames
+from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
+from ionian.spec.language.types import (
+    MapType,
+    RecordType,
+    SeqType,
+    SetType,
+    TupleType,
+    Type,
+)
+from ionian.spec.language.values.tuples import FIELDS
+
+
+class _Method(NamedTuple):
+    """A method that changes a set or a list, as an operator."""
+
+    kind: type[Type]
+    operator: ast.operator
+    wrapper: Callable[[list[ast.expr]], ast.expr] | None
+    """Makes the right operand, if that is not the argument itself."""
+
+
+ONE_PER_STEP = (
+    "a sequence would record the order of the passes: append one entry in each step, with its "
+    "element as a parameter of the action, or keep a set instead"
+)
+
+_IN_PLACE = {
+    "add": _Method(SetType, ast.BitOr(), ast.Set),
+    "discard": _Method(SetType, ast.Sub(), ast.Set),
+    "remove": _Method(SetType, ast.Sub(), ast.Set),
+    "update": _Method(SetType, ast.BitOr(), None),
+    "append": _Method(SeqType, ast.Add(), lambda entries: ast.List(entries, ast.Load())),
+}
+
+
+class Stores(LocalNames):
+    """Turns the changes of variables into IR."""
+
+    def _target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
+        """A variable or an entry of one, as the target of a store."""
+        base, key = (
+            (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
+        )
+        if isinstance(base, ast.Name) and key:
+            self.refuse_change_of_alias(target, base.id)
+        owned = (
+            isinstance(base, ast.Attribute)
+            and isinstance(base.value, ast.Name)
+            and self.env.states.get(base.value.id) is False
+        )
+        if isinstance(base, ast.Subscript) and isinstance(self.parse(base).type, MapType):
+            self.source.error(
+                target,
+                f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
+                "give the variable two keys: Map[tuple[K, L], T]",
+            )
+        is_part = owned and key and isinstance(self.parse(base).type, SeqType | TupleType)
+        if not owned or is_part or not isinstance(base, ast.Attribute):
+            self.source.error(
+                target,
+                f"an action cannot assign to `{ast.unparse(target)}`",
+                self._instead_of(target),
+            )
+        if not self.env.writable:
+            self.source.error(
+                target,
+                "only an action can change a variable",
+                "assign in an action, or in a method that returns None",
+            )
+        read = self._variable(base, False)
+        if isinstance(read, ir.Constant):
+            self.source.error(
+                target,
+                f"`{base.attr}` is a constant, which the scope sets",
+                f"remove this line, and write Scope({base.attr}=...)",
+            )
+        if key is None:
+            return base.attr, (), read.type
+        if not isinstance(read.type, MapType):
+            self.source.error(
+                target,
+                f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to",
+                f"write {ast.unparse(base)} = ...",
+            )
+        return base.attr, self.keys(key, read.type, target), read.type.value
+
+    def _instead_of(self, target: ast.expr) -> str:
+        """What to write instead of an assignment to something that cannot change."""
+        if isinstance(target, ast.Attribute | ast.Subscript):
+            owner, type_ = ast.unparse(target.value), self.value(target.value).type
+            if not self._is_variable(target.value):
+                return "values do not change: build a new one, and assign it to the variable"
+            if isinstance(type_, TupleType):
+                return f"a tuple does not change: write {owner} = (...)"
+            if isinstance(type_, RecordType):
+                fields = ", ".join(f"{name}=..." for name, _ in type_.fields)
+                return f"a record does not change: write {owner} = {type_}({fields})"
+            if isinstance(type_, SeqType):
+                return "a sequence changes only at its ends: use Map[Index, T] to set any entry"
+        return "assign to a variable (self.x), to an entry of a map (self.x[k]) or to a new name"
+
+    def _is_variable(self, node: ast.expr) -> bool:
+        """Whether an expression names a variable, or an entry of one."""
+        return not isinstance(node, ast.Name) and isinstance(self.parse(node), ir.Read)
+
+    def _store_each(
+        self, node: ast.stmt, targets: ast.Tuple, value: ast.expr
+    ) -> list[ir.Statement]:
+        """`self.a, b = x, y`. Python evaluates all values, and then assigns from left to right."""
+        place = self.source.place(node)
+        found: list[ir.Statement] = []
+        assigned = []
+        for target, part in self.unpacked(targets, self._values_for(targets, value)):
+            lets, named = self.evaluated_once("new", part, place)
+            found += lets
+            assigned.append((target, named))
+        for target, part in assigned:
+            if isinstance(target, ast.Name):
+                found += self._let(node, target.id, part)
+            else:
+                found.append(replace(self._store(target, Parsed(part, value)), place=place))
+                self.env.known = after(found[-1:], self.env.known)
+        return found
+
+    def _values_for(self, target: ast.expr, value: ast.expr) -> ir.Expr:
+        """A value whose parts have the types of the variables that get them."""
+        match target, value:
+            case ast.Name() | ast.Starred(), _:
+                return self.kept(value)
+            case ast.Tuple(elts=targets), ast.Tuple(elts=given) if (
+                len(targets) == len(given) <= len(FIELDS)
+            ):
+                return tuple_of(map(self._values_for, targets, given))
+            case ast.Tuple(elts=targets), _:
+                whole = self.value(value)
+                self.unpacked(target, whole)  # refuses a value of another shape
+                values = (Parsed(part, value) for part in parts(whole))
+                found = tuple_of(map(self._values_for, targets, values))
+                self.convert(value, found.type)
+                return found
+        _, keys, type_ = self._target(target)
+        if isinstance(type_, MapType) and not keys:
+            found_text = f"`{ast.unparse(target)}` is a whole map"
+            self.source.error(target, found_text, "assign it on a line of its own")
+        return self.kept(value, type_)
+
+    def _change_in_place(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
+        """`self.votes.add(n)` as `self.votes |= {n}`, and so on. Empty for any other call."""
+        match call:
+            case ast.Call(
+                func=ast.Attribute(value=owner, attr=name), args=[given], keywords=[]
+            ) if name in _IN_PLACE and ast.unparse(owner) not in self.env.states:
+                kind, operator, wrapper = _IN_PLACE[name]
+            case _:
+                return []
+        if self.fixed.find(owner) or not isinstance(self.parse(owner).type, kind):
+            return []
+        if name == "update" and not isinstance(given, ast.Set | ast.SetComp):
+            given = expression(given, "set(X)", X=given)
+        operand = ast.copy_location(wrapper([given]), call) if wrapper else given
+        target: Any = used_as(owner, ast.Store())
+        change = ast.copy_location(ast.AugAssign(target, operator, operand), node)
+        instead = f"write {ast.unparse(written_out(change))}"
+        if isinstance(owner, ast.Name):
+            self.refuse_change_of_alias(call, owner.id)
+            if owner.id in self.env.above_loop:
+                instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
+                instead = ONE_PER_STEP if kind is SeqType else instead
+            self.source.error(
+                call, f"only a variable can change in place, not `{owner.id}`", instead
+            )
+        self.refuse_aliases(call, owner, instead)
+        if name != "remove" and (meant := as_assignment(self, change)):
+            self.source.edits[Site.of(node)] = meant
+            return [self._store(meant.targets[0], meant.value)]
+        if name != "remove":
+            self.source.edits[Site.of(node)] = change
+            return self._augmented(change)
+        place, is_member = self.source.place(node), ast.Compare(given, [ast.In()], [owner])
+        test = self.parse(ast.copy_location(is_member, node))
+        checks, _ = self.evaluated_once("removed", defined_if(test, TRUE, place), place)
+        self.source.edits[Site.of(is_member)] = IS_MEMBER
+        self.source.edits[Site.of(node)] = ast.copy_location(
+            ast.If(is_member, [copy.deepcopy(change)], []), node
+        )
+        return [*checks, *self._augmented(change)]
+
+    def refuse_aliases(self, node: ast.AST, changed: ast.expr, instead: str) -> None:
+        """Refuse a change in place of a variable whose value also has a local name."""
+        while isinstance(changed, ast.Subscript):
+            changed = changed.value
+        if alias := self.env.aliases.get(ast.unparse(changed)):
+            self.source.error(node, f"in Python, this may also change `{alias}`", instead)
+
+    def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
+        variable, keys, type_ = self._target(target)
+        found = self.kept(value, type_)
+        self.note_stored(target, value, found)
+        if (
+            isinstance(type_, MapType)
+            and not keys
+            and (isinstance(value, ast.Name) or self.fixed.find(value))
+        ):
+            self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
+            found = self._entry_by_entry(found, type_)
+        if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
+            # Under CPython the variable would share the map with another value.
+            text = ast.unparse(value)
+            self.source.error(
+                value,
+                f"`{text}` is a whole map, which an action must copy entry by entry",
+                f"write {map_form(type_, text)}",
+            )
+        return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
+
+    def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:
+        """A map in the only form that engines assign to a variable."""
+        if isinstance(whole, ir.MapComprehension):
+            return whole
+        binders = self.key_binders(type_)
+        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
+        entry = ir.Entry(type=type_.value, map=whole, keys=keys, place=whole.place)
+        return ir.MapComprehension(type=type_, binders=binders, value=entry, place=whole.place)
+
+    def _augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
+        place = self.source.place(node)
+        variable, keys, type_ = self._target(node.target)
+        operator = SET_OPERATORS.get(type(node.op))
+        if operator is None or operator == "^" or not isinstance(type_, SetType):
+            longer = written_out(node)
+            new = self.parse(longer.value, type_)
+            if Site.of(longer.value) in self.source.edits:
+                self.source.edits[Site.of(node)] = longer
+            return [ir.Store(variable=variable, keys=keys, value=new, place=place)]
+        if isinstance(node.value, ast.Set) and operator != "&":
+            elements = [self.kept(e, type_.of) for e in node.value.elts]
+            # One by one, unless a later element or its key would see what an earlier one has
+            # changed.
+            if len(elements) == 1 or not any(
+                isinstance(item, ir.Read) and item.variable == variable
+                for item in ir.walk_all((*keys, *elements))
+            ):
+                return [
+                    ir.Insert(
+                        variable=variable, keys=keys, element=e, is_further=i > 0, place=place
+                    )
+                    if operator == "|"
+                    else ir.Remove(variable=variable, keys=keys, element=e, place=place)
+                    for i, e in enumerate(elements)
+                ]
+        current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
+        value = ir.SetOperation(
+            type=type_,
+            operator=operator,
+            left=current,
+            right=self.parse(node.value, type_),
+            place=place,
+        )
+        return [ir.Store(variable=variable, keys=keys, value=value, place=place)]

@@ -1,0 +1,179 @@
+"""Parses the `for` statements of actions. Their order must not matter.
+
+Engines know one loop: it goes through a sort, and each pass changes its own entries. A loop over a
+set of elements becomes such a loop with an `if` inside. Any other is taken apart (`loop_splitting.py`).
+"""
+
+from __future__ import annotations
+
+import ast
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError
+from ionian.spec.language.execution.plain_values import ASCENDING
+from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.parsing.checks import accesses, order_dependent
+from ionian.spec.language.parsing.desugaring import stored_names, without_jumps
+from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.idioms.templates import names_in
+from ionian.spec.language.parsing.narrowing import unless_read
+from ionian.spec.language.parsing.statements.assignments import ONE_PER_STEP
+from ionian.spec.language.parsing.statements.loop_splitting import gathered
+from ionian.spec.language.scope_bounds.flow import Flow
+from ionian.spec.language.scope_bounds.inlining import Inliner
+from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
+
+if TYPE_CHECKING:
+    from ionian.spec.language.parsing.statements.bodies import BodyParser
+
+_CHANGES = ("add", "discard", "remove", "update", "clear", "append", "extend", "pop")
+
+
+def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
+    """Bind the names of a `for` statement, in an action or in a helper."""
+    source, env = parser.source, parser.env
+    if node.orelse:
+        source.error(node, "a `for` takes no `else`", "move its lines below the `for`")
+    for name in stored_names(node.target):
+        if name != "_" and (name in env.locals or name in env.states):
+            # Under CPython the name would keep its last value after the loop.
+            found = f"`{name}` already has a value here"
+            source.error(node.target, found, "choose another name for the `for`")
+    for name in stored_names(node):
+        if name != "_" and name in env.locals:
+            each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
+            instead = f"compute it at once: {name} = sum({each}), or the same with max, any or set"
+            if isinstance(env.locals[name][1], SeqType):
+                instead = ONE_PER_STEP
+            source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
+    env.above_loop = set(env.locals)
+    binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
+    for name in stored_names(node.target):
+        if isinstance(parser.type_of(ast.copy_location(ast.Name(name), node)), SetType | SeqType):
+            env.origins[name] = ""
+    if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
+        source.edits[Site.of(node.iter)] = ASCENDING
+    return binders
+
+
+def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
+    """The statements for a `for` in an action."""
+    env, place = parser.env, parser.source.place(node)
+    with env.inner():
+        binders = loop_binders(parser, node)
+        # A name such as the `v` in `for k, v in x.items()` keeps its value if x changes.
+        names = (env.locals[name][0] for name in stored_names(node.target))
+        lets = [
+            ir.Let(name=name, value=env.entries.pop(name), place=place)
+            for name in names
+            if name in env.entries and name != binders[0].name and ir.reads(env.entries[name])
+        ]
+        # An earlier iteration may have written to any variable.
+        env.known = unless_read(env.known, set(parser.definitions.variables))
+        entries = sorted(env.origins.keys() & stored_names(node.target) & _read_after_change(node))
+        walked = (ast.unparse(e) for e in ast.walk(node.iter) if isinstance(e, ast.Attribute))
+        shared = {v: name for v in walked for name in entries if v not in env.aliases}
+        env.aliases |= shared
+        body = (*lets, *parser.block(without_jumps(node.body, ast.Continue)))
+        env.aliases = dict(env.aliases.items() - shared.items())
+    if not all(isinstance(binder.domain, ir.SortDomain) for binder in binders):
+        parser.definitions.loops_over_sets.add(place)
+    binder = binders[0]
+    error = _error_of_order(parser, node, binder, body)
+    is_element = isinstance(binder.type, KeyType) or binder.type == BOOL
+    reads_entries = isinstance(env.entries.get(binder.name), ir.At)
+    if is_element and len(binders) == 1 and not reads_entries and error is None:
+        return _through_sort(parser, ir.ForEach(binder=binder, body=body, place=place))
+    found = gathered(binders, body, Inliner((), env.taken), place)
+    if found is not None:
+        parser.definitions.loops_over_sets.add(place)
+        return found
+    if error and is_element and not reads_entries:
+        raise error
+    each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
+    instead = f"set each variable once, from max(... {each}), any(...) or a set comprehension"
+    if any(isinstance(part, ir.Append | ir.Concat) for part in ir.walk_all(body)):
+        instead = ONE_PER_STEP
+    parser.source.error(node, "the result of this `for` may depend on its order", instead)
+
+
+def _read_after_change(loop: ast.For) -> set[str]:
+    """The names that a pass may read after it has changed a set or a list in place."""
+    found: set[str] = set()
+    for node in ast.walk(loop):
+        for block in (getattr(node, "body", []), getattr(node, "orelse", [])):
+            for position, line in enumerate(block if isinstance(block, list) else []):
+                if any(isinstance(e, ast.Attribute) and e.attr in _CHANGES for e in ast.walk(line)):
+                    repeats = isinstance(line, ast.For)
+                    found |= names_in(*block[position if repeats else position + 1 :])
+    return found
+
+
+def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
+    """A loop over some elements, as one over their sort."""
+    binder, place = loop.binder, loop.place
+    if isinstance(binder.domain, ir.SortDomain) and not binder.filters:
+        return [loop]
+    element = ir.Name(type=binder.type, name=binder.name, place=place)
+    members: ir.Expr
+    if isinstance(binder.domain, ir.SetDomain):
+        members = binder.domain.set
+    else:
+        members = ir.SetComprehension(type=SetType(binder.type), element=element, binders=(binder,))
+    before = []
+    is_plain = isinstance(binder.domain, ir.SetDomain) and not ir.may_lack_value(members)
+    if not is_plain or ir.reads(members) & ir.written(loop):
+        # Python evaluates the set once, before the first pass.
+        before.append(ir.Let(name=parser.env.unique("members"), value=members, place=place))
+        members = ir.Name(type=members.type, name=before[0].name, place=place)
+    test = ir.Member(type=BOOL, element=element, set=members, place=place)
+    body = (ir.If(condition=test, then=loop.body, otherwise=(), place=place),)
+    whole = replace(binder, domain=ir.SortDomain(binder.type), filters=())
+    return [*before, replace(loop, binder=whole, body=body)]
+
+
+def _error_of_order(
+    parser: BodyParser, node: ast.For, binder: ir.Binder, body: tuple[ir.Statement, ...]
+) -> SpecError | None:
+    """The error for a loop in which one pass may see or undo what another does."""
+    name, place = stored_names(node.target)[0], parser.source.place(node)
+    for item, own in accesses(body, frozenset({binder.name})):
+        if isinstance(item, ir.Store) and not own:
+            instead = (
+                f"move the line out of the `for`, or set only the entry of `{name}`: "
+                f"self.x[{name}] = ..."
+            )
+            if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
+                each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
+                instead = f"add up without a `for`: self.{item.variable} += sum(... {each})"
+            if item.keys and isinstance(item.value.type, MapType):
+                instead = "give the variable two keys: Map[tuple[K, L], T]"
+            if isinstance(item.value, ir.Append | ir.Concat):
+                instead = ONE_PER_STEP
+            found = f"every pass of this `for` sets the same `{item.variable}`"
+            return place.error(f"{found}; {instead}")
+    met = order_dependent(binder.name, body)
+    if met is None:
+        return None
+    variable = parser.definitions.variables[met]
+    whole = map_form(variable.type) if variable.keys else "..."
+    found = f"the result of this `for` would depend on its order, because of `{met}`"
+    instead = f"set it without a `for`: self.{met} = {whole}"
+    if met in ir.reads(*body):
+        instead = f"give the old value a name above the `for`, or {instead}"
+    return place.error(f"{found}; {instead}")
+
+
+def refuse_members_beyond_scope(action: ir.Action, loops: set[ir.Place]) -> None:
+    """Raise SpecError if a loop may visit an element that its sort lacks. Engines would skip it."""
+    if not loops or not ir.may_leave_scope(action):
+        return
+    flow = Flow(action, frozenset())
+    for node in ir.walk_all(flow.body):
+        # The parser has made the tests that have the place of the whole loop.
+        is_made = isinstance(node, ir.Member | ir.Compare) and node.place in loops
+        if is_made and isinstance(node, ir.Expr) and any(map(flow.exceeds, ir.children(node))):
+            found = "this `for` uses a sum as its element or as a key, which may exceed the scope"
+            raise node.place.error(f"{found}; go through the sort, with an `if` inside the `for`")

@@ -1,0 +1,177 @@
+"""Mistakes planted in `impl`, each of which `ionian refine impl` has to find: `python -m
+tests.conformance.mutants.catalogue [--write] [NAME...]`.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import resource
+import subprocess
+import sys
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import Any
+
+from tests.conformance.mutants import rare_mutants as rare
+from tests.conformance.mutants import recovery_mutants as strain
+from tests.conformance.mutants import reported_mutants as reported
+from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, planted
+from tests.conformance.mutants.lease_mutants import LEASES
+from tests.conformance.mutants.paxos_mutants import MERGED_FROM_THE_END, MULTI_PAXOS, PAXOS
+from tests.conformance.mutants.raft_mutants import BEYOND_TRACES, MUTANTS
+from tests.conformance.mutants.rule_mutants import BREAKING_RULES
+
+TABLE = Path(__file__).parent / "MUTANTS.md"
+LIMIT = 60
+"""Seconds of one processor core within which each is to be caught: what else the machine does must
+not count.
+"""
+PATIENCE = 600.0
+"""Seconds after which one that waits for ever has survived, too."""
+
+
+@dataclass(frozen=True)
+class Catch:
+    """How a mutant was caught: by what, after how many seconds, in a run of how many events; empty
+    where it survived.
+    """
+
+    by: str
+    seconds: float
+    length: int
+    result: dict[str, Any]
+
+
+def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
+    """Run `ionian refine impl` with a mistake; None if it is not found. Raises NotApplicable."""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        planted(mutant, folder)
+        command = [sys.executable, "-m", "ionian", "refine", "impl", mutant.package, "--workers=1"]
+        # The folder comes first, so its `impl` is the one that is run.
+        environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{REPOSITORY}"}
+        before = _processor_seconds()
+        try:
+            found = subprocess.run(
+                [*command, "--json", "result.json"],
+                cwd=folder,
+                env=environment,
+                timeout=PATIENCE,
+                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (limit, limit)),
+                capture_output=True,
+                check=False,
+            )
+        except subprocess.TimeoutExpired:
+            return None
+        seconds = _processor_seconds() - before
+        if found.returncode != 1 or seconds > limit:
+            return None
+        result = json.loads((folder / "result.json").read_text())
+        return Catch(_by(result["divergence"]), seconds, result["length"], result)
+
+
+def _processor_seconds() -> float:
+    """What ended processes of this one have used."""
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
+
+
+def _by(divergence: dict[str, Any]) -> str:
+    """What `ionian refine impl` says of it."""
+    if "error" not in divergence:
+        return str(divergence["reason"])
+    kind = divergence["error"].partition(":")[0]
+    return (
+        "the cluster makes no progress" if kind == "Stuck" else f"the implementation raises {kind}"
+    )
+
+
+def table(rows: Sequence[str]) -> str:
+    """The table, in Markdown."""
+    lines = [
+        "# Mistakes planted in the implementations",
+        "",
+        "Does `ionian refine impl` find real mistakes? Each row is one that was put into `impl/` "
+        "on purpose. All are found,",
+        f"within {LIMIT} seconds of processor time.",
+        "",
+        "*Reason* is the sentence that the command prints. "
+        "*Seconds* are processor time of the whole command. *Events* is the length",
+        "of the run that is shown, after it was shortened.",
+        "",
+        "`python -m tests.conformance.mutants.catalogue --write` makes this table. "
+        "`pytest -m planted` checks all rows.",
+        "",
+        "| mistake | file | reason | seconds | events |",
+        "|---|---|---|---|---|",
+    ]
+    return "\n".join([*lines, *rows]) + "\n"
+
+
+def _head(mutant: Replacement) -> str:
+    return f"| {mutant.name} | `{mutant.package}/"
+
+
+def _row(mutant: Replacement, found: Catch | None) -> str:
+    cells = (
+        ("**survives**", "", "")
+        if found is None
+        else (found.by.replace("|", "\\|"), f"{found.seconds:.1f}", str(found.length))
+    )
+    return f"{_head(mutant)}{mutant.file}` | {' | '.join(cells)} |"
+
+
+def everyone() -> list[Replacement]:
+    """All mistakes, in `impl/raft`, `impl/paxos` and `impl/multi_paxos`."""
+    packages = {
+        "raft": (*MUTANTS, *BEYOND_TRACES),
+        "paxos": PAXOS,
+        "multi_paxos": (*MULTI_PAXOS, *LEASES),
+    }
+    return [replace(m, package=package) for package, mistakes in packages.items() for m in mistakes]
+
+
+def with_rare_ones() -> list[Replacement]:
+    """Those of the table, and the mutants that need a rare situation."""
+    groups = [everyone(), BREAKING_RULES, [MERGED_FROM_THE_END], *rare.OPTIONS.values()]
+    groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES]
+    groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
+    groups += [strain.LAX, strain.CANDIDATES, strain.STRAINED]
+    groups += [strain.OF_MULTI_PAXOS, strain.LAX_OF_MULTI_PAXOS]
+    return [mutant for group in groups for mutant in group]
+
+
+def named(name: str, package: str = "raft") -> Any:
+    """The mistake of this name."""
+    return next(m for m in everyone() if (m.name, m.package) == (name, package))
+
+
+def main(arguments: Sequence[str]) -> int:
+    """Plant the named mistakes, or all, and print their rows.
+
+    With `--write`, each row goes into the table at once.
+    """
+    names = [a for a in arguments if not a.startswith("--")]
+    rows = {
+        m: row
+        for m in everyone()
+        for row in TABLE.read_text().splitlines()
+        if row.startswith(_head(m))
+    }
+    failed = False
+    for mutant in (m for m in everyone() if not names or any(n in m.name for n in names)):
+        try:
+            rows[mutant] = said = _row(mutant, catch(mutant))
+        except NotApplicable as reason:
+            said, failed = str(reason), True
+        print(said, flush=True)  # noqa: T201  # a command line of its own
+        if "--write" in arguments:
+            TABLE.write_text(table([rows[m] for m in everyone() if m in rows]))
+    return int(failed or any("**survives**" in row for row in rows.values()))
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,155 @@
+"""How a change is planted in `impl`.
+
+A `Replacement` wraps or replaces a function, so it survives a refactor within this function.
+If a refactor removes the function, the change's test fails: a skipped test would check nothing.
+"""
+
+from __future__ import annotations
+
+import pkgutil
+import shutil
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from types import FunctionType
+from typing import Any
+
+REPOSITORY = Path(__file__).parents[3]
+
+
+class NotApplicable(Exception):
+    """The function that a mistake changes is not there any more."""
+
+
+@dataclass(frozen=True)
+class Replacement:
+    """A function of a package of `impl`, such as `log.Log.store`.
+
+    `instead` is called with this function and its arguments.
+    """
+
+    name: str
+    function: str
+    instead: Callable[..., Any]
+    nodes: int = 3
+    package: str = "raft"
+    rule: str = ""
+    """The rule of `spec/rules/` that the mistake breaks, if it was written for one."""
+
+    @property
+    def file(self) -> str:
+        """The file that has the function."""
+        return f"{self.function.partition('.')[0]}.py"
+
+    def find(self) -> Any:
+        """The function. Raises NotApplicable if there is none."""
+        try:
+            return pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
+        except (AttributeError, ImportError):
+            gone = f"impl.{self.package}.{self.function} is gone"
+            raise NotApplicable(f'{gone}; plant "{self.name}" where its work is done now') from None
+
+    @contextmanager
+    def in_place(self) -> Iterator[None]:
+        """Replace the function's code for a while.
+
+        So the change also reaches modules and tables that hold the function.
+        """
+        function = self.find()
+        original = FunctionType(
+            function.__code__, function.__globals__, argdefs=function.__defaults__
+        )
+        original.__kwdefaults__ = function.__kwdefaults__
+
+        def call(*arguments, _instead=self.instead, _original=original, **named):
+            return _instead(_original, *arguments, **named)
+
+        function.__code__, function.__kwdefaults__ = call.__code__, call.__kwdefaults__
+        try:
+            yield
+        finally:
+            function.__code__, function.__kwdefaults__ = original.__code__, original.__kwdefaults__
+
+
+def planted(mutant: Replacement, folder: Path) -> None:
+    """Write a copy of `impl` with the mistake to a folder. Raises NotApplicable."""
+    shutil.copytree(
+        REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__")
+    )
+    mutant.find()
+    plant = (
+        "from tests.conformance.mutants.catalogue import named\n"
+        f"(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
+    )
+    with (folder / "impl" / "__init__.py").open("a") as file:
+        file.write(plant)
+
+
+def hide(monkeypatch: Any, owner: type, hidden: str) -> None:
+    """To the checker, a refactor has renamed an attribute of a class's instances."""
+
+    def attribute(instance, name):
+        reader = sys._getframe(1).f_globals["__name__"]
+        if name == hidden and reader.startswith("ionian.conformance"):
+            raise AttributeError(name, name=name, obj=instance)
+        return object.__getattribute__(instance, name)
+
+    monkeypatch.setattr(owner, "__getattribute__", attribute)
+
+
+def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
+    """The function sees a wrong value in an attribute of its first argument.
+
+    The true value comes back, unless the function assigns a new one.
+    """
+
+    def instead(original, owner, *arguments, **named):
+        true, wrong = getattr(owner, name), value(owner, *arguments, **named)
+        setattr(owner, name, wrong)
+        result = original(owner, *arguments, **named)
+        if getattr(owner, name) is wrong:
+            setattr(owner, name, true)
+        return result
+
+    return instead
+
+
+def setting(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
+    """The function ends by setting an attribute of its first argument.
+
+    `value` is called then, with the same arguments.
+    """
+
+    def instead(original, owner, *arguments):
+        result = original(owner, *arguments)
+        setattr(owner, name, value(owner, *arguments))
+        return result
+
+    return instead
+
+
+def keeping(*names: str) -> Callable[..., Any]:
+    """The function does not change these attributes of its first argument."""
+
+    def instead(original, owner, *arguments):
+        before = {name: getattr(owner, name) for name in names}
+        result = original(owner, *arguments)
+        for name, value in before.items():
+            setattr(owner, name, value)
+        return result
+
+    return instead
+
+
+def sent_early(which: Callable[[Any], bool]) -> Callable[..., Any]:
+    """For `ready`: some messages do not wait for the write."""
+
+    def instead(original, node):
+        ready = original(node)
+        ready.messages += filter(which, ready.messages_after_write)
+        ready.messages_after_write = [m for m in ready.messages_after_write if not which(m)]
+        return ready
+
+    return instead

@@ -1,0 +1,81 @@
+"""Mistakes planted in `impl/` are found. They are a suite of their own: `pytest -m planted`.
+
+A mistake whose function a refactor has removed fails its test; plant it in the new place.
+One that survives is a defect of the refinement tests, not of `impl/`.
+"""
+
+from __future__ import annotations
+
+from unittest import SkipTest
+
+import pytest
+
+from ionian.conformance.scenarios.limits import limits_restored
+from tests.conformance.mutants.catalogue import (
+    TABLE,
+    NotApplicable,
+    Replacement,
+    catch,
+    everyone,
+    main,
+)
+
+QUICK = (
+    "a candidate leads with one vote too few",
+    "CheckQuorum counts silent followers that are up to date",
+    "a learner takes a value with one vote as chosen",
+    "Promise leaves before the promise is on disk",
+)
+"""These are also part of the default tests."""
+
+
+@pytest.mark.slow
+@pytest.mark.planted
+@pytest.mark.parametrize(
+    "mutant",
+    [
+        pytest.param(
+            m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long
+        )
+        for m in everyone()
+    ],
+)
+def test_a_planted_mistake_is_found(mutant):
+    """Within a minute, shrinking included."""
+    found = catch(mutant)
+    assert found is not None, "it survives"
+    misfits = ("NameError", "UnboundLocalError", "AttributeError")
+    raised = found.result["divergence"].get("error", "")
+    assert not raised.startswith(misfits), "the mistake no longer fits the code"
+    assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
+        "only the run of a duty is not shortened"
+    )
+    with limits_restored():
+        # The run shows the mistake and nothing else: correct code passes it.
+        exec(found.result["reproduction"], {})
+
+
+def test_the_function_of_every_mistake_exists():
+    """So the second tier shows that it is gone, and not only the long ones."""
+    assert all(callable(mutant.find()) for mutant in everyone())
+
+
+@pytest.mark.parametrize("function", ["election.no_such_function", "no_such_module.stand"])
+def test_a_mistake_whose_function_is_gone_fails(function, monkeypatch, capsys):
+    gone = Replacement("a mistake", function, print)
+    with pytest.raises(NotApplicable, match=f"{function} is gone") as raised:
+        catch(gone)
+    assert not isinstance(raised.value, SkipTest), "pytest would skip the test"
+    monkeypatch.setattr("tests.conformance.mutants.catalogue.everyone", lambda: [gone])
+    assert main([]) == 1
+    assert 'plant "a mistake"' in capsys.readouterr().out
+
+
+def test_the_table_has_every_mistake_and_none_survives():
+    rows = [
+        line
+        for line in TABLE.read_text(encoding="utf-8").splitlines()
+        if line.startswith("| ") and "mistake | file" not in line
+    ]
+    assert [row.split(" | ")[0].removeprefix("| ") for row in rows] == [m.name for m in everyone()]
+    assert not [row for row in rows if "survives" in row]

@@ -1,0 +1,62 @@
+"""Each rule that the code implements has a record, a mark in the code, and a planted mistake."""
+
+import pytest
+
+from ionian.conformance.campaign import MIX, SEEDS
+from ionian.conformance.raft.scenarios import RUNS
+from ionian.shipped_proofs.rules.excerpts import marks
+from ionian.spec.rules import BY_SPEC
+from tests.conformance.mutants.catalogue import everyone
+from tests.conformance.mutants.rare_mutants import REPLACED_WRITES
+from tests.conformance.mutants.recovery_mutants import CANDIDATES
+from tests.conformance.mutants.reported_mutants import MEMBERS_AND_LEASES
+from tests.conformance.mutants.rule_mutants import BREAKING_RULES
+
+IMPLEMENTED = {
+    "raft": (("DeployedRaft", "DurableRaft", "Candidates"), ("raft", "host")),
+    "paxos": (("Paxos",), ("paxos",)),
+    "multi-paxos": (("MultiPaxos",), ("multi_paxos",)),
+}
+"""For each implementation: its specs, and its folders in `impl/`."""
+MISTAKES = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES, *CANDIDATES)
+
+
+def implemented_rules(name):
+    specs, _ = IMPLEMENTED[name]
+    return {rule.name for spec in specs for rule in BY_SPEC[spec] if not rule.not_in_code}
+
+
+def marks_of(name):
+    return [mark for package in IMPLEMENTED[name][1] for mark in marks(package)]
+
+
+@pytest.mark.parametrize("name", IMPLEMENTED)
+def test_the_marks_are_those_of_the_rules(name):
+    assert {mark.rule for mark in marks_of(name)} == implemented_rules(name)
+
+
+@pytest.mark.parametrize("name", IMPLEMENTED)
+def test_each_mark_says_why(name):
+    for mark in marks_of(name):
+        lines = [line.strip() for line in mark.excerpt.lines]
+        after = lines[lines.index(f"# Rule: {mark.rule}.") :]
+        reason = next(line for line in after if not line.startswith("# Rule: "))
+        assert reason.startswith("# "), mark
+
+
+@pytest.mark.parametrize("name", IMPLEMENTED)
+def test_a_planted_mistake_breaks_each_rule(name):
+    planted = [m for m in MISTAKES if m.package in IMPLEMENTED[name][1] and m.rule]
+    assert {mistake.rule for mistake in planted} == implemented_rules(name)
+    assert all(callable(mistake.find()) for mistake in planted)
+
+
+@pytest.mark.long
+@pytest.mark.planted
+@pytest.mark.parametrize("mistake", BREAKING_RULES, ids=lambda m: m.name)
+def test_the_mistake_for_a_rule_is_found(mistake):
+    with mistake.in_place():
+        outcomes = (RUNS.run(seed, MIX[seed % len(MIX)]) for seed in range(SEEDS))
+        failure = next((outcome.failure for outcome in outcomes if outcome.failure), None)
+    assert failure is not None
+    assert failure.play.replay()[0] is None, "the correct code passes the same run"

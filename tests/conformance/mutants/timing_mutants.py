@@ -1,0 +1,161 @@
+"""Mutants that stay safe and live, but cause a needless election or delay."""
+
+from dataclasses import replace
+
+from ionian.impl.raft.messages import TimeoutNow
+from tests.conformance.mutants.injection import Replacement, keeping, seeing, setting
+
+
+def _ignores_refusals(handle, node, m):
+    silent = [p for p in node.followers if not p.active and not m.success]
+    handle(node, m)
+    for p in silent:
+        p.active = False
+
+
+def _hands_over_at(index):
+    def instead(_, node):
+        target = node.transfer_target
+        if target is not None and node.progress[target].match_index >= index(node):
+            node.send(TimeoutNow(node.current_term, node.id, target))
+
+    return instead
+
+
+def _hands_over_to_anyone(_, node):
+    for p in node.followers:
+        if node.transfer_target is not None and p.match_index == node.log.last_index:
+            node.send(TimeoutNow(node.current_term, node.id, p.id))
+
+
+def _checks_its_quorum_early(become_leader, node):
+    keeping("election_elapsed")(become_leader, node)
+    for p in node.followers:
+        p.active = False
+
+
+def _draws_once(reset, node):
+    node.election_elapsed = 0
+    if not node.timeout:
+        reset(node)
+
+
+def _sticks_for_longer(sticks, node, m):
+    return sticks(node, m) or (m.pre_vote and node.leader is not None)
+
+
+def _with(attribute, name, change):
+    def config(owner, *_):
+        present = getattr(owner, attribute)
+        return replace(present, **{name: change(present)})
+
+    return seeing(attribute, config)
+
+
+def _repeats_late(tick, leads, out):
+    for pending in leads._pending.values():
+        if pending.sent_at == leads._now:
+            pending.sent_at += leads._config.election_ticks
+    tick(leads, out)
+    for pending in leads._pending.values():
+        if pending.sent_at == leads._now:
+            pending.sent_at -= leads._config.heartbeat_ticks
+
+
+def _yields_to_any_refusal(nack, node, m):
+    nack(node, m)
+    if node._leadership is not None:
+        node._wait_for_leader()
+
+
+def _forgets_answers(tick, contact, out):
+    if contact._elapsed == contact._config.election_ticks - 2:
+        contact.heard = contact._tally.bit[contact._config.id]
+    return tick(contact, out)
+
+
+def _skips_heartbeats(tell, leads, out):
+    if leads.sent_commit < leads._log.commit_index or leads._now % 4 != 2:
+        tell(leads, out)
+
+
+def _ages_quickly(tick, reads):
+    for _ in range(reads._config.election_ticks):
+        tick(reads)
+
+
+def _multi_paxos(*arguments):
+    return Replacement(*arguments, package="multi_paxos")
+
+
+def _paxos(*arguments):
+    return Replacement(*arguments, package="paxos")
+
+
+DRAWN_ONCE = Replacement("a timeout is drawn once", "state.State.reset_election_timer", _draws_once)
+
+NEEDLESS = {
+    Replacement(
+        "CheckQuorum ignores refusals", "replication.handle_append_reply", _ignores_refusals
+    ): "steps down, but has heard a quorum",
+    Replacement(
+        "a new leader keeps its candidate's timer",
+        "election.become_leader",
+        _checks_its_quorum_early,
+    ): "steps down, but has heard a quorum",
+    Replacement(
+        "a successor needs only the committed entries",
+        "transfer.hand_over_when_ready",
+        _hands_over_at(lambda node: node.commit_index),
+    ): "has not acknowledged its whole log",
+    Replacement(
+        "any follower that is up to date takes over",
+        "transfer.hand_over_when_ready",
+        _hands_over_to_anyone,
+    ): "is no successor",
+    Replacement(
+        "a transfer keeps the timer of the last one",
+        "transfer.transfer_leadership",
+        keeping("transfer_elapsed"),
+    ): "in one election",
+    Replacement(
+        "a voter sticks to a silent leader", "election.sticks_to_leader", _sticks_for_longer
+    ): "election did not succeed",
+    Replacement(
+        "a new leader waits for two leases",
+        "lease.Lease.__init__",
+        setting("wait", lambda lease, *_: 2 * lease.wait),
+    ): "the old lease has ended",
+    DRAWN_ONCE: "the last timeouts in ticks were n1 [",
+    _multi_paxos(
+        "an old refusal deposes a leader", "node.Node._nack", _yields_to_any_refusal
+    ): "steps down, but",
+    _multi_paxos(
+        "CheckQuorum forgets early answers", "contact.Contact.tick", _forgets_answers
+    ): "has just heard a quorum",
+    _multi_paxos(
+        "a proposal is repeated after a timeout", "leadership.Leadership.tick", _repeats_late
+    ): "did not repair a loss",
+    _multi_paxos(
+        "a follower catches up once in a timeout",
+        "leadership.Leadership.behind",
+        _with("_config", "heartbeat_ticks", lambda config: config.election_ticks - 1),
+    ): "did not repair a loss",
+    _multi_paxos(
+        "some heartbeats are left out", "leadership.Leadership.tell_commit", _skips_heartbeats
+    ): "heartbeat is late",
+    _multi_paxos(
+        "a read expires at the next tick", "reads.QuorumReads.tick", _ages_quickly
+    ): "did not answer a read",
+    _paxos(
+        "a request is repeated late",
+        "proposer.Proposer._ask",
+        _with("config", "retry_ticks", lambda config: 2 * config.retry_ticks),
+    ): "did not repair a loss",
+    _paxos(
+        "a refused proposer raises its ballot by one round",
+        "proposer.Proposer._back_off",
+        keeping("_highest_seen"),
+    ): "second ballot is late or too low",
+}
+"""Each mutant, with a part of the reason in its report."""

@@ -1,0 +1,77 @@
+"""The tapes of the correct code hide no planted mistake."""
+
+from functools import cache, partial
+
+import pytest
+
+from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
+from ionian.conformance.refactor_check.recordings.global_state import Shared
+from ionian.conformance.refactor_check.runner import Bench, Way
+from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
+from ionian.conformance.refactor_check.versions import Versions, root
+from ionian.folders import path_of
+from tests.conformance.mutants.catalogue import everyone
+
+QUICK = ("a candidate leads with one vote too few", "Promise leaves before the promise is on disk")
+
+
+@pytest.fixture(scope="module")
+def benches_of(tmp_path_factory):
+    @cache
+    def benches(name):
+        files = read_working_tree(root())
+        versions = Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
+        return Bench(versions), Bench(versions)
+
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("IONIAN_CACHE_DIR", str(tmp_path_factory.mktemp("cache")))
+        yield benches
+
+
+def take_as_edited(bench, function):
+    """A planted mistake changes no file, so no digest shows it."""
+    name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
+    same = bench._measure(bench._new)
+    distance = same._replace(new=1 << 8 * same.places[name]) if name in same.places else None
+    bench._distance = lambda _: distance
+    bench.cache.keep = lambda *_: None
+    bench.runs_its_files = True
+
+
+def first_failure(outcomes):
+    failures = ((k, o.events, str(o.failure.error)) for k, o in enumerate(outcomes) if o.failure)
+    return next(failures, None)
+
+
+@pytest.mark.planted
+@pytest.mark.parametrize(
+    "mutant",
+    [
+        pytest.param(m, id=m.name, marks=[] if m.name in QUICK else pytest.mark.long)
+        for m in everyone()
+    ],
+)
+def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, benches_of):
+    correct, wrong = benches_of(mutant.package)
+    take_as_edited(wrong, mutant.find())
+    runs = IMPLEMENTATIONS[mutant.package]
+
+    def plain(run):
+        with mutant.in_place():
+            return runs.make(run)
+
+    def cached(run):
+        own = partial(getattr(correct.watched, run.func.__name__), *run.args)
+        correct.settle(own)
+        assert correct.recall(own).way is Way.KEPT
+        with mutant.in_place():
+            wrong._shared = Shared(wrong._versions.modules)  # the mutant is no global state
+            return wrong.settle(run).outcome
+
+    for seed in range(SEEDS):
+        nodes = Campaign(runs).nodes_of(seed)
+        expected = first_failure(runs.outcomes(seed, nodes, plain))
+        assert first_failure(wrong.watched.outcomes(seed, nodes, cached)) == expected
+        if expected:
+            return
+    pytest.fail("the mutant survives")

@@ -1,0 +1,50 @@
+"""The walk-through of a proof of progress, done as a reader would do it."""
+
+import re
+import shlex
+import subprocess
+import sys
+
+import pytest
+
+from ionian import assert_progress
+from tests.docs.pages import DOCS, assert_shown
+from tests.docs.test_example_protocols import example
+
+PAGE = (DOCS / "how-to/prove-liveness.md").read_text(encoding="utf-8")
+SPEC = (DOCS / "lock_service.py").read_text(encoding="utf-8")
+THEOREM, STAGES, LEMMAS, RANK, PAXOS, OLDEST = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+TRANSCRIPTS = re.findall(r"```text\n\$ ionian (.*?)\n(.*?)```", PAGE, re.DOTALL)
+WITH_LEMMAS = f"{STAGES}\n{LEMMAS}"
+WHOLE = re.sub(r"    @stage.*\n", RANK, WITH_LEMMAS, count=1)
+STEPS = [("", 0), (STAGES, 3), (WITH_LEMMAS, 3), (WHOLE, 0), (WHOLE, 0), ("", 0)]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", range(len(TRANSCRIPTS)))
+def test_a_command_prints_what_is_shown(number, tmp_path):
+    (command, shown), (proof, status) = TRANSCRIPTS[number], STEPS[number]
+    (tmp_path / "lock_service.py").write_text(SPEC)
+    (tmp_path / "lock_proof.py").write_text(proof)
+    words = [sys.executable, "-m", "ionian", *shlex.split(command)]
+    done = subprocess.run(words, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert done.returncode == status, done.stdout + done.stderr
+    assert_shown(shown, done.stdout)
+
+
+@pytest.mark.parametrize(
+    ("excerpt", "file"),
+    [
+        (THEOREM, "docs/lock_service.py"),
+        (PAXOS, "proofs/paxos/liveness.py"),
+        (OLDEST, "tests/model_check/prove_liveness/fair_locks.py"),
+    ],
+    ids=["theorem", "paxos", "oldest"],
+)
+def test_an_excerpt_is_in_its_file(excerpt, file):
+    for passage in excerpt.split("\n\n"):
+        assert passage in (DOCS.parent / file).read_text(encoding="utf-8")
+
+
+def test_every_operation_of_the_register_ends():
+    assert_progress(example("register_proof.py"))

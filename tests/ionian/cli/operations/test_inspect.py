@@ -1,0 +1,108 @@
+"""`ionian inspect` shows a folder or a running node, and changes nothing."""
+
+import asyncio
+import json
+
+import pytest
+import trustme
+
+from ionian.cli.main import run
+from tests.impl.runtime.clusters import files_in, until, with_cluster
+from tests.impl.runtime.network.test_network import certified
+
+
+async def inspect(capsys, *words):
+    status = await asyncio.to_thread(run, ["inspect", *map(str, words)])
+    printed = capsys.readouterr()
+    return status, " ".join((printed.out + printed.err).split())
+
+
+@with_cluster
+async def test_a_folder_of_a_running_or_damaged_node(cluster, capsys):
+    replica = await cluster.start(1, members={1: cluster.addresses[1]}, cluster="blue\x1b")
+    await replica.submit(1)
+    await replica.snapshot()
+    await replica.add_member(4, cluster.addresses[4], learner=True)
+    folder = cluster.folder(1)
+    status, text = await inspect(capsys, folder, "--json", cluster.root / "found.json")
+    members = f"voter 1: {cluster.addresses[1]} learner 4: {cluster.addresses[4]}"
+    assert text == (
+        f"node 1 of the cluster 'blue\\x1b': term 1, voted for node 1 {members} snapshot: "
+        "up to index 2 log: indexes 3 to 3 damage: none"
+    )
+    assert (
+        status,
+        json.loads((cluster.root / "found.json").read_text())["stored"]["learners"],
+    ) == (0, [4])
+
+    await cluster.kill(1)
+    (snapshot,) = folder.glob("snapshot-*")
+    log = folder / "raft-log"
+    for file, content, expected, finding in [
+        (log, log.read_bytes()[:-5], 0, "unfinished write"),
+        (snapshot, snapshot.read_bytes()[:-1], 1, "is damaged"),
+        (log, b"?" + log.read_bytes(), 1, "raft-log is damaged"),
+    ]:
+        file.write_bytes(content)
+        before = files_in(folder)
+        status, text = await inspect(capsys, folder)
+        assert (status, finding in text, files_in(folder)) == (expected, True, before)
+    log.unlink()
+    assert "is missing" in (await inspect(capsys, folder))[1]
+
+
+@pytest.mark.parametrize("with_tls", [False, True])
+@with_cluster
+async def test_a_running_node(cluster, capsys, with_tls):
+    authority = trustme.CA()
+    tls = certified(cluster.folder("tls"), authority, authority)
+    flags = [
+        "--certificate",
+        tls.certificate,
+        "--key",
+        tls.key,
+        "--authority",
+        tls.authority,
+    ] * with_tls
+    await cluster.start(1, 2, tls=tls if with_tls else None)
+    await cluster[2].submit(1)
+    await until(lambda: 1 not in cluster[2].status().unreachable)
+    status, text = await inspect(
+        capsys, cluster.addresses[2], *flags, "--json", cluster.root / "found.json"
+    )
+    assert (status, json.loads((cluster.root / "found.json").read_text())["id"]) == (1, 2)
+    for fact in (
+        f"{cluster.addresses[1]}, answered",
+        f"{cluster.addresses[3]}, unreachable",
+        "snapshot: none",
+        "last sync: ",
+    ):
+        assert fact in text
+    await cluster[2].remove_member(3)
+    assert (await inspect(capsys, cluster.addresses[2], *flags))[0] == 0
+
+
+@with_cluster
+async def test_bad_input(cluster, capsys):
+    for words, message in [
+        ([cluster.root], "has no file raft-log"),
+        ([cluster.root / "missing"], "neither a folder nor an address"),
+        ([cluster.addresses[1]], "name a running node"),
+        (["node.invalid:1"], "--trusted-ca-file, or --insecure"),
+        ([cluster.addresses[1], "--key", __file__], "all three"),
+        (
+            [
+                cluster.addresses[1],
+                "--key",
+                __file__,
+                "--certificate",
+                __file__,
+                "--authority",
+                __file__,
+            ],
+            "cannot load",
+        ),
+    ]:
+        status, text = await inspect(capsys, *words)
+        assert (status, message in text) == (2, True), text
+    assert not list(cluster.root.iterdir())

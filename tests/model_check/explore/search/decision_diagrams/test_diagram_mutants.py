@@ -1,0 +1,50 @@
+"""Mistakes are planted in the search over diagrams, and the audit must find each."""
+
+import inspect
+import textwrap
+
+import pytest
+
+from ionian.model_check.explore.common.contract import AuditError, Options
+from ionian.model_check.explore.search.decision_diagrams.kernel import cases, commands, steps
+from ionian.model_check.explore.search.decision_diagrams.program import DiagramProgram
+from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
+from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
+
+pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]  # hashes wrap around
+STEPS = (
+    action("start", "n: Node", ["not self.on[n]"], ["self.on[n] = True"]),
+    action("reply", "n: Node", [], ["self.replies |= {Reply(n, self.on[n])}"]),
+    action("finish", "n: Node", ["all(self.on[p] for p in Node)"], ["self.done = True"]),
+)
+NOT_ALL = claim("invariant", "safe", "not all(self.on[n] for n in Node)")
+STAYS = claim("action_property", "safe", "all(after.on[n] == self.on[n] for n in Node)")
+MISTAKES = {
+    "a leap falls short": (STEPS, steps.spread, "H[move + Move.NEXT]", "0"),
+    "local states stay unknown": (STEPS, steps.add_moves, "range(1, size)", "range(1, 2)"),
+    "no parcel leaves": (STEPS, commands.depart, "parcel != 0", "False"),
+    "a case is lost": (STEPS, cases.decide, "minus(H, states, condition)", "EMPTY"),
+    "a guard is ignored": (STEPS, cases.narrow, "STATES], guard)", "STATES], FULL)"),
+    "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "guard == FULL", "True"),
+    "an invariant is overlooked": ((*STEPS, NOT_ALL), cases.ask, "guard != EMPTY", "effect"),
+    "each step is a stutter": (
+        (*STEPS, STAYS),
+        DiagramProgram._for_each_effect,
+        "r or t",
+        "r and t",
+    ),
+}
+
+
+@pytest.mark.parametrize("name", MISTAKES)
+def test_the_audit_finds_a_mistake(name, load_spec, monkeypatch):
+    monkeypatch.setenv("IONIAN_PROGRAM", "python")
+    parts, function, right, wrong = MISTAKES[name]
+    protocol, options = load_spec(cluster(*parts)).Cluster(), Options(audit=True, deadlock=True)
+    assert DiagramSearch(protocol, options).run().found_nothing == (parts == STEPS)
+    text, names = textwrap.dedent(inspect.getsource(function)), {}
+    assert right in text
+    exec(text.replace(right, wrong), function.__globals__, names)
+    monkeypatch.setattr(function, "__code__", names[function.__name__].__code__)
+    with pytest.raises(AuditError):
+        DiagramSearch(protocol, options).run()

@@ -1,0 +1,295 @@
+"""What has no unbounded form is refused with its place, and never proved."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from types import ModuleType
+
+import pytest
+import z3
+
+from ionian import check
+from ionian.model_check.prove.lemma_dependencies.why import why
+from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.solving.prover import Limits, Prover
+from ionian.spec.language import SpecError
+from tests.spec.language.errors.refusals import DECLARATIONS, wrong_and_right
+
+# Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong`
+# would be proved.
+SPEC = '''
+from __future__ import annotations
+
+from ionian.spec.language import Map, Ordered, Protocol, Scope, Sort, action, invariant, require
+
+
+class Node(Sort):
+    """A node."""
+
+
+class Term(Ordered):
+    """A number."""
+
+
+class Copies(Protocol):
+    """Two counters for each node; a copy of one is wrongly said to differ from the other \
+somewhere."""
+
+    default_scope = Scope(node=2, term=4)
+    order = (Term, Node)
+    x: Map[Node, Term]
+    y: Map[Node, Term]
+    z: Map[Node, Term]
+    copied: bool
+
+    def init(self) -> None:
+        """All at 0."""
+        self.x = Map({n: Term(0) for n in Node})
+        self.y = Map({n: Term(0) for n in Node})
+        self.z = Map({n: Term(0) for n in Node})
+        self.copied = False
+
+    @action
+    def count_y(self, n: Node) -> None:
+        """One more."""
+        self.y[n] = self.y[n] + 1
+        self.copied = False
+
+    @action
+    def count_z(self, n: Node) -> None:
+        """One more."""
+        self.z[n] = self.z[n] + 1
+        self.copied = False
+
+    @action
+    def copy(self) -> None:
+        """All at once."""
+        require(any(self.z[n] != self.z[m] for n in Node for m in Node))
+        self.x = Map({n: self.y[n] + 1 for n in Node})
+        self.copied = True
+
+    @invariant
+    def wrong(self) -> bool:
+        """False where y is one behind z at every node."""
+        return not self.copied or any(self.x[m] != self.z[m] for m in Node)
+'''
+
+
+MEMBERS = '''
+from __future__ import annotations
+
+from ionian.spec.language import Protocol, Scope, Set, Sort, action, invariant, is_majority, require
+
+
+class Node(Sort):
+    """A node."""
+
+
+class Members(Protocol):
+    """Members are let in by a majority of them."""
+
+    default_scope = Scope(node=3)
+    order = (Node,)
+    members: Set[Node]
+
+    def init(self, n: Node) -> None:
+        """There is one."""
+        self.members = Set({n})
+
+    @action
+    def let_in(self, n: Node) -> None:
+        """One more."""
+        require(is_majority(self.members, self.members))
+        self.members |= {n}
+
+    @invariant
+    def somebody(self) -> bool:
+        """They decide."""
+        return is_majority(self.members, self.members)
+'''
+
+
+def test_a_majority_of_a_set_in_the_state_is_refused(
+    load_spec: Callable[[str], ModuleType],
+) -> None:
+    members = load_spec(MEMBERS).Members
+    assert check(members(), engine="interpreter").verdict == "holds"
+    with pytest.raises(
+        SpecError,
+        match=(
+            r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; "
+            r"see docs/how-to/prove-a-spec.md"
+        ),
+    ):
+        Prover(members, frozenset(), Limits())
+
+
+def test_each_entry_of_a_map_gets_its_own_name(load_spec: Callable[[str], ModuleType]) -> None:
+    copies = load_spec(SPEC).Copies
+    assert check(copies(), engine="interpreter").verdict == "violated"
+    prover = Prover(copies, frozenset(), Limits())
+    obligation = Obligation("copy", "wrong")
+    queries, support = prover.encoding.queries(obligation), prover.everything(obligation)
+    assert any(prover.check(query, support, 0.3) != z3.unsat for query in queries)
+
+
+@pytest.mark.parametrize(
+    ("text", "what"),
+    [
+        ("len(self.members) < 9", "`len`"),
+        ("sum(1 for n in self.members) > 0", "`sum`"),
+        ("len(Node) > 0", "`len`"),
+    ],
+)
+def test_counting_is_refused(load_spec: Callable[[str], ModuleType], text: str, what: str) -> None:
+    """By name, before a proof begins; the engines with a scope have it."""
+    members = load_spec(
+        MEMBERS.replace("return is_majority(self.members, self.members)", f"return {text}")
+    ).Members
+    assert check(members(), engine="interpreter").verdict == "holds"
+    with pytest.raises(
+        SpecError,
+        match=(
+            rf":31:\d+: {what} has no unbounded form; "
+            r"`ionian bmc` and `ionian check` have one, at a scope"
+        ),
+    ):
+        check_provable(members)
+
+
+ADVISED = """class P(Protocol):
+    s: set[Node]
+    {variable}
+    def init(self) -> None: self.s = set(); {start}
+    @action
+    def act(self, n: Node, {parameter}) -> None: {line}
+    @invariant
+    def fine(self) -> bool: return True
+"""
+
+
+def advised(line="pass", variable="", start="", parameter=""):
+    parts = {"line": line, "variable": variable, "start": start, "parameter": parameter}
+    return DECLARATIONS + ADVISED.format(**parts)
+
+
+KINDS = "class A(Quorum[Node]): pass\nclass B(Quorum[Node]): pass\n"
+MEETING = "meeting_quorums = ((A, B),)"
+LEMMA = "@lemma('a', uses=('«{}»fine»',))\n    def more(self) -> bool: return True"
+FACT = "counting_facts = ('fact',)\n    def fact(self, q: set[Node]{}) -> bool: return {}"
+
+
+def with_kinds(text, more=""):
+    return text.replace("class P(", f"{KINDS}{more}class P(")
+
+
+ADVICE = {
+    "declare kinds of quorum": with_kinds(
+        advised("require(«len(self.s) > 3»is_quorum(self.s, A)»)", f"«»{MEETING}»")
+    ),
+    "list all its groups": with_kinds(
+        advised(
+            variable=f"«»{MEETING}»\n    @refines(Q)\n"
+            "    def q(self) -> Q: return Q.state_of(s=self.s)"
+        ),
+        advised(variable=MEETING).removeprefix(DECLARATIONS).replace("class P", "class Q"),
+    ),
+    "reserved in this proof; rename": advised(variable="side_conditions = (fine,)")
+    .replace("def fine", "def «fine»good»")
+    .replace("class P(", "import z3\ndef fine(): return z3.BoolVal(True)\nclass P("),
+    "name every sort": advised(variable="order = (Node, «»Term»)", parameter="t: Term"),
+    "leave `order` out": advised(variable="«order = (Node,)»»", parameter="t: Term"),
+    "reserved in proofs; rename": advised().replace("def fine", f"def «{DEFINED}»fine»"),
+    "a lemma; did you mean `fine`": advised(variable=LEMMA.format("fin")),
+    "name an invariant or a lemma": advised(variable=LEMMA.format("x")),
+    "write one of fine": advised(variable="theorems = ('«x»fine»',)"),
+    "make it a field of a record": advised(
+        "require({«self.log»R(self.log)»} != set())", "log: Seq[Index, bool]", "self.log = []"
+    ).replace("class P(", "@record\nclass R: log: Seq[Index, bool]\nclass P("),
+    "must name Index after": advised(
+        "require(self.x[n])",
+        variable="x: dict[Node, Seq[Index, bool]]; order = («Index, Node»Node, Index»)",
+        start="self.x = {k: [] for k in Node}",
+    ),
+    "use only its parameters": advised(variable=FACT.format("", "«all(k in q for k in q)»q <= q»")),
+    "sets of one sort": advised(variable=FACT.format("«, n: Node»»", "q <= q")),
+    "collect the elements": advised(
+        "require(«sum(k in self.s for k in Node) <= 1»all(a == b for a in self.s for b in self.s)»)"
+    ),
+    "write `is_quorum(s, Node)`": advised(
+        "require(«is_majority({n}, set(Node))»is_quorum({n}, Node)»)"
+    ),
+    "`not s`": advised("require(«len(self.s) + 1 == 1»not self.s»)"),
+    "at most one": advised(
+        "require(«len(self.s) < 2»all(a == b for a in self.s for b in self.s)»)"
+    ),
+    "for a majority": advised("require(«2 * len(self.s) > len(Node)»is_quorum(self.s, Node)»)"),
+    "keep the messages in a set": advised(
+        "self.net.«send(n, n)»add(n)»",
+        "net: «Channels[Node, Node]»set[Node]»",
+        "«»self.net = set()»",
+    ),
+    "take the set as a parameter": advised(
+        "require(«any(n in some for some in subsets(Node))»n in some»)",
+        parameter="«»some: set[Node]»",
+    ),
+    "a map with several keys": advised(
+        variable="x: dict[«Node, dict[Node, bool]»tuple[Node, Node], bool»]",
+        start="self.x = {«a: {b: True for b in Node}»(b, a): True for b in Node» for a in Node}",
+    ),
+    "a variable for each member": advised(
+        variable="«x: dict[Role, bool]»idle: bool; busy: bool»",
+        start="«self.x = {r: True for r in Role}»self.idle, self.busy = True, True»",
+    ),
+}
+
+
+def encode(protocol):
+    check_provable(protocol)
+    list(Prover(protocol, frozenset(), Limits()).encoding.queries(Obligation("act", "fine")))
+    for refutation in arithmetic_of(protocol).values():
+        refutation()
+
+
+@pytest.mark.parametrize("advice", ADVICE)
+def test_the_advice_works(advice, load_spec):
+    wrong, right = wrong_and_right(ADVICE[advice])
+    with pytest.raises(SpecError, match=re.escape(advice)):
+        encode(load_spec(wrong).P)
+    encode(load_spec(right).P)
+
+
+@pytest.mark.parametrize(
+    ("wrong", "advice", "right"),
+    [
+        (Selection(("fin",)), "did you mean `fine`", Selection(("fine",))),
+        (Selection((), ("ac",)), "did you mean `act`", Selection((), ("act",))),
+        (Selection(("fine",), ("implied",)), "with one of init", Selection(("fine",), ("init",))),
+        (Selection(("fine",), ("implied",)), "or leave it out", Selection(("fine",))),
+        (Selection(("follows",), ("act",)), "leave out --action", Selection(("follows",))),
+    ],
+)
+def test_the_advice_for_a_selection_works(wrong, advice, right, load_spec):
+    claims = """    theorems = ("follows",)
+    @invariant
+    def follows(self) -> bool: return True
+    @invariant
+    def empty(self) -> bool: return not self.s
+"""
+    protocol = load_spec(advised("self.s.add(n)") + claims).P
+    with pytest.raises(SpecError, match=advice):
+        wrong.of(protocol)
+    assert right.of(protocol)
+
+
+@pytest.mark.slow
+def test_the_advice_for_the_name_of_a_lemma_works(load_spec):
+    protocol = load_spec(advised()).P
+    with pytest.raises(SpecError, match="did you mean `fine`"):
+        why(lambda: protocol, "fin")
+    why(lambda: protocol, "fine")

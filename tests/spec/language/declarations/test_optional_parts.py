@@ -1,0 +1,102 @@
+"""An optional part leaves no trace while it is off, and a subclass has it only on request."""
+
+import pytest
+
+from ionian import check
+from ionian.cli.shared.protocols import build
+from ionian.explorer.address import read_address
+from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.spec.language import Scope, ScopeError, SpecError
+from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+
+SMALL = Scope(acceptor=1, ballot=2, slot=1, value=1)
+
+
+@pytest.fixture
+def subclass(tmp_path):
+    def make(line):
+        file = tmp_path / "mine.py"
+        imports = "from ionian.spec.language import *\n"
+        imports += "from ionian.spec.paxos_family.multi_paxos import MultiPaxos\n"
+        file.write_text(f"{imports}class Mine(MultiPaxos):\n    {line}\n")
+        return find_protocol(str(file))
+
+    return make
+
+
+def test_its_sort_and_its_rules_come_with_the_switch():
+    off, on = MultiPaxos(SMALL), MultiPaxos(SMALL.replace(leases=1))
+    assert (off.scope, len(off.ir.sorts), len(off.ir.rules)) == (SMALL, 4, 5)
+    assert (on.scope, len(on.ir.rules)) == (SMALL.replace(leases=1, time=2), 15)
+
+
+def test_its_sizes_are_the_defaults_of_commands():
+    scope = build("multi-paxos", {"leases": 1, "value": 3}, [], []).scope
+    assert scope == Scope(acceptor=3, ballot=2, slot=1, value=3, time=2, leases=1)
+
+
+def test_a_link_may_turn_it_on():
+    address = read_address(MultiPaxos(), {"leases": "1", "time": "3"}, [])
+    assert {("leases", 1), ("time", 3)} <= set(address.sizes)
+
+
+def test_a_subclass_lacks_it_and_says_so(subclass):
+    mine = subclass("pass")
+    assert "leases" in str(check(mine(SMALL), engine="interpreter").caveats)
+    assert Ladder.of(mine).rungs == Ladder.of(MultiPaxos).rungs[:3]
+    assert mine(SMALL.replace(leases=0)).scope == SMALL
+    with pytest.raises(ScopeError, match="optional_parts = MultiPaxos.optional_parts"):
+        mine(SMALL.replace(leases=1))
+
+
+def test_a_subclass_takes_it_over(subclass):
+    mine = subclass("optional_parts = MultiPaxos.optional_parts")
+    assert mine.ir.actions == MultiPaxos.ir.actions
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("optional_parts = ('leases',)", "must be a tuple of scopes"),
+        ("optional_parts = (Scope(time=2, leases=1),)", "put the switch first"),
+    ],
+)
+def test_refused(subclass, line, message):
+    with pytest.raises(SpecError, match=message):
+        subclass(line)
+
+
+def test_its_name_is_free_in_a_subclass(subclass):
+    mine = subclass("leases: Switch")
+    assert mine(SMALL.replace(leases=1)).ir.actions == MultiPaxos(SMALL).ir.actions
+    assert Ladder.of(mine).rungs == Ladder.of(MultiPaxos).rungs[:3]
+
+
+ENTANGLED = """
+from ionian.spec.language import *
+
+class Base(Protocol):
+    optional_parts = (Scope(again=1),)
+    again: Switch
+    done: bool
+
+    def init(self) -> None:
+        self.done = False
+
+    @action
+    def finish(self) -> None:
+        require(self.again or not self.done)
+        self.done = True
+
+class Mine(Base):
+    again: Switch
+"""
+
+
+def test_its_name_is_refused_if_the_base_would_lose_a_guard_with_it(tmp_path):
+    (tmp_path / "entangled.py").write_text(ENTANGLED)
+    with pytest.raises(SpecError, match="`again` belongs to an optional part"):
+        find_protocol(f"{tmp_path}/entangled.py:Mine")
+    (tmp_path / "renamed.py").write_text("mine".join(ENTANGLED.rsplit("again", 1)))
+    assert "mine" in dict(find_protocol(f"{tmp_path}/renamed.py:Mine").ir.switches)
