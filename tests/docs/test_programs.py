@@ -61,7 +61,7 @@ NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
 
 def test_the_tables_name_only_commands_that_are_shown():
     assert {*SMALLER, *ELSEWHERE, "-m ionian.generate"} <= PROGRAMS
-    assert "-m planted" in SELECTIONS
+    assert "-m mutants" in SELECTIONS
 
 
 @pytest.fixture

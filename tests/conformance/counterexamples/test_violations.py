@@ -96,7 +96,7 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     ("mistake", "reason", "rule"),
     [

@@ -40,7 +40,7 @@ def test_a_lease_vote_may_leave_after_another_has_replaced_it(monkeypatch):
     assert outdated
 
 
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mistake", LEASES, ids=lambda m: m.name)
 def test_a_scripted_run_finds_the_mistake(mistake):
     with mistake.in_place():

@@ -103,7 +103,7 @@ def table(rows: Sequence[str]) -> str:
         "of the run that is shown, after it was shortened.",
         "",
         "`python -m tests.conformance.mutants.catalogue --write` makes this table. "
-        "`pytest -m planted` checks all rows.",
+        "`pytest -m mutants` checks all rows.",
         "",
         "| mistake | file | reason | seconds | events |",
         "|---|---|---|---|---|",

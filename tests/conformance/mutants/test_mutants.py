@@ -1,4 +1,4 @@
-"""Mistakes planted in `impl/` are found. They are a suite of their own: `pytest -m planted`.
+"""Mistakes planted in `impl/` are found. They are a suite of their own: `pytest -m mutants`.
 
 A mistake whose function a refactor has removed fails its test; plant it in the new place.
 One that survives is a defect of the refinement tests, not of `impl/`.
@@ -30,7 +30,7 @@ QUICK = (
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     "mutant",
     [

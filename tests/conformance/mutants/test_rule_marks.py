@@ -52,7 +52,7 @@ def test_a_planted_mistake_breaks_each_rule(name):
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mistake", BREAKING_RULES, ids=lambda m: m.name)
 def test_the_mistake_for_a_rule_is_found(mistake):
     with mistake.in_place():

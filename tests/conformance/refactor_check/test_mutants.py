@@ -43,7 +43,7 @@ def first_failure(outcomes):
     return next(failures, None)
 
 
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     "mutant",
     [

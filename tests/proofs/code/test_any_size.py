@@ -161,7 +161,7 @@ def test_the_default_proof_passes_no_wrong_edit(mistake):
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(("call", "name"), [case[1:] for case in CASES if case[0] == "raft"])
 def test_the_default_proof_passes_no_mutant(call, name):
     (mutant,) = [m for m in PLANTED if (m.package, m.name) == ("raft", name)]

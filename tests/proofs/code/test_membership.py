@@ -265,7 +265,7 @@ CAUGHT_BY = {
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     ("call", "name"), [(call, name) for call, names in CAUGHT_BY.items() for name in names]
 )

@@ -206,7 +206,7 @@ def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(("package", "call", "name"), CASES, ids=[name for *_, name in CASES])
 def test_a_planted_mistake_is_not_proved(package, call, name):
     (mistake,) = [m for m in PLANTED if (m.package, m.name) == (package, name)]

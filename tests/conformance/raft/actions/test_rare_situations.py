@@ -54,7 +54,7 @@ FOUND_LATE = {
 
 def case(mutant, *more):
     marks = [pytest.mark.long] if mutant.name in FOUND_LATE else []
-    return pytest.param(mutant, *more, id=mutant.name, marks=[pytest.mark.planted, *marks])
+    return pytest.param(mutant, *more, id=mutant.name, marks=[pytest.mark.mutants, *marks])
 
 
 def first_failure(*kinds):
@@ -132,7 +132,7 @@ def test_a_broken_promise_of_an_option_is_named(mutant, rule):
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mutant", [*REPLACED_WRITES, RARE_CALLS[0]], ids=lambda m: m.name)
 def test_the_plain_command_finds_it_without_a_scripted_run(mutant):
     campaign = Campaign(replace(RUNS, scenarios={}))

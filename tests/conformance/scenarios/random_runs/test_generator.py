@@ -36,14 +36,14 @@ def test_a_seed_repeats_in_another_process():
     assert len(printed) == 1
 
 
-@pytest.mark.planted
+@pytest.mark.mutants
 def test_a_bug_that_needs_several_leaders_is_found_early():
     with MERGED_FROM_THE_END.in_place():
         failure = next(filter(None, (RUNS.run(seed, MIX[seed]).failure for seed in range(5))))
     assert failure.play.replay()[0] is None
 
 
-@pytest.mark.planted
+@pytest.mark.mutants
 def test_a_value_that_the_latest_cluster_overwrites_is_found(monkeypatch):
     waits = []
     monkeypatch.setattr(Lease, "wait", property(lambda _: waits[-1], lambda _, w: waits.append(w)))

@@ -32,7 +32,7 @@ def failures(mistake):
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize(
     "mistake",
     [
@@ -49,7 +49,7 @@ def test_a_mistake_is_found(mistake):
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 def test_a_caller_of_paxos_takes_answers_before_it_confirms_their_request():
     def trusts_its_caller(step, machine, m):
         ready = getattr(machine, "_handed_over", None)

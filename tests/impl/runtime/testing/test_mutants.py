@@ -124,7 +124,7 @@ def plant(patch, function, right, wrong):
     patch.setattr(function, "__code__", planted[function.__name__].__code__)
 
 
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("bug", BUGS)
 def test_a_planted_bug_is_found(tmp_path, monkeypatch, bug):
     function, right, wrong, scenario, finding = BUGS[bug]

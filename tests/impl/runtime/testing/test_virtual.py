@@ -128,7 +128,7 @@ QUICK = ("nodes do not compare outcomes", "the log is closed within the event lo
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mend", long_except(QUICK, UNDONE))
 def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     """The seeds are those of the plain command. No run is written for one fault."""

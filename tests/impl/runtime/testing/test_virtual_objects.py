@@ -112,7 +112,7 @@ def test_many_episodes_pass(kind):
 
 
 @pytest.mark.slow
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mend", UNDONE)
 def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
     edit, wanted = UNDONE[mend]

@@ -59,7 +59,7 @@ def test_a_reported_bug_is_found_by_random_runs(mutant, sentence):
 
 
 @pytest.mark.long
-@pytest.mark.planted
+@pytest.mark.mutants
 @pytest.mark.parametrize("mutant", MEMBERS_AND_LEASES[len(REPORTED) :], ids=lambda m: m.name)
 def test_a_sibling_is_found_by_random_runs(mutant):
     with mutant.in_place():
