@@ -58,8 +58,8 @@ def test_a_history_is_linearizable(capsys):
 
 
 def test_a_ledger_gives_all_its_hints(monkeypatch):
-    monkeypatch.setattr(ledger, "ledger_of", lambda _: STORED / "voting.ledger.json")
-    assert len(ledger.read_ledger(VotingProof)) == 15
+    monkeypatch.setattr(ledger, "hints_file_of", lambda _: STORED / "voting.ledger.json")
+    assert len(ledger.read_hints(VotingProof)) == 15
 
 
 def test_a_topology_is_simulated(capsys):

@@ -7,7 +7,11 @@ from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache
 from typing import Any
 
-from ionian.model_check.explain_proofs.broken_lemmas import Ledger, dominoes, first_false
+from ionian.model_check.explain_proofs.broken_lemmas import (
+    ProofHints,
+    find_broken_lemmas,
+    first_false,
+)
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Origin, Trace, spec_reference
 from ionian.model_check.shared.words.wording import summary_of
@@ -94,10 +98,12 @@ class Lemmas:
     def _find_falls(
         self, protocol: Protocol, initial: State, steps: tuple[tuple[Step, State], ...], broken: str
     ) -> FirstFalse | None:
-        ledger: Ledger = {}
+        ledger: ProofHints = {}
         with suppress(IonianError):  # the page of lemmas reports a damaged file
             ledger = self.needs.outcomes
-        found = dominoes(self.proof, Trace(Origin.of(protocol), initial, steps, broken), ledger)
+        found = find_broken_lemmas(
+            self.proof, Trace(Origin.of(protocol), initial, steps, broken), ledger
+        )
         if found is None or not found.falls:
             return None
         at = found.falls[0].step

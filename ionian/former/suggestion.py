@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
-from ionian.model_check.infer_lemmas.candidates.filtering import sift
+from ionian.model_check.infer_lemmas.candidates.filtering import filter_candidates
 from ionian.model_check.infer_lemmas.candidates.houdini import TEMPLATE_SPEEDUP
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.preparation.switched_off import provable_part
@@ -74,7 +74,7 @@ def suggest(
     limits = limits or Limits(timeout=30.0)
     part = provable_part(lambda: protocol)
     check_provable(part)
-    found = sift(protocol, candidates, limits)
+    found = filter_candidates(protocol, candidates, limits)
     obligations = obligations_of(part)
     before = Prover(part, frozenset(), replace(limits, timeout=limits.timeout / TEMPLATE_SPEEDUP))
     texts = {p.name: summary_of(p.doc) for p in found.needed}

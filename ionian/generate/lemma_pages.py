@@ -16,7 +16,7 @@ from ionian.folders import folder_of
 from ionian.generate import rule_pages as pages
 from ionian.generate.clone import require_clone
 from ionian.model_check.explain_proofs.markdown import Section
-from ionian.model_check.prove.hints.proof_hints import ledger_of, read_ledger
+from ionian.model_check.prove.hints.proof_hints import hints_file_of, read_hints
 from ionian.model_check.prove.lemma_dependencies.graph import proof_graph, to_svg
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
@@ -34,10 +34,10 @@ PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in OF_TH
 
 def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
     """What each obligation of a proof uses, by its ledger; IonianError where there is none."""
-    found = read_ledger(protocol)
+    found = read_hints(protocol)
     if not found:
         raise IonianError(
-            f"{ledger_of(protocol)}: no ledger found; run `python -m ionian.generate.proof_hints`"
+            f"{hints_file_of(protocol)}: no ledger found; run `python -m ionian.generate.proof_hints`"
         )
     return {obligation: hint.support for obligation, hint in found.items()}
 

@@ -14,13 +14,13 @@ import click
 from ionian.generate.clone import require_clone
 from ionian.generate.proof_hints import worth_keeping
 from ionian.generate.second_solver import decide, write_row
-from ionian.model_check.prove.hints.proof_hints import ledger_of, ledger_text, read_ledger
+from ionian.model_check.prove.hints.proof_hints import hints_file_of, hints_text, read_hints
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.obligations import UNTOUCHED
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
-from ionian.model_check.prove_liveness import proof_hints as ledger
+from ionian.model_check.prove_liveness import proof_hints
 from ionian.model_check.prove_liveness.parsing import selected
 from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.rule import claims_of
@@ -48,12 +48,14 @@ def record_claims(claims: ClaimProver) -> None:
                 support if support in (*known, ()) else prover.minimal(query, support, 0.1)
                 for query, support in zip(asked, found.support, strict=True)
             )
-    write_file(ledger.ledger_of(spec), ledger.ledger_text(hints))
+    write_file(proof_hints.hints_file_of(spec), proof_hints.hints_text(hints))
 
 
 def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
     """The obligations of the lemmas that the ledger of the claims names, and of what they need."""
-    supports = [support for each in ledger.read_hints(spec).values() for support in each]
+    supports = [
+        support for each in proof_hints.read_liveness_hints(spec).values() for support in each
+    ]
     used = tuple(sorted({name for support in supports for name in support}))
     if not used:
         return ()
@@ -66,14 +68,14 @@ def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
 
 def record_lemmas(spec: type[Protocol]) -> None:
     """Write the ledger of the lemmas, without what the class inherits."""
-    prover, hints, kept = Prover(spec, frozenset(), Limits()), read_ledger(spec), []
+    prover, hints, kept = Prover(spec, frozenset(), Limits()), read_hints(spec), []
     for found in worth_keeping(spec, list(_proof_of_lemmas(spec))):
         hint, support = hints.get(found.obligation), found.support
         if hint is None or hint.support != support:
             pairs = zip(prover.encoding.queries(found.obligation), support, strict=True)
             support = tuple(prover.core(query, used, _SECONDS) for query, used in pairs)
         kept.append(replace(found, support=support))
-    write_file(ledger_of(spec), ledger_text(spec, kept, seed=0))
+    write_file(hints_file_of(spec), hints_text(spec, kept, seed=0))
 
 
 def second_opinions(spec: type[Protocol]) -> Iterator[str]:

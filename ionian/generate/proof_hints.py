@@ -17,15 +17,15 @@ import z3
 
 from ionian.model_check.prove.counterexamples.cti_records import (
     Question,
-    WrongStep,
+    StoredCti,
     inherited_steps,
     steps_file_of,
     steps_text,
 )
 from ionian.model_check.prove.hints.proof_hints import (
+    hints_file_of,
+    hints_text,
     inherited_hints,
-    ledger_of,
-    ledger_text,
     redundant,
 )
 from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
@@ -188,7 +188,7 @@ def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[s
     yield "rules"
 
 
-def steps_to_keep(needs: Needs) -> list[WrongStep]:
+def steps_to_keep(needs: Needs) -> list[StoredCti]:
     """The steps of all links, examples and rules, except those that the proof inherits."""
     direct = [Question(link.obligation, (link.lemma,)) for link in all_links(needs)]
     found = [*map(needs.step, direct), *map(needs.example, needs.stated), *needs.without_rules()]
@@ -232,7 +232,7 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
         # Write after each part, so that an interrupt loses little.
         if not only_steps:
             outcomes = worth_keeping(protocol, [*needs.outcomes.values(), *still_open])
-            write_file(ledger_of(protocol), ledger_text(protocol, outcomes, prover.limits.seed))
+            write_file(hints_file_of(protocol), hints_text(protocol, outcomes, prover.limits.seed))
         write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
         links = all_links(needs)
         click.echo(
@@ -243,7 +243,7 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     if not only_steps:
         click.echo(
-            f"{ledger_of(protocol)}: "
+            f"{hints_file_of(protocol)}: "
             f"{len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
         )
 

@@ -11,9 +11,9 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, dominoes
+from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
-from ionian.model_check.prove.hints.proof_hints import read_ledger, users_of
+from ionian.model_check.prove.hints.proof_hints import read_hints, users_of
 from ionian.model_check.prove.preparation.inheritance import Inheritance
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.preparation.switched_off import provable_part
@@ -135,18 +135,18 @@ def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:
         return spec
 
 
-def dominoes_along(run: Trace) -> Dominoes | None:
+def dominoes_along(run: Trace) -> BrokenLemmas | None:
     """The order in which a spec's own and inherited lemmas fall. None if none fit the run."""
     if run.origin.protocol is None:
         return None
     proof = with_all_lemmas(type(run.origin.protocol))
     has_lemmas = any(stated.topic for stated in proof.ir.properties)
-    return dominoes(proof, run, read_ledger(proof)) if has_lemmas else None
+    return find_broken_lemmas(proof, run, read_hints(proof)) if has_lemmas else None
 
 
 def _only_for(proof: type[Protocol], refinements: Collection[str]) -> list[str]:
     """The lemmas that, by a proof's ledger, serve nothing but some refinements."""
-    hints, found = read_ledger(proof) if refinements else {}, []
+    hints, found = read_hints(proof) if refinements else {}, []
     for lemma in (claim.name for claim in proof.ir.properties if claim.topic):
         users = {obligation.lemma for obligation in users_of(lemma, hints)}
         if users and users.issubset(refinements):

@@ -8,7 +8,7 @@ from ionian.model_check.shared.loading.specs import SHIPPED as SPECS
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Protocol, SpecError
 
-SHIPPED = {"paxos": "PaxosProgress", "multi-paxos": "MultiPaxosProgress", "raft": "RaftProgress"}
+SHIPPED = {"paxos": "PaxosLiveness", "multi-paxos": "MultiPaxosLiveness", "raft": "RaftLiveness"}
 """The spec's name, and the class."""
 _MODULES = {
     "paxos": "ionian.proofs.paxos.liveness",

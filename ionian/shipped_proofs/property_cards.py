@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from ionian.model_check.explain_proofs.property_summary import Places, PropertyCard
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import recorded_base, records_of
 from ionian.shipped_proofs.rules.card import code_of
@@ -20,7 +20,7 @@ def property_cards(protocol: type[Protocol]) -> dict[str, PropertyCard]:
     if not spec:
         return {}
     proof = shipped_proof(spec)
-    ledger, places = read_ledger(proof), partial(_places, proof)
+    ledger, places = read_hints(proof), partial(_places, proof)
     return {r.name: PropertyCard(spec, proof, r, ledger, places) for r in records_of(protocol)}
 
 

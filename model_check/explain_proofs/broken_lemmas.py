@@ -22,11 +22,11 @@ from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step, ir
 
-Ledger = Mapping[Obligation, Discharge]
+ProofHints = Mapping[Obligation, Discharge]
 
 
 @dataclass(frozen=True)
-class Fall:
+class BrokenLemma:
     """The first step after which a lemma or a property is false; 0 for the initial state."""
 
     step: int
@@ -35,21 +35,21 @@ class Fall:
 
 
 @dataclass(frozen=True)
-class Dominoes:
+class BrokenLemmas:
     """The falls along a run. A cause comes before its effect."""
 
     proof: Protocol
     run: Trace
     """The run with the proof's history variables."""
-    falls: tuple[Fall, ...]
+    falls: tuple[BrokenLemma, ...]
     is_whole: bool = True
     """False if the proof could not take the step after the end of `run`."""
 
-    def fall_of(self, lemma: str) -> Fall | None:
+    def fall_of(self, lemma: str) -> BrokenLemma | None:
         """The fall of a lemma, if it has one."""
         return next((fall for fall in self.falls if fall.lemma == lemma), None)
 
-    def effects_of(self, lemma: str) -> list[Fall]:
+    def effects_of(self, lemma: str) -> list[BrokenLemma]:
         """The falls that a lemma has caused."""
         return [fall for fall in self.falls if lemma in fall.causes]
 
@@ -61,7 +61,7 @@ class Dominoes:
             chains[fall.lemma] = [*longest, fall.lemma]
         return chains.get(self.run.violates, [])
 
-    def first(self) -> Fall:
+    def first(self) -> BrokenLemma:
         """A fall of the earliest step; if possible, one that leads to the property."""
         leading = self.chain()[:-1]
         return min(self.falls, key=lambda fall: (fall.step, fall.lemma not in leading))
@@ -87,7 +87,9 @@ class Dominoes:
         }
 
 
-def dominoes(proof: type[Protocol], run: Trace, ledger: Ledger) -> Dominoes | None:
+def find_broken_lemmas(
+    proof: type[Protocol], run: Trace, ledger: ProofHints
+) -> BrokenLemmas | None:
     """The falls along a run of a proof, or of the spec that it extends.
 
     None if the proof has no initial state that fits the run.
@@ -96,8 +98,8 @@ def dominoes(proof: type[Protocol], run: Trace, ledger: Ledger) -> Dominoes | No
     if taken is None or taken.origin.protocol is None:
         return None
     cluster = taken.origin.protocol
-    falls = tuple(_falls(cluster, taken, ledger))
-    return Dominoes(cluster, taken, falls, len(taken.steps) == len(run.steps))
+    falls = tuple(_broken_along(cluster, taken, ledger))
+    return BrokenLemmas(cluster, taken, falls, len(taken.steps) == len(run.steps))
 
 
 def _with_history(proof: type[Protocol], run: Trace) -> Trace | None:
@@ -122,7 +124,7 @@ def _extends(state: State, part: State) -> bool:
     return all(values.get(name, value) == value for name, value in part.items())
 
 
-def _falls(proof: Protocol, run: Trace, ledger: Ledger) -> Iterator[Fall]:
+def _broken_along(proof: Protocol, run: Trace, ledger: ProofHints) -> Iterator[BrokenLemma]:
     # A theorem may follow from the theorems before it.
     ranks = {name: rank for rank, name in enumerate(proof.theorems, start=1)}
     stated = sorted(proof.ir.safety_properties, key=lambda p: (ranks.get(p.name, 0), not p.topic))
@@ -137,7 +139,7 @@ def _falls(proof: Protocol, run: Trace, ledger: Ledger) -> Iterator[Fall]:
                 source, false = (IMPLICATION, now) if name in ranks else (action, before)
                 known = ledger.get(Obligation(source, name))
                 assumed = {lemma for path in known.support for lemma in path} if known else set()
-                yield Fall(number, name, tuple(lemma for lemma in false if lemma in assumed))
+                yield BrokenLemma(number, name, tuple(lemma for lemma in false if lemma in assumed))
             now.append(name)
         fallen.update(now)
         before = now
@@ -158,12 +160,12 @@ def first_false(run: Trace, name: str) -> int | None:
     return next((n for p in stated for n in numbers if _is_false(proof, p, run, n)), None)
 
 
-def most_telling(runs: Iterable[Trace], name: str, ledger: Ledger) -> Dominoes | None:
+def most_informative(runs: Iterable[Trace], name: str, ledger: ProofHints) -> BrokenLemmas | None:
     """Of a proof's runs that break a lemma: the first in which this has an effect, or the first."""
     first = None
     for run in runs:
         assert run.origin.protocol is not None, "CPython has taken the run"
-        found = dominoes(type(run.origin.protocol), run, ledger)
+        found = find_broken_lemmas(type(run.origin.protocol), run, ledger)
         if found and (found.effects_of(name) or run.violates == name):
             return found
         first = first or found

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from ionian.model_check.explain_proofs.property_summary import PropertyCard, StoryRun
+from ionian.model_check.explain_proofs.property_summary import PropertyCard, ScenarioRun
 from ionian.model_check.shared.words.wording import listed
 from ionian.spec.language import ir
 
@@ -58,7 +58,7 @@ class Section:
             near = self._lines(self.card.places_of(record.in_code.near).code)
             yield _wrapped(f"**Code:** {record.in_code.says} ({near}).")
 
-    def _run(self, run: StoryRun) -> Iterator[str]:
+    def _run(self, run: ScenarioRun) -> Iterator[str]:
         yield f"### {run.heading}"
         rows = []
         for scene in run.scenes:

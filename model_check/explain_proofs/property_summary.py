@@ -6,8 +6,12 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, Ledger, dominoes
-from ionian.model_check.explain_proofs.record import Property, Story
+from ionian.model_check.explain_proofs.broken_lemmas import (
+    BrokenLemmas,
+    ProofHints,
+    find_broken_lemmas,
+)
+from ionian.model_check.explain_proofs.record import Property, Scenario
 from ionian.model_check.explain_proofs.stored_runs import run_of
 from ionian.model_check.shared.explaining.columns import Lanes, legend
 from ionian.model_check.shared.words.wording import summary_of
@@ -25,7 +29,7 @@ class Places:
 
 
 @dataclass(frozen=True)
-class Scene:
+class PhaseEnd:
     """The end of a story's moment."""
 
     step: int
@@ -36,15 +40,15 @@ class Scene:
 
 
 @dataclass(frozen=True)
-class StoryRun:
+class ScenarioRun:
     """A story whose run breaks its property."""
 
-    story: Story
+    story: Scenario
     heading: str
     lanes: tuple[str, ...]
     legend: str
-    scenes: list[Scene]
-    dominoes: Dominoes
+    scenes: list[PhaseEnd]
+    dominoes: BrokenLemmas
 
 
 @dataclass(frozen=True)
@@ -54,7 +58,7 @@ class PropertyCard:
     spec: str
     proof: type[Protocol]
     record: Property
-    ledger: Ledger
+    ledger: ProofHints
     places_of: Callable[[str], Places]
 
     @property
@@ -62,17 +66,17 @@ class PropertyCard:
         """Where the spec states the property."""
         return next(p.place for p in self.proof.ir.properties if p.name == self.record.name)
 
-    def runs(self) -> Iterator[StoryRun]:
+    def runs(self) -> Iterator[ScenarioRun]:
         """The stories that still break the property. Each is replayed when it is asked for."""
         return filter(None, map(self.run, self.record.stories))
 
-    def run(self, story: Story) -> StoryRun | None:
+    def run(self, story: Scenario) -> ScenarioRun | None:
         """The run of a story. None if the spec has changed, and the property survives it."""
         run = run_of(self.proof, story)
         if run is None or run.origin.protocol is None:
             return None
         cluster, name = run.origin.protocol, self.record.name
-        found = dominoes(type(cluster), replace(run, violates=name), self.ledger)
+        found = find_broken_lemmas(type(cluster), replace(run, violates=name), self.ledger)
         if found is None or found.fall_of(name) is None:
             return None
         heading = f'Without "{story.without}"'
@@ -81,10 +85,13 @@ class PropertyCard:
         if story.mistake:
             heading = summary_of(type(cluster).__doc__ or "").removesuffix(".")
         lanes = Lanes(cluster)
-        names, scenes = tuple(map(show, lanes.elements)), list(self._scenes(story, found, lanes))
-        return StoryRun(story, heading, names, legend(cluster), scenes, found)
+        names, scenes = (
+            tuple(map(show, lanes.elements)),
+            list(self._phase_ends(story, found, lanes)),
+        )
+        return ScenarioRun(story, heading, names, legend(cluster), scenes, found)
 
-    def _scenes(self, story: Story, found: Dominoes, lanes: Lanes) -> Iterator[Scene]:
+    def _phase_ends(self, story: Scenario, found: BrokenLemmas, lanes: Lanes) -> Iterator[PhaseEnd]:
         standing = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
         standing["the property"] = (self.record.name,)
         step = 0
@@ -95,7 +102,7 @@ class PropertyCard:
             for claim in fallen:
                 del standing[claim]
             cells = lanes.cells(found.run.initial, found.run.states[step])
-            yield Scene(step, cells, moment.says, ", ".join(fallen))
+            yield PhaseEnd(step, cells, moment.says, ", ".join(fallen))
 
     def to_json(self) -> dict[str, Any]:
         """The card as JSON values."""

@@ -25,7 +25,7 @@ class Claim:
 
 
 @dataclass(frozen=True)
-class Moment:
+class Phase:
     """Some steps of a run, and what happens in them. A step's unique beginning is enough."""
 
     says: str
@@ -33,11 +33,11 @@ class Moment:
 
 
 @dataclass(frozen=True)
-class Story:
+class Scenario:
     """A run from the initial state that breaks a property, in the order that teaches best."""
 
     scope: Scope
-    moments: tuple[Moment, ...]
+    moments: tuple[Phase, ...]
     without: str = ""
     """The removed rule."""
     mistake: str = ""
@@ -74,7 +74,7 @@ class Property:
     idea: str
     """What a reader must know before the argument."""
     argument: tuple[Claim, ...]
-    stories: tuple[Story, ...]
+    stories: tuple[Scenario, ...]
     builds_on: tuple[str, ...] = ()
     """The properties whose arguments, and so whose rules, this one takes for granted."""
     in_code: CodeNote | None = None

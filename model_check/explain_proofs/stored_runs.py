@@ -6,7 +6,7 @@ import pkgutil
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from ionian.model_check.explain_proofs.record import Story
+from ionian.model_check.explain_proofs.record import Scenario
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, SpecError, State, Step
@@ -39,7 +39,7 @@ def after(protocol: Protocol, state: State, step: Step) -> State | None:
     return None
 
 
-def run_of(spec: type[Protocol], story: Story) -> Trace | None:
+def run_of(spec: type[Protocol], story: Scenario) -> Trace | None:
     """The run of a story in a spec or its proof. None if the spec has changed, and refuses it."""
     if story.mistake:
         protocol = pkgutil.resolve_name(story.mistake)(story.scope)

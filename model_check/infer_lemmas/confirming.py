@@ -10,7 +10,7 @@ from dataclasses import replace
 from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
 from ionian.model_check.infer_lemmas.lemmas import Draft
 from ionian.model_check.prove.encoding.sort_order import order_of
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof import search_small_scopes
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
@@ -28,7 +28,7 @@ def proof_of(draft: Draft, limits: Limits) -> Proof:
     began = time.perf_counter()
     spec = provable_part(draft.load)
     prover = Prover(spec, frozenset(), limits)
-    hints = read_ledger(spec)
+    hints = read_hints(spec)
     outcomes: list[Discharge] = []
     for obligation in obligations_of(spec):
         if outcomes and not outcomes[-1].discharged:

@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
-from ionian.model_check.infer_lemmas.candidates.filtering import Sifting, sift
+from ionian.model_check.infer_lemmas.candidates.filtering import Filtered, filter_candidates
 from ionian.model_check.infer_lemmas.confirming import confirm, proved_names
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate, predicates_of_types
 from ionian.model_check.infer_lemmas.language.spec_predicates import predicates_of_text
@@ -163,7 +163,7 @@ class _Search:
     ) -> None:
         self.spec, self.limits, self.deadline, self.show = spec, limits, deadline, show
         self.part = provable_part(lambda: spec)
-        self.sifting: Sifting | None = None
+        self.sifting: Filtered | None = None
         self.scopes: list[SmallScope] = []
         self.levels: list[Strengthening] = []
         self._goals = tuple(name for name in goals_of(self.part.ir) if name != DEFINED)
@@ -221,7 +221,7 @@ class _Search:
     def _try_candidates(self, guesses: type[Protocol] | None) -> Inference | None:
         """The proof, if guesses and templates suffice."""
         self.show("trying the candidates")
-        self.sifting = sift(self.spec, guesses, self.limits)
+        self.sifting = filter_candidates(self.spec, guesses, self.limits)
         if self.sifting.open:
             return None
         self.show("proving the lemmas for any size")

@@ -118,7 +118,7 @@ def draft_of_lemmas(spec: type[Protocol], lemmas: Sequence[Lemma]) -> Draft:
     return Draft(spec, tuple(lemmas), tuple(named), ("lemma",))
 
 
-def draft_of_texts(spec: type[Protocol], texts: Mapping[str, ir.Expr]) -> Draft:
+def draft_of_source(spec: type[Protocol], texts: Mapping[str, ir.Expr]) -> Draft:
     """The same for texts without a name. Each is named after its expression."""
     taken = _names_in(spec)
     lemmas = []

@@ -24,7 +24,7 @@ from ionian.model_check.explore.interpreted.cross_check import (
     cross_check,
     small_scopes,
 )
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.preparation.switched_off import (
     provable_part,
@@ -94,7 +94,7 @@ def prove(
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     stopped = ""
-    hints = read_ledger(protocol)
+    hints = read_hints(protocol)
 
     def note(outcome: Discharge) -> None:
         found[outcome.obligation] = outcome

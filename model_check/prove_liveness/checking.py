@@ -15,10 +15,10 @@ from typing import Any
 
 import networkx as nx
 
-from ionian.model_check.prove_liveness.cross_check import Played, play
+from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import selected
 from ionian.model_check.prove_liveness.runs import (
-    Duty,
+    FairnessCondition,
     Instance,
     Lasso,
     instances,
@@ -51,13 +51,13 @@ _OUTSIDE = -1
 class Checked(Judged):
     """The result of `check_progress`.
 
-    In a complete search, `Played.started` counts pairs of a state and a choice of the parameters.
-    `Played.reached` leaves out those from which a run may end at the edge of the scope.
+    In a complete search, `FairRuns.started` counts pairs of a state and a choice of the parameters.
+    `FairRuns.reached` leaves out those from which a run may end at the edge of the scope.
     """
 
     protocol: Protocol
     theorems: list[Theorem]
-    found: dict[str, Played] = field(default_factory=dict)
+    found: dict[str, FairRuns] = field(default_factory=dict)
     states: int = 0
     is_complete: bool = False
     stopped: str = ""
@@ -119,7 +119,7 @@ class Checked(Judged):
         }
 
 
-def check_progress(
+def check_theorems(
     protocol: Protocol,
     names: Sequence[str] = (),
     max_states: int = MOST_STATES,
@@ -141,7 +141,7 @@ def check_progress(
                 found = _all_runs(graph, theorem)
                 result.found[theorem.name] = found.with_trace(partial(with_all_history, [protocol]))
             else:
-                result.found[theorem.name] = play([protocol], theorem, _SAMPLED_RUNS)
+                result.found[theorem.name] = sample_fair_runs([protocol], theorem, _SAMPLED_RUNS)
     except KeyboardInterrupt:
         result.stopped = "interrupted"
     result.seconds = time.perf_counter() - began
@@ -191,7 +191,7 @@ def _graph_of(protocol: Protocol, theorems: Sequence[Theorem], max_states: int) 
         return _Graph(with_least_history(protocol, *theorems), max_states)
 
 
-def _all_runs(graph: _Graph, theorem: Theorem) -> Played:
+def _all_runs(graph: _Graph, theorem: Theorem) -> FairRuns:
     started = reached = 0
     for instance in instances(graph.protocol, theorem):
         search = _Search(graph, instance)
@@ -199,10 +199,10 @@ def _all_runs(graph: _Graph, theorem: Theorem) -> Played:
         loops = list(search.fair_components(set(search.waiting), beyond_scope=False))
         fair = [c for loop in loops for c in search.fair_components(loop, beyond_scope=True)]
         if fair:
-            return Played(started, reached, search.lasso(min(fair, key=min)))
+            return FairRuns(started, reached, search.lasso(min(fair, key=min)))
         stuck = nx.bfs_layers(search.waiting.reverse(copy=False), [min(loop) for loop in loops])
         reached += len(set(search.starts).difference(*stuck))
-    return Played(started, reached)
+    return FairRuns(started, reached)
 
 
 class _Search:
@@ -216,7 +216,7 @@ class _Search:
         self.waiting: nx.DiGraph[int] = nx.DiGraph()
         self.waiting.add_nodes_from(self.starts)
         self.allowed: set[_Edge] = set()
-        self.duties: dict[_Edge, list[Duty]] = {}
+        self.duties: dict[_Edge, list[FairnessCondition]] = {}
         unseen = list(self.starts)
         while unseen:
             for edge in graph.edges[unseen.pop()]:
@@ -231,7 +231,7 @@ class _Search:
                     self.allowed.add(edge)
                     self.waiting.add_edge(edge.source, edge.target, edge=edge)
 
-    def _possible(self, state: int, beyond_scope: bool = True) -> set[Duty]:
+    def _possible(self, state: int, beyond_scope: bool = True) -> set[FairnessCondition]:
         edges = (e for e in self.graph.edges[state] if beyond_scope or e.target != _OUTSIDE)
         return {duty for edge in edges for duty in self.duties[edge]}
 

@@ -15,7 +15,7 @@ from functools import partial
 
 from ionian.model_check.prove_liveness.edges import starts_with_more_room
 from ionian.model_check.prove_liveness.runs import (
-    Duty,
+    FairnessCondition,
     Instance,
     Lasso,
     instances,
@@ -39,7 +39,7 @@ _OF_LOCAL, _OF_RECEIVING = (0.1, 0.3, 1), (0.2, 1, 1, 1, 1, 1)
 
 
 @dataclass(frozen=True)
-class Played:
+class FairRuns:
     """How many runs began at a reachable start, and how many reached the goal.
 
     The others ended at the edge of the scope or after the last round, or are the `lasso`.
@@ -49,20 +49,20 @@ class Played:
     reached: int = 0
     lasso: Lasso | None = None
 
-    def with_trace(self, change: Callable[[Trace], Trace]) -> Played:
+    def with_trace(self, change: Callable[[Trace], Trace]) -> FairRuns:
         """The same result with another form of the lasso's run."""
         lasso = self.lasso and replace(self.lasso, trace=change(self.lasso.trace))
         return replace(self, lasso=lasso)
 
 
-def play(
+def sample_fair_runs(
     scopes: Sequence[Protocol],
     theorem: Theorem,
     runs: int = RUNS,
     seed: int = 0,
     *,
     for_proof: bool = False,
-) -> Played:
+) -> FairRuns:
     """Play until so many runs have reached the goal, or one refutes the theorem.
 
     With `for_proof`, the first run that counts must not owe its start to the edge of the scope.
@@ -77,9 +77,9 @@ def play(
 
 def _play(
     scopes: Sequence[Protocol], theorem: Theorem, runs: int, seed: int, for_proof: bool
-) -> Played:
+) -> FairRuns:
     dice = random.Random(seed)
-    players = [_Player(with_all_variables(protocol), theorem, dice) for protocol in scopes]
+    players = [_Sampler(with_all_variables(protocol), theorem, dice) for protocol in scopes]
     started = reached = 0
     for walk, player in zip(range(runs * _WALKS_FOR_A_RUN), itertools.cycle(players)):
         if reached and walk >= runs * _USUAL_WALKS:
@@ -89,13 +89,13 @@ def _play(
             before = [step for step, _ in run.steps]
             found = player.finish(instance, run)
             if isinstance(found, Lasso):
-                return Played(started, reached, found)
+                return FairRuns(started, reached, found)
             if found and for_proof and not reached:
                 found = starts_with_more_room(instance, run.initial, before)
             reached += found
             if reached == runs or started == runs * _WALKS_FOR_A_RUN:
-                return Played(started, reached)
-    return Played(started, reached)
+                return FairRuns(started, reached)
+    return FairRuns(started, reached)
 
 
 def _is_local(action: ir.Action) -> bool:
@@ -112,7 +112,7 @@ class _Run:
         return self.steps[-1][1] if self.steps else self.initial
 
 
-class _Player:
+class _Sampler:
     """Plays one theorem in one scope."""
 
     def __init__(self, protocol: Protocol, theorem: Theorem, dice: random.Random) -> None:
@@ -164,7 +164,7 @@ class _Player:
         """Take the steps of a round, and yield the state after each."""
         fair = {part.action for each in self.theorem.fair for part in each.parts}
         actions = [action for action in self.protocol.ir.actions if action.name in fair]
-        done: set[Duty] = set()
+        done: set[FairnessCondition] = set()
         for action in self.dice.sample(actions, len(actions)):
             for _ in range(self.dice.choice((0, 0, 1, 2))):
                 if self._any_step(run, instance):

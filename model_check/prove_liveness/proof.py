@@ -12,7 +12,7 @@ from typing import Any
 import z3
 
 from ionian.model_check.explore.interpreted.cross_check import small_scopes
-from ionian.model_check.prove.hints.proof_hints import read_ledger, solver_version
+from ionian.model_check.prove.hints.proof_hints import read_hints, solver_version
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.preparation.switched_off import (
     left_off,
@@ -28,7 +28,7 @@ from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof, replaced_members
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS, Task
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.prove_liveness.cross_check import Played, play
+from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
 from ionian.model_check.prove_liveness.edges import growing_sorts
 from ionian.model_check.prove_liveness.parsing import selected, theorems_of
 from ionian.model_check.prove_liveness.rule import claims_of
@@ -51,14 +51,14 @@ _SCOPES = 3
 
 
 @dataclass
-class ProgressProof(Judged):
+class LivenessProof(Judged):
     """The result of `prove_progress`. `lemmas` is None if none was needed, or a claim is open."""
 
     protocol: type[Protocol]
     theorems: tuple[Theorem, ...]
     without: frozenset[str]
     limits: Limits
-    played: dict[str, Played] = field(default_factory=dict)
+    played: dict[str, FairRuns] = field(default_factory=dict)
     claims: dict[str, list[Outcome]] = field(default_factory=dict)
     lemmas: Proof | None = None
     seconds: float = 0.0
@@ -188,7 +188,7 @@ def _axioms(spec: type[Protocol], theorems: Sequence[Theorem]) -> Iterator[str]:
     yield from stated if isinstance(stated, tuple) else ()
 
 
-def prove_progress(
+def prove_liveness(
     load: Callable[[], type[Protocol]],
     *,
     theorems: Sequence[str] = (),
@@ -196,17 +196,17 @@ def prove_progress(
     limits: Limits = Limits(),
     jobs: int = 2,
     show: Callable[[str], None] = lambda _: None,
-) -> ProgressProof:
+) -> LivenessProof:
     """Prove the named theorems of a protocol, or all, with the theorems and lemmas that they need.
 
     `load` and `jobs` are as in `prove`. `show` is told what is being done.
     """
-    began, part = time.perf_counter(), partial(part_for_progress, load)
+    began, part = time.perf_counter(), partial(part_for_liveness, load)
     spec = part()
     wanted = {each.name: each for first in selected(spec, theorems) for each in _chain(first)}
     check_provable(spec)
     removed = frozenset(map(spec.rule_named, without))
-    proof = ProgressProof(spec, tuple(wanted.values()), removed, limits)
+    proof = LivenessProof(spec, tuple(wanted.values()), removed, limits)
     for name, theorem in wanted.items():
         refuse_unsound(spec.ir, theorem)
         proof.claims[name] = [Outcome.untried(theorem, c) for c in claims_of(spec.ir, theorem)]
@@ -225,7 +225,7 @@ def prove_progress(
     return proof
 
 
-def part_for_progress(load: Callable[[], type[Protocol]]) -> type[Protocol]:
+def part_for_liveness(load: Callable[[], type[Protocol]]) -> type[Protocol]:
     """The `provable_part` of a protocol, with the history that its stages read."""
     return provable_part(load, _read_by_theorems)
 
@@ -242,7 +242,7 @@ def _chain(theorem: Theorem) -> Iterator[Theorem]:
 
 def _with_their_needs(spec: type[Protocol], lemmas: Collection[str]) -> set[str]:
     """Some lemmas, and those that they used last time. So the provers need fewer rounds."""
-    hints, stated = read_ledger(spec), {obligation.lemma for obligation in obligations_of(spec)}
+    hints, stated = read_hints(spec), {obligation.lemma for obligation in obligations_of(spec)}
     found, new = set[str](), {DEFINED, *lemmas}
     while new:
         found |= new
@@ -251,7 +251,7 @@ def _with_their_needs(spec: type[Protocol], lemmas: Collection[str]) -> set[str]
     return found - {DEFINED} | set(lemmas)
 
 
-def _play(proof: ProgressProof, show: Callable[[str], None]) -> None:
+def _play(proof: LivenessProof, show: Callable[[str], None]) -> None:
     spec = proof.protocol
     scopes = [
         spec(scope, without=tuple(proof.without))
@@ -261,7 +261,7 @@ def _play(proof: ProgressProof, show: Callable[[str], None]) -> None:
     for theorem in proof.theorems:
         if proof.lasso is None:
             show(f"playing fair runs of {theorem.name}")
-            found = play(scopes, theorem, seed=proof.limits.seed, for_proof=True)
+            found = sample_fair_runs(scopes, theorem, seed=proof.limits.seed, for_proof=True)
             proof.played[theorem.name] = found.with_trace(partial(with_idle_history, spec))
 
 
@@ -285,7 +285,7 @@ def _lost(name: str, reason: str, seconds: float) -> list[Outcome]:
     return [replace(failed, reason=reason)]
 
 
-def _prove_claims(proof: ProgressProof, task: Task, jobs: int, show: Callable[[str], None]) -> None:
+def _prove_claims(proof: LivenessProof, task: Task, jobs: int, show: Callable[[str], None]) -> None:
     """Each theorem is a job, because its claims share their formulas."""
     names = sorted(proof.claims, key=lambda name: -len(proof.claims[name]))
     if jobs == IN_THIS_PROCESS:

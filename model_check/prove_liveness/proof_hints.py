@@ -18,25 +18,25 @@ from ionian.spec.language import IonianError, Protocol
 Hints: TypeAlias = dict[str, tuple[Support, ...]]
 
 
-def ledger_of(spec: type[Protocol]) -> Path:
+def hints_file_of(spec: type[Protocol]) -> Path:
     """The path of the ledger: `lock.progress.json` for `lock.py`."""
     return record_of(spec, ".progress.json")
 
 
-def read_hints(spec: type[Protocol]) -> Hints:
+def read_liveness_hints(spec: type[Protocol]) -> Hints:
     """The hints of a class and its bases. Raises IonianError if a file is damaged."""
     found: Hints = {}
     for cls in reversed(spec.__mro__):
-        if issubclass(cls, Protocol) and cls is not Protocol and ledger_of(cls).is_file():
+        if issubclass(cls, Protocol) and cls is not Protocol and hints_file_of(cls).is_file():
             try:
-                found |= msgspec.json.decode(ledger_of(cls).read_bytes(), type=Hints)
+                found |= msgspec.json.decode(hints_file_of(cls).read_bytes(), type=Hints)
             except (OSError, msgspec.DecodeError) as error:
-                message = f"{ledger_of(cls)} is not a ledger ({error}); delete it"
+                message = f"{hints_file_of(cls)} is not a ledger ({error}); delete it"
                 raise IonianError(message) from None
     return found
 
 
-def ledger_text(hints: Hints) -> str:
+def hints_text(hints: Hints) -> str:
     """A ledger's text, with one line for each claim that needs a lemma."""
     lines = [f"{json.dumps(name)}: {json.dumps(used)}" for name, used in hints.items() if any(used)]
     return "{\n" + ",\n".join(lines) + "\n}\n"

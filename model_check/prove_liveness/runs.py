@@ -22,7 +22,7 @@ from ionian.spec.language.values.context import activate
 
 
 @dataclass(frozen=True)
-class Duty:
+class FairnessCondition:
     """A fair assumption, by its position, for one choice of the parameters in its `each`."""
 
     assumption: int
@@ -83,7 +83,9 @@ def settings_of(spec: type[Protocol], scope: Scope) -> list[Scope]:
     return [scope.replace(**dict(zip(names, each, strict=True))) for each in settings]
 
 
-def neglected(possible: Sequence[Collection[Duty]], done: Collection[Duty]) -> set[Duty]:
+def neglected(
+    possible: Sequence[Collection[FairnessCondition]], done: Collection[FairnessCondition]
+) -> set[FairnessCondition]:
     """The duties to which a loop is not fair, given what is possible in each of its states."""
     undone = {duty for here in possible for duty in here}.difference(done)
     return {duty for duty in undone if duty.strong or all(duty in here for here in possible)}
@@ -128,10 +130,12 @@ class Instance:
         parts = (part for never in self.theorem.never for part in never.parts)
         return not any(self.selects(part, state, step) for part in parts)
 
-    def duties(self, state: State, step: Step) -> list[Duty]:
+    def duties(self, state: State, step: Step) -> list[FairnessCondition]:
         """The duties that a step does."""
         return [
-            Duty(number, tuple(dict(step.arguments)[name] for name in part.each), fair.strong)
+            FairnessCondition(
+                number, tuple(dict(step.arguments)[name] for name in part.each), fair.strong
+            )
             for number, fair in enumerate(self.theorem.fair)
             for part in fair.parts
             if self.selects(part, state, step)

@@ -12,7 +12,7 @@ from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, 
 from ionian.model_check.prove.solving.prover import Limits, Prover, Support
 from ionian.model_check.prove_liveness.claims import Claim
 from ionian.model_check.prove_liveness.encoding import ClaimEncoding
-from ionian.model_check.prove_liveness.proof_hints import read_hints
+from ionian.model_check.prove_liveness.proof_hints import read_liveness_hints
 from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.rule import claims_of
 from ionian.model_check.prove_liveness.small_cases import SmallCase, small_case
@@ -62,7 +62,7 @@ class ClaimProver:
 
     def __init__(self, spec: type[Protocol], without: frozenset[str], limits: Limits) -> None:
         self.spec, self.without = spec, without
-        self.encoding, self.hints = ClaimEncoding(spec, without), read_hints(spec)
+        self.encoding, self.hints = ClaimEncoding(spec, without), read_liveness_hints(spec)
         self.prover = Prover(spec, without, limits, self.encoding)
 
     def outcomes(self, theorem: Theorem, subject: str = "") -> Iterator[Outcome]:

@@ -9,7 +9,7 @@ from ionian.spec.language import Quorum, Scope, lemma, progress, quorums, stage,
 from ionian.spec.paxos import Accept, Paxos, Prepare
 
 
-class PaxosProgress(Paxos):
+class PaxosLiveness(Paxos):
     """Paxos with its theorem of progress. It adds no variable."""
 
     default_scope = Scope(acceptor=3, ballot=2, value=2)

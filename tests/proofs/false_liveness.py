@@ -1,8 +1,8 @@
 """Protocols and wishes for which a theorem of progress is false."""
 
 from ionian import Protocol, Quorum, Set, action, eventually, require, stage
-from ionian.proofs.paxos.liveness import PaxosProgress
-from ionian.proofs.raft.liveness.proof import RaftProgress
+from ionian.proofs.paxos.liveness import PaxosLiveness
+from ionian.proofs.raft.liveness.proof import RaftLiveness
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.abstract.voting import Acceptor, Ballot
@@ -10,7 +10,7 @@ from ionian.spec.paxos import Accept, Prepare
 from ionian.spec.raft import AppendReply, Node, RequestVote, Role
 
 
-class Mute(PaxosProgress, variant=True):
+class Mute(PaxosLiveness, variant=True):
     """An acceptor promises, but tells nobody."""
 
     @action
@@ -21,7 +21,7 @@ class Mute(PaxosProgress, variant=True):
         self.max_bal[a] = m.ballot
 
 
-class Strict(PaxosProgress, variant=True):
+class Strict(PaxosLiveness, variant=True):
     """An acceptor refuses the very ballot that it has promised."""
 
     @action
@@ -32,7 +32,7 @@ class Strict(PaxosProgress, variant=True):
         require(is_new)
 
 
-class Early(PaxosProgress, variant=True):
+class Early(PaxosLiveness, variant=True):
     """No higher ballot has started, but perhaps neither has this one."""
 
     def choice(self, ballot: Ballot, live: Quorum[Acceptor]) -> tuple[bool, bool]:
@@ -40,7 +40,7 @@ class Early(PaxosProgress, variant=True):
         return is_highest, any(self.chosen_in(ballot, v) for v in Value)
 
 
-class Proud(RaftProgress, variant=True):
+class Proud(RaftLiveness, variant=True):
     """A voter wants a log that is better than its own."""
 
     def up_to_date(self, n: Node, m: RequestVote) -> bool:
@@ -49,7 +49,7 @@ class Proud(RaftProgress, variant=True):
         return m.last_log_term > self.last_term(n) or is_longer
 
 
-class Forgetful(RaftProgress, variant=True):
+class Forgetful(RaftLiveness, variant=True):
     """A candidate may count its votes anew at any time."""
 
     @action
@@ -59,7 +59,7 @@ class Forgetful(RaftProgress, variant=True):
         self.votes_granted[n] = Set({n})
 
 
-class Stubborn(RaftProgress, variant=True):
+class Stubborn(RaftLiveness, variant=True):
     """A leader does not back off."""
 
     @action
@@ -71,7 +71,7 @@ class Stubborn(RaftProgress, variant=True):
             self.next_index[n, m.follower] = before
 
 
-class Hopeful(RaftProgress, variant=True):
+class Hopeful(RaftLiveness, variant=True):
     """A leader may begin the back-off anew at any time."""
 
     @action
@@ -81,14 +81,14 @@ class Hopeful(RaftProgress, variant=True):
         self.next_index[n, peer] = self.log[n].last + 1
 
 
-class OldEntry(RaftProgress, variant=True):
+class OldEntry(RaftLiveness, variant=True):
     """The entry may be of an earlier term."""
 
     def has_entry(self, leader: Node, term: Term, own: Index) -> bool:
         return 0 < own <= self.log[leader].last
 
 
-class Heartbeats(RaftProgress, variant=True):
+class Heartbeats(RaftLiveness, variant=True):
     """The leader keeps sending, but perhaps no entries."""
 
     def sending(self, live: Quorum[Node], n: Node, peer: Node) -> bool:

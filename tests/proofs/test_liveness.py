@@ -11,7 +11,7 @@ from ionian.cli.main import run
 from ionian.generate import liveness_hints as record
 from ionian.generate.second_solver import PAGE
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.prove_liveness.cross_check import play
+from ionian.model_check.prove_liveness.cross_check import sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import theorems_of
 from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.rule import claims_of
@@ -138,7 +138,7 @@ def test_the_rule_refuses_a_false_theorem(name, fault):
 def test_cpython_refutes_a_false_theorem(name, fault):
     spec, theorem = false_theorem(name, fault)
     scope = SMALLER.get(fault, RAFT) if issubclass(spec, Raft) else None
-    assert play([spec(scope)], theorem, runs=2000).lasso
+    assert sample_fair_runs([spec(scope)], theorem, runs=2000).lasso
 
 
 @pytest.mark.long

@@ -8,7 +8,7 @@ import pytest
 import z3
 
 from ionian import simulate
-from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant, users_of
+from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
 from ionian.model_check.prove.solving.finite_models import SmallClusters
 from ionian.model_check.prove.solving.prover import Limits, Prover
@@ -134,7 +134,7 @@ def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
     obligation = Obligation("handle_request_vote", "choosable_is_in_candidates")
     prover, hint = (
         Prover(RaftProof, frozenset({"ignore-stale-term-messages"}), Limits()),
-        read_ledger(RaftProof)[obligation],
+        read_hints(RaftProof)[obligation],
     )
     found = prover.discharge(obligation, hint)
     assert found.discharged
@@ -220,7 +220,7 @@ FOR_THE_CODE = "one_promise_per_ballot"
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
-    assert redundant(protocol, read_ledger(protocol)) == (
+    assert redundant(protocol, read_hints(protocol)) == (
         [FOR_THE_CODE] if protocol is PaxosProof else []
     )
 
@@ -251,7 +251,7 @@ def test_without_a_lemma_an_obligation_is_open(
     protocol: type[Protocol], name: str, monkeypatch
 ) -> None:
     """Only an obligation that used it can fail without it, so these are tried: one of them does."""
-    hints = read_ledger(protocol)
+    hints = read_hints(protocol)
     monkeypatch.setattr(
         protocol,
         "ir",
@@ -266,6 +266,6 @@ def test_without_a_lemma_an_obligation_is_open(
 def test_a_lemma_that_nothing_uses_is_redundant() -> None:
     hints = {
         o: replace(h, support=tuple(tuple(n for n in s if n != "promises_bind") for s in h.support))
-        for o, h in read_ledger(PaxosProof).items()
+        for o, h in read_hints(PaxosProof).items()
     }
     assert redundant(PaxosProof, hints) == ["promises_bind", FOR_THE_CODE]

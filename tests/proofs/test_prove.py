@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.proof_obligations.selection import Selection
@@ -63,7 +63,7 @@ def test_they_go_through_with_other_seeds(spec: str, seed: int, tmp_path) -> Non
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_the_ledger_knows_every_obligation_of_today(protocol: type[Protocol]) -> None:
-    assert list(read_ledger(protocol)) == obligations_of(protocol)
+    assert list(read_hints(protocol)) == obligations_of(protocol)
 
 
 @pytest.mark.slow

@@ -76,7 +76,7 @@ def _check_progress(
 
     with live_line(console(stderr=True), "exploring the scope") as show:
         most = max_states or checking.MOST_STATES
-        result = checking.check_progress(protocol, properties, most, show)
+        result = checking.check_theorems(protocol, properties, most, show)
     write_json(json_file, result.to_json())
     print_checked(console(), result, full)
     return EXIT_STATUS[result.verdict]

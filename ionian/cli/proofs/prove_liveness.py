@@ -10,7 +10,7 @@ from ionian.model_check.prove.lemma_dependencies.why import why as explain_lemma
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_liveness.parsing import selected
-from ionian.model_check.prove_liveness.proof import part_for_progress, prove_progress
+from ionian.model_check.prove_liveness.proof import part_for_liveness, prove_liveness
 from ionian.model_check.prove_liveness.solving import ClaimProver
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, as_json
@@ -36,7 +36,7 @@ def prove_theorems(
     """Prove, print the report, and return the exit status."""
     load = partial(find_progress, reference)
     with live_line(console(stderr=True), "reading the theorems") as show:
-        proof = prove_progress(
+        proof = prove_liveness(
             load, theorems=theorems, without=without, limits=limits, jobs=jobs, show=show
         )
     write_json(json_file, proof.to_json())
@@ -59,7 +59,7 @@ def list_stages(reference: str, json_file: Path | None) -> int:
 def explain(reference: str, name: str, limits: Limits, json_file: Path | None) -> int:
     """`--why` for a stage, a theorem or a lemma. If a claim of it is open, the status says so."""
     load, out = partial(find_progress, reference), console()
-    spec = part_for_progress(load)
+    spec = part_for_liveness(load)
     if any(prop.name == name for prop in spec.ir.safety_properties):
         with live_line(console(stderr=True), "looking at the proof"):
             found = explain_lemma(load, name, limits)

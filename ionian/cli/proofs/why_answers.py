@@ -10,7 +10,7 @@ from typing import Any
 from rich.console import Console
 
 from ionian.cli.shared.files import write_json
-from ionian.model_check.explain_proofs.broken_lemmas import most_telling
+from ionian.model_check.explain_proofs.broken_lemmas import most_informative
 from ionian.model_check.explain_proofs.definitions import defined, defined_type
 from ionian.model_check.explain_proofs.property_summary import PropertyCard
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
@@ -128,7 +128,7 @@ class Explainer:
         found = self._why(name)
         breaking = runs.breaking(self.proof, name) if self._is_shipped else {}
         found = replace(found, rules=tuple(dict.fromkeys((*found.rules, *map(rule_id, breaking)))))
-        run = most_telling(breaking.values(), name, found.ledger)
+        run = most_informative(breaking.values(), name, found.ledger)
         self._write({**found.to_json(), "run": run and run.run_as_json()})
         if self.brief:
             print_why_briefly(self.out, found, records_of(self.proof))

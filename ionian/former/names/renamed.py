@@ -69,6 +69,14 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "former.searches": "explorer_of search",
     },
     "model_check.checking.refine": {"model_check.explore.confirm.refinement": "*"},
+    "model_check.explain_proofs.broken_lemmas": {
+        "": (
+            "Dominoes=BrokenLemmas dominoes=find_broken_lemmas Fall=BrokenLemma Ledger=ProofHints "
+            "most_telling=most_informative"
+        )
+    },
+    "model_check.explain_proofs.property_summary": {"": "Scene=PhaseEnd StoryRun=ScenarioRun"},
+    "model_check.explain_proofs.record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explore.common.contract": {
         "model_check.simulation.simulate": "interruptible with_some_engine"
     },
@@ -107,8 +115,30 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.explore.search.program_source": "*",
     },
     "model_check.explore.search.storing.saved": {"model_check.explore.common.saved_options": "*"},
+    "model_check.infer_lemmas.candidates.filtering": {
+        "": "Sifting=Filtered sift=filter_candidates"
+    },
+    "model_check.infer_lemmas.lemmas": {"": "draft_of_texts=draft_of_source"},
+    "model_check.infer_lemmas.scopes.bit_slices": {"": "Lanes=BitSlices"},
     "model_check.liveness.check": {"model_check.explore.common.temporal": "wanted"},
+    "model_check.prove.counterexamples.cti_records": {"": "WrongStep=StoredCti"},
+    "model_check.prove.counterexamples.cti_search": {"": "ladder=search_scopes"},
+    "model_check.prove.hints.proof_hints": {
+        "": "ledger_of=hints_file_of read_ledger=read_hints ledger_text=hints_text"
+    },
     "model_check.prove.proof": {"model_check.prove.result": "*"},
+    "model_check.prove_liveness.checking": {"": "check_progress=check_theorems"},
+    "model_check.prove_liveness.cross_check": {"": "Played=FairRuns play=sample_fair_runs"},
+    "model_check.prove_liveness.proof": {
+        "": (
+            "ProgressProof=LivenessProof prove_progress=prove_liveness "
+            "part_for_progress=part_for_liveness"
+        )
+    },
+    "model_check.prove_liveness.proof_hints": {
+        "": "ledger_of=hints_file_of ledger_text=hints_text read_hints=read_liveness_hints"
+    },
+    "model_check.prove_liveness.runs": {"": "Duty=FairnessCondition"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
     "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
     "model_check.symbolic.paths.path": {
@@ -128,10 +158,20 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "proofs.code.paxos.pre_state": "OF_REPLIES on_disk",
         "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
     },
+    "proofs.code.paxos.pre_state": {"": "Scene=PreState"},
+    "proofs.code.raft.arbitrary": {"": "Scene=PreState"},
+    "proofs.code.raft.membership.arbitrary": {"": "SceneWithMembers=MembershipPreState"},
+    "proofs.code.raft.membership.refinement": {"": "JudgeOfMembers=MembershipRefinement"},
     "proofs.code.raft.obligations": {"model_check.symbolic.shapes.ids": "STRANGER=_STRANGER"},
-    "proofs.code.raft.refinement": {"proofs.code.raft.ownership": "Shared=_Shared"},
+    "proofs.code.raft.refinement": {
+        "proofs.code.raft.ownership": "Shared=_Shared",
+        "": "Judge=Refinement",
+    },
     "proofs.paxos": {"proofs.paxos.proof": "*"},
+    "proofs.paxos.liveness": {"": "PaxosProgress=PaxosLiveness"},
+    "proofs.paxos.multi_paxos.liveness": {"": "MultiPaxosProgress=MultiPaxosLiveness"},
     "proofs.raft": {"proofs.raft.proof": "*"},
+    "proofs.raft.liveness.proof": {"": "RaftProgress=RaftLiveness"},
     "report.model_checking.check": {
         "report.counterexamples.counterexample": "*",
         "report.shared.printing": "*",

@@ -151,13 +151,13 @@ def assert_progress(
     are those of `prove`.
     """
     from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # likewise
-    from ionian.model_check.prove_liveness.proof import prove_progress  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove_liveness.proof import prove_liveness  # noqa: PLC0415  # likewise
     from ionian.report.proofs.liveness_proof import print_progress_proof  # noqa: PLC0415  # imports Z3
 
     __tracebackhide__ = True
     _check_spec(spec)
     _check_limits(timeout, seed)
-    found = prove_progress(
+    found = prove_liveness(
         lambda: spec,
         theorems=_names("theorems", theorems),
         without=_names("without", without),

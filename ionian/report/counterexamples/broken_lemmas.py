@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from rich.console import Console
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.shared.explaining.columns import Lanes
 from ionian.model_check.shared.words.wording import abridged, summary_of
 from ionian.report.shared.printing import put
@@ -12,7 +12,7 @@ from ionian.report.shared.printing import put
 _MOST_ASIDE = 2
 
 
-def print_dominoes(out: Console, found: Dominoes) -> None:
+def print_dominoes(out: Console, found: BrokenLemmas) -> None:
     """Print a line for each step with a fall. The lemmas that lead to the property come first."""
     if found.falls:
         put(out, "The lemmas turn false in this order:", 0, style="bold")
@@ -29,7 +29,7 @@ def print_dominoes(out: Console, found: Dominoes) -> None:
         put(out, f"The proof's history cannot follow step {step}; later falls are unknown.", 0)
 
 
-def print_first_wrong_step(out: Console, found: Dominoes) -> None:
+def print_first_wrong_step(out: Console, found: BrokenLemmas) -> None:
     """Print the first step that breaks a lemma, and what that lemma says."""
     if not found.falls:
         return

@@ -13,7 +13,7 @@ from ionian.spec.language import IonianError, Protocol
 from ionian.spec.language.errors import is_shipped
 
 if TYPE_CHECKING:
-    from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+    from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 
 
 def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
@@ -36,7 +36,7 @@ def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) ->
         report.print_first_wrong_step(out, found)
 
 
-def _along(spec: type[Protocol], trace: Trace) -> Dominoes:
+def _along(spec: type[Protocol], trace: Trace) -> BrokenLemmas:
     """Raises IonianError if there are no lemmas for this run."""
     may_inherit = any(shipped_name(base) in SHIPPED for base in spec.__mro__)
     if not may_inherit and not any(stated.topic for stated in spec.ir.properties):

@@ -10,11 +10,11 @@ from dataclasses import replace
 
 from rich.console import Console
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.explain_proofs.definitions import helpers_in
 from ionian.model_check.explain_proofs.record import Property
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed
-from ionian.model_check.prove.hints.proof_hints import ledger_of
+from ionian.model_check.prove.hints.proof_hints import hints_file_of
 from ionian.model_check.prove.lemma_dependencies.needs import Link
 from ionian.model_check.prove.lemma_dependencies.why import Why
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -37,7 +37,7 @@ _MOST_NEIGHBOURS = 5
 def print_why(
     out: Console,
     found: Why,
-    run: Dominoes | None = None,
+    run: BrokenLemmas | None = None,
     records: Sequence[Property] = (),
     *,
     stats: bool = False,
@@ -91,7 +91,7 @@ def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> N
         put(out, f"in the argument for: {', '.join(claims)}", 0)
 
 
-def _print_run(out: Console, found: Why, run: Dominoes) -> None:
+def _print_run(out: Console, found: Why, run: BrokenLemmas) -> None:
     """Print a run from the initial state, up to the first effect of the lemma's fall."""
     name, trace = found.stated.name, run.run
     fall, effects = run.fall_of(name), run.effects_of(name)
@@ -121,7 +121,7 @@ def print_place_in_proof(out: Console, found: Why) -> None:
     _print_links(out, found)
     _print_open(out, found)
     if found.from_ledger and not found.open:
-        source = f"The lists are from {ledger_of(found.protocol).name}."
+        source = f"The lists are from {hints_file_of(found.protocol).name}."
         put(out, f"{source} `ionian prove` checks the proof with Z3.", 0, style="dim")
 
 

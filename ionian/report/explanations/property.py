@@ -10,7 +10,7 @@ from pathlib import PurePath
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explain_proofs.property_summary import PropertyCard, StoryRun
+from ionian.model_check.explain_proofs.property_summary import PropertyCard, ScenarioRun
 from ionian.model_check.shared.words.wording import listed
 from ionian.report.shared.printing import print_next_why, put
 from ionian.spec.language import ir
@@ -105,7 +105,7 @@ def _by_file(places: Sequence[ir.Place]) -> list[str]:
     return [f"{file}:{','.join(numbers)}" for file, numbers in lines.items()]
 
 
-def print_story(out: Console, run: StoryRun, *, with_claims: bool = True) -> None:
+def print_story(out: Console, run: ScenarioRun, *, with_claims: bool = True) -> None:
     """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
     rows = [["step", *run.lanes, "what happens", "what turns false"]]

@@ -8,7 +8,7 @@ from collections.abc import Iterable
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes
+from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexamples.broken_lemmas import print_dominoes
@@ -18,7 +18,7 @@ from ionian.shipped_proofs.rules.card import ASSUMED, Card, place_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt
 
 
-def print_card(out: Console, card: Card, fallen: Dominoes | None = None) -> None:
+def print_card(out: Console, card: Card, fallen: BrokenLemmas | None = None) -> None:
     """Print the run first and the rule last, so that the rule stays on the screen."""
     run, record = card.run, card.record
     if run is not None and run.origin.protocol is not None:

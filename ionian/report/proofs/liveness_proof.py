@@ -9,7 +9,7 @@ from rich.text import Text
 
 from ionian.model_check.prove.hints.proof_hints import solver_version
 from ionian.model_check.prove.result import scope_of
-from ionian.model_check.prove_liveness.proof import ProgressProof
+from ionian.model_check.prove_liveness.proof import LivenessProof
 from ionian.model_check.prove_liveness.runs import with_all_variables
 from ionian.model_check.prove_liveness.solving import Outcome
 from ionian.model_check.prove_liveness.theorems import Applied, RankPart, Stage, Theorem
@@ -31,7 +31,7 @@ from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.types import BOOL, SetType
 
 
-def print_progress_proof(out: Console, proof: ProgressProof, stats: bool = False) -> None:
+def print_progress_proof(out: Console, proof: LivenessProof, stats: bool = False) -> None:
     """Print the theorems with their assumptions, or else what is wrong; and last the verdict."""
     spec, lasso = proof.protocol, proof.lasso
     out.print(Text(f"{spec.ir.name}: progress", style="bold"))
@@ -51,7 +51,7 @@ def print_progress_proof(out: Console, proof: ProgressProof, stats: bool = False
         print_next(out, f"next, for a short run: {command_for(lasso)}")
 
 
-def _print_obligations(out: Console, proof: ProgressProof, stats: bool) -> str:
+def _print_obligations(out: Console, proof: LivenessProof, stats: bool) -> str:
     """Returns the meaning of the verdict."""
     spec, lemmas = proof.protocol, proof.lemmas
     if proof.verdict == "proved":
@@ -75,7 +75,7 @@ def _print_obligations(out: Console, proof: ProgressProof, stats: bool) -> str:
     return f"{count} of progress, under these assumptions, for {scope_of(spec)}"
 
 
-def _print_figures(out: Console, proof: ProgressProof, stats: bool) -> None:
+def _print_figures(out: Console, proof: LivenessProof, stats: bool) -> None:
     results = [each.discharged for each in proof.outcomes]
     results += [] if proof.lemmas is None else [each.discharged for each in proof.lemmas.outcomes]
     done = f"{number(sum(results))} of {counted(len(results), 'obligation')} proved"

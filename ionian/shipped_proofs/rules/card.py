@@ -6,8 +6,8 @@ import shlex
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.model_check.explain_proofs.broken_lemmas import Dominoes, dominoes
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.proofs import shipped_proof
@@ -106,13 +106,13 @@ def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:
     return broken
 
 
-def dominoes_of(needs: Needs, found: Card) -> Dominoes | None:
+def dominoes_of(needs: Needs, found: Card) -> BrokenLemmas | None:
     """The falls along a card's run, in the proof of the spec that has the rule."""
     if found.run is None:
         return None
     proof = shipped_proof(found.run.origin.spec)
-    ledger = needs.outcomes if proof is needs.protocol else read_ledger(proof)
-    return dominoes(proof, found.run, ledger)
+    ledger = needs.outcomes if proof is needs.protocol else read_hints(proof)
+    return find_broken_lemmas(proof, found.run, ledger)
 
 
 def cards(needs: Needs) -> list[Card]:

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 
-from ionian.model_check.explain_proofs.broken_lemmas import dominoes, first_false
+from ionian.model_check.explain_proofs.broken_lemmas import find_broken_lemmas, first_false
 from ionian.model_check.explain_proofs.stored_runs import take
 from ionian.model_check.prove.hints.record_files import RECORDS
 from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
@@ -55,7 +55,7 @@ class Counterexample:
     def with_lemmas(self) -> Counterexample:
         """The same run, with the first lemmas that fail in it."""
         proof = self._without_the_rule(shipped_proof(self.spec))
-        found = dominoes(type(proof), take(proof, self.steps), {})
+        found = find_broken_lemmas(type(proof), take(proof, self.steps), {})
         invariants = [lemma.name for lemma in proof.ir.of_kind("invariant")]
         for number, names in found.by_step().items() if found else ():
             if broken := [name for name in invariants if name in names]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
 from ionian.model_check.infer_lemmas.candidates.templates import Template, templates
-from ionian.model_check.infer_lemmas.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_texts
+from ionian.model_check.infer_lemmas.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_source
 from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
@@ -24,7 +24,7 @@ _WALK = 60
 
 
 @dataclass(frozen=True, kw_only=True)
-class Sifting:
+class Filtered:
     """What remains of the candidates.
 
     Attributes:
@@ -51,7 +51,9 @@ class Sifting:
     discharged: tuple[Discharge, ...]
 
 
-def sift(spec: type[Protocol], guesses: type[Protocol] | None, limits: Limits) -> Sifting:
+def filter_candidates(
+    spec: type[Protocol], guesses: type[Protocol] | None, limits: Limits
+) -> Filtered:
     """Try the templates, and the further invariants and lemmas of `guesses`, a subclass.
 
     Raises SpecError if `guesses` does not extend the spec, or if a guess has no value in a state.
@@ -67,7 +69,7 @@ def sift(spec: type[Protocol], guesses: type[Protocol] | None, limits: Limits) -
     search.run()
     used = search.used_with_values(wanted)
     needed = tuple(p for p in offered if p.name in used)
-    return Sifting(
+    return Filtered(
         draft=_draft(spec, guesses, needed, generated),
         offered=len(offered),
         scope=small.scope,
@@ -91,10 +93,10 @@ def _draft(
     """Templates become text. A guess stays in its class, where it has its helpers and imports."""
     texts = {generated[p.name].text: p.body for p in needed if p.name in generated}
     if guesses is None:
-        return draft_of_texts(spec, texts)
+        return draft_of_source(spec, texts)
     kept = tuple(p.name for p in needed if p.name not in generated)
     dropped = _claims(guesses) - _claims(spec) - set(kept)
-    return replace(draft_of_texts(guesses, texts), kept=kept, dropped=dropped)
+    return replace(draft_of_source(guesses, texts), kept=kept, dropped=dropped)
 
 
 def _claims(spec: type[Protocol]) -> frozenset[str]:

@@ -21,7 +21,7 @@ class Gates:
         self.gates = [(x, gate[0], gate[1:]) for x, gate in below if gate]
 
 
-class Lanes:
+class BitSlices:
     """The values of a circuit's literals in each of `count` lanes."""
 
     def __init__(self, count: int) -> None:

@@ -27,7 +27,7 @@ from ionian.model_check.bounded.values import (
 )
 from ionian.model_check.infer_lemmas.language import clauses
 from ionian.model_check.infer_lemmas.language.predicates import Predicate
-from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, Gates, Lanes, to_numbers
+from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, BitSlices, Gates, to_numbers
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import SortType
@@ -122,7 +122,7 @@ class Instance:
 
     def facts_in(self, states: Bits) -> list[int]:
         """For each fact, the states in which it is true, as the bits of a number."""
-        lanes = Lanes(len(states))
+        lanes = BitSlices(len(states))
         lanes.set(self.bits, to_numbers(states))
         lanes.compute(self._gates)
         return lanes.get(self.facts)

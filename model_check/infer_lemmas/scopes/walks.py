@@ -8,8 +8,8 @@ import numpy as np
 
 from ionian.model_check.infer_lemmas.scopes.bit_slices import (
     Bits,
+    BitSlices,
     Gates,
-    Lanes,
     to_numbers,
     to_states,
 )
@@ -42,7 +42,7 @@ class Walker:
         Each round begins in states that the last one has discovered. Plain walks would soon take
         the last ballot or term, and miss what happens in the earlier ones.
         """
-        lanes = Lanes(walks)
+        lanes = BitSlices(walks)
         seen: set[bytes] = set()
         frontier = _unseen(starts, seen)
         found = [frontier]
@@ -66,7 +66,7 @@ class Walker:
         rarity = np.where(states, 1 / (share + 1e-9), 0).max(axis=1, initial=1)
         return states[self._draws.choice(len(states), count, p=rarity / rarity.sum())]
 
-    def _step(self, lanes: Lanes, state: list[int], liked: list[int]) -> list[int]:
+    def _step(self, lanes: BitSlices, state: list[int], liked: list[int]) -> list[int]:
         lanes.set(self.instance.bits, state)
         for options, gates in self._options:
             lanes.compute(gates)

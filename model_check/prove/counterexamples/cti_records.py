@@ -36,7 +36,7 @@ class Question:
 
 
 @dataclass(frozen=True)
-class WrongStep:
+class StoredCti:
     """The answer to a question, as JSON values.
 
     Attributes:
@@ -59,14 +59,14 @@ class Confirmed:
     states: tuple[State, ...]
     steps: tuple[Step, ...]
 
-    def as_data(self) -> WrongStep:
+    def as_data(self) -> StoredCti:
         """The form for the file."""
         initial = self.cluster.initial_states()[0]
         changed = [
             (name, value) for name, value in self.states[0].items() if value != initial[name]
         ]
         arguments = [argument for step in self.steps for argument in step.arguments]
-        return WrongStep(
+        return StoredCti(
             self.question,
             dict(self.cluster.scope.sizes),
             {name: itf.encode(value, bigint=False) for name, value in changed},
@@ -89,7 +89,7 @@ class Clusters:
             self._built[key] = self.protocol(Scope(**sizes), without=without)
         return self._built[key]
 
-    def confirm(self, recorded: WrongStep, assumed: Collection[str]) -> Confirmed | None:
+    def confirm(self, recorded: StoredCti, assumed: Collection[str]) -> Confirmed | None:
         """The recorded step, if it still fits the protocol and still goes wrong."""
         question = recorded.question
         try:
@@ -162,7 +162,7 @@ def steps_file_of(protocol: type[Protocol]) -> Path:
     return record_of(protocol, ".steps.json")
 
 
-def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:
+def own_steps(protocol: type[Protocol]) -> list[StoredCti] | None:
     """The steps in a proof's file; None if it has none. Raises IonianError if it is damaged."""
     path = steps_file_of(protocol)
     if not path.is_file():
@@ -179,20 +179,20 @@ def own_steps(protocol: type[Protocol]) -> list[WrongStep] | None:
         ) from None
 
 
-def inherited_steps(protocol: type[Protocol]) -> list[WrongStep]:
+def inherited_steps(protocol: type[Protocol]) -> list[StoredCti]:
     """The steps of the proofs that this one extends, the nearest first."""
     bases = [base for base in protocol.__mro__[1:] if issubclass(base, Protocol)]
     return [step for base in bases if base is not Protocol for step in own_steps(base) or ()]
 
 
-def _decoded(entry: Mapping[str, Any]) -> WrongStep:
+def _decoded(entry: Mapping[str, Any]) -> StoredCti:
     obligation = Obligation(str(entry["action"]), str(entry["lemma"]))
     question = Question(obligation, tuple(map(str, entry["lost"])), str(entry["rule"]))
     sizes = {name: int(size) for name, size in dict(entry["scope"]).items()}
-    return WrongStep(question, sizes, dict(entry["state"]), dict(entry["arguments"]))
+    return StoredCti(question, sizes, dict(entry["state"]), dict(entry["arguments"]))
 
 
-def steps_text(protocol: type[Protocol], steps: Iterable[WrongStep]) -> str:
+def steps_text(protocol: type[Protocol], steps: Iterable[StoredCti]) -> str:
     """The text of the file, one line for each step."""
     lines = []
     for step in steps:

@@ -30,7 +30,7 @@ _PATIENCE = 30.0
 """The most seconds of the clock for one question in one cluster."""
 
 
-def ladder(protocol: type[Protocol]) -> list[dict[str, int]]:
+def search_scopes(protocol: type[Protocol]) -> list[dict[str, int]]:
     """The sizes of the clusters to try, the cheapest first: all switches off, then all on."""
     voting = ir.sorts_with_quorums(protocol.ir)
     all_on = {name: 1 for name, _ in protocol.ir.switches}

@@ -28,12 +28,12 @@ def solver_version() -> str:
     return f"z3 {z3.get_version_string()}"
 
 
-def ledger_of(protocol: type[Protocol]) -> Path:
+def hints_file_of(protocol: type[Protocol]) -> Path:
     """The path of a proof's ledger."""
     return record_of(protocol, ".ledger.json")
 
 
-def read_ledger(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+def read_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
     """The hints of a proof's ledger, and those that it inherits.
 
     Raises IonianError if a file is damaged.
@@ -99,7 +99,7 @@ def _alike_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, str]:
 
 
 def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    path = ledger_of(protocol)
+    path = hints_file_of(protocol)
     if not path.is_file():
         return {}
     try:
@@ -142,7 +142,7 @@ def entry_of(found: Discharge) -> dict[str, Any]:
     }
 
 
-def ledger_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: int) -> str:
+def hints_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: int) -> str:
     """A ledger's text, one line for each obligation."""
     lines = (
         json.dumps({**entry_of(f), "solver": solver_version(), "seed": seed}) for f in outcomes

@@ -13,7 +13,7 @@ from itertools import islice
 import z3
 
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed, Question, confirm
-from ionian.model_check.prove.counterexamples.cti_search import StepSearch, ladder
+from ionian.model_check.prove.counterexamples.cti_search import StepSearch, search_scopes
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
@@ -38,7 +38,7 @@ class Minimizer:
         self, needs: Needs, prover: Prover, is_late: Callable[[], bool], seeds: int = 1
     ) -> None:
         self.needs, self.prover, self.is_late, self.seeds = needs, prover, is_late, seeds
-        self.ladder = ladder(needs.protocol)
+        self.ladder = search_scopes(needs.protocol)
         self._searches: dict[tuple[frozenset[tuple[str, int]], str], StepSearch] = {}
 
     def decide(self, obligation: Obligation, lemma: str) -> None:

@@ -16,11 +16,11 @@ from ionian.model_check.prove.counterexamples.cti_records import (
     Clusters,
     Confirmed,
     Question,
-    WrongStep,
+    StoredCti,
     inherited_steps,
     own_steps,
 )
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
 from ionian.model_check.prove.solving.prover import Discharge
@@ -43,14 +43,14 @@ class Needs:
         """Read both from the proof's files, as far as it has any."""
         self.protocol = protocol
         self.clusters = Clusters(protocol)
-        self.outcomes: dict[Obligation, Discharge] = read_ledger(protocol)
+        self.outcomes: dict[Obligation, Discharge] = read_hints(protocol)
         parts: list[ir.Property | ir.Refinement]
         parts = [*protocol.ir.safety_properties, *protocol.ir.refinements]
         self.stated: Mapping[str, ir.Property | ir.Refinement] = {part.name: part for part in parts}
         self.invariants = [prop.name for prop in protocol.ir.of_kind("invariant")]
         own = own_steps(protocol)
         self.is_recorded = own is not None
-        self._recorded: dict[Question, list[WrongStep]] = defaultdict(list)
+        self._recorded: dict[Question, list[StoredCti]] = defaultdict(list)
         for step in (*(own or ()), *inherited_steps(protocol)):
             self._recorded[step.question].append(step)
         self._confirmed: dict[Question, Confirmed] = {}

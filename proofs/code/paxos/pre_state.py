@@ -104,7 +104,7 @@ def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
     return found
 
 
-class Scene(Frame):
+class PreState(Frame):
     """An arbitrary state machine, and a message for it."""
 
     def __init__(self, role: type, count: int) -> None:

@@ -101,7 +101,7 @@ class Reader(hooks.Trusted):
     """The storage, as the node gets it. During a write, the node may read only stable entries."""
 
     def __init__(self) -> None:
-        self.scene: Scene
+        self.scene: PreState
         self.write: _Write
         self.is_starting = False
         self.has_lacked_its_snapshot = False
@@ -151,7 +151,7 @@ class _Reading(hooks.Trusted):
 _READERS = ("hard_state", "snapshot", "first_index", "last_index", "term", "entries")
 
 
-class Scene:
+class PreState:
     """An arbitrary world with a given number of fixed members, and the shapes of its objects."""
 
     def __init__(self, nodes: int, leads: bool) -> None:

@@ -20,7 +20,7 @@ from ionian.model_check.symbolic.values.lists import holds_item, items_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
-from ionian.proofs.code.raft.arbitrary import Scene, any_log, columns
+from ionian.proofs.code.raft.arbitrary import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
 from ionian.spec.raft_family import durable_raft
 
@@ -65,7 +65,7 @@ def reserved_contexts() -> list[bytes]:
     return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
 
 
-def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
+def from_a_peer(scene: PreState, kind: type[Message], sender: int) -> Arrival:
     """Any message of a kind that a peer has sent. `refinement.py` claims all this of the sender."""
     given: dict[str, object] = {"sender": sender, "receiver": scene.world.me}
     if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
@@ -75,7 +75,7 @@ def from_a_peer(scene: Scene, kind: type[Message], sender: int) -> Arrival:
     return _arrival_of(scene, m)
 
 
-def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
+def from_outside(scene: PreState, kind: type[Message]) -> Arrival:
     """Any other message of a kind: from a stranger, for another node, or malformed."""
     w, m = scene.world, _any_message(scene, kind, {})
     now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
@@ -92,7 +92,7 @@ def from_outside(scene: Scene, kind: type[Message]) -> Arrival:
     return Arrival(m, is_from_a_peer=False)
 
 
-def _any_message(scene: Scene, kind: type[Message], values: dict[str, Any]) -> Message:
+def _any_message(scene: PreState, kind: type[Message], values: dict[str, Any]) -> Message:
     for name, field in kind.__dataclass_fields__.items():
         if name not in values:
             values[name] = _any_field(scene, kind, name, str(field.type), values)
@@ -106,7 +106,9 @@ def _has_usual_numbers(m: Message) -> bool:
     return all_of(m.term > 0, *[all_of(n >= 0, n < LIMIT) for n in numbers])
 
 
-def _any_field(scene: Scene, kind: type, name: str, type_: str, before: dict[str, Any]) -> object:
+def _any_field(
+    scene: PreState, kind: type, name: str, type_: str, before: dict[str, Any]
+) -> object:
     if type_ == "int":
         return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
     if type_ == "Entries":
@@ -135,7 +137,7 @@ def _any_entries(previous: int) -> Entries:
     return build(Entries, first_index=first, terms=terms, commands=commands)
 
 
-def _arrival_of(scene: Scene, m: Message) -> Arrival:
+def _arrival_of(scene: PreState, m: Message) -> Arrival:
     spec, probe = scene.spec, None
     if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
         probe = Probe(m.term, m.sender, m.read_round)

@@ -20,7 +20,7 @@ from ionian.proofs.code.raft.invariant import (
     cached_run_is_the_tail,
     waiting_reads_need_later_rounds,
 )
-from ionian.proofs.code.raft.refinement import Judge
+from ionian.proofs.code.raft.refinement import Refinement
 
 
 class Answering(Frame):
@@ -29,7 +29,7 @@ class Answering(Frame):
     It may also change the fields that no table lists, such as a new counter.
     """
 
-    def __init__(self, judge: Judge) -> None:
+    def __init__(self, judge: Refinement) -> None:
         self.judge = judge
         self.w = judge.w
 

@@ -23,7 +23,7 @@ from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft import reads
-from ionian.proofs.code.raft.arbitrary import Scene
+from ionian.proofs.code.raft.arbitrary import PreState
 from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
 from ionian.proofs.code.raft.ownership import Ownership
 from ionian.proofs.code.raft.scope import RESERVED
@@ -42,10 +42,10 @@ _WAITS = {
 }
 
 
-class Judge:
+class Refinement:
     """Remembers a node before a call, and judges it afterwards."""
 
-    def __init__(self, scene: Scene) -> None:
+    def __init__(self, scene: PreState) -> None:
         self.scene = scene
         self.w = scene.world
         node = self.w.node

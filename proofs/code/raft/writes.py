@@ -21,11 +21,11 @@ from ionian.model_check.symbolic.values.lists import is_empty, length
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, not_, number
-from ionian.proofs.code.raft.arbitrary import Scene
+from ionian.proofs.code.raft.arbitrary import PreState
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
 from ionian.proofs.code.raft.loop_invariants import Sending
-from ionian.proofs.code.raft.refinement import Judge, describe
+from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry
 from ionian.spec import raft
 from ionian.spec.raft_family.durable_raft import DurableRaft
@@ -38,7 +38,7 @@ _HAS_LOG = Claim("A Ready brings the log to the storage.", "a write ends with th
 _APPLIES = Claim("A Ready hands out the committed entries that follow the last ones.")
 
 
-def ready(w: World, judge: Judge, frame: type[Sending] = Sending) -> None:
+def ready(w: World, judge: Refinement, frame: type[Sending] = Sending) -> None:
     """The caller takes a Ready, and writes it in the order of duty 1."""
     now.run.assume(w.is_idle)
     if now.run.is_symbolic:
@@ -82,7 +82,7 @@ def _any_waiting_messages(w: World) -> dict[str, object]:
     return found
 
 
-def _hands_over_the_outboxes(w: World, judge: Judge, work: Ready) -> None:
+def _hands_over_the_outboxes(w: World, judge: Refinement, work: Ready) -> None:
     node = w.node
     old = judge.early, judge.late, judge.answers
     handed = work.messages, work.messages_after_write, work.read_states
@@ -99,7 +99,7 @@ def _tells_the_role(w: World, work: Ready) -> None:
     now.run.claim("A Ready's soft state has the node's role and leader.", is_true)
 
 
-def _hands_out_committed_entries(w: World, judge: Judge, work: Ready) -> None:
+def _hands_out_committed_entries(w: World, judge: Refinement, work: Ready) -> None:
     snapshot, committed = resolve(work.snapshot), resolve(work.committed)
     if snapshot is not None:
         now.run.claim("A snapshot never replaces a later state.", w.applied <= snapshot.last_index)
@@ -119,7 +119,7 @@ def _hands_out_committed_entries(w: World, judge: Judge, work: Ready) -> None:
         w.applied = run.last
 
 
-def _write(w: World, judge: Judge, work: Ready) -> None:
+def _write(w: World, judge: Refinement, work: Ready) -> None:
     storage, mine = w.storage, w.mine
 
     def write_hard_state() -> None:
@@ -168,7 +168,7 @@ def _claim_storage_is_the_disk(w: World) -> None:
         now.run.claim(claim, fact)
 
 
-def write_goes_on(w: World, judge: Judge) -> None:
+def write_goes_on(w: World, judge: Refinement) -> None:
     """The write in flight takes any of its steps. Replies to it may arrive before `advance`."""
     now.run.assume(not_(w.is_idle))
     step = resolve(one_of("step", "write_hard_state", "write_log", "finish_write"))
@@ -178,13 +178,13 @@ def write_goes_on(w: World, judge: Judge) -> None:
     w.spec.suppose(step, w.me, *ends)
 
 
-def advance(w: World, judge: Judge) -> None:
+def advance(w: World, judge: Refinement) -> None:
     """The caller confirms a Ready. By duty 4, its write has ended."""
     now.run.assume(all_of(not_(w.is_idle), write_has_ended(w)))
     judge.call(w.node.advance, may_raise=(TermsExhausted,))
 
 
-def compact(w: World, judge: Judge) -> None:
+def compact(w: World, judge: Refinement) -> None:
     """The caller replaces applied entries by a snapshot, as duty 7 allows."""
     index = number("compacted")
     is_new = all_of(w.storage._first <= index, w.stored_snapshot_index <= index)
@@ -196,7 +196,7 @@ def compact(w: World, judge: Judge) -> None:
     _claim_storage_is_the_disk(w)
 
 
-def new_storage(scene: Scene) -> None:
+def new_storage(scene: PreState) -> None:
     """A new storage is the spec's initial disk. `start` goes on from there."""
     w, made = scene.world, scene.templates
     spec = DurableRaft(DurableRaft.default_scope)
@@ -207,7 +207,7 @@ def new_storage(scene: Scene) -> None:
     _claim_storage_is_the_disk(replace(w, storage=storage))
 
 
-def start(scene: Scene) -> None:
+def start(scene: PreState) -> None:
     """A node starts from any storage that is the spec's disk."""
     w, mine = scene.world, scene.world.mine
     mine.disk_log = mine.ready_log  # the storage is a view of it

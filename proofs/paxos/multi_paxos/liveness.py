@@ -14,7 +14,7 @@ from ionian.spec.paxos import Prepare
 from ionian.spec.paxos_family.multi_paxos import Accept, MultiPaxos, Time
 
 
-class MultiPaxosProgress(MultiPaxos):
+class MultiPaxosLiveness(MultiPaxos):
     """Multi-Paxos with its theorem of progress. It adds no variable."""
 
     default_scope = Scope(acceptor=2, ballot=2, slot=2, value=2)

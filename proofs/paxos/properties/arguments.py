@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explain_proofs.record import Claim, CodeNote, Moment, Property, Story
+from ionian.model_check.explain_proofs.record import Claim, CodeNote, Phase, Property, Scenario
 from ionian.spec.language import Scope
 from ionian.spec.rules import paxos as rules
 
@@ -18,26 +18,26 @@ def _vote(ballot: int, *acceptors: str) -> tuple[str, ...]:
     return tuple(f"phase_2b(a={a}, m=Accept(ballot={ballot}" for a in acceptors)
 
 
-_FIRST_PROMISES = Moment("a1, a2 promise ballot 0", _promise(0, "a1", "a2"))
+_FIRST_PROMISES = Phase("a1, a2 promise ballot 0", _promise(0, "a1", "a2"))
 
-IGNORED_REPORT = Story(
+IGNORED_REPORT = Scenario(
     _SCOPE,
     (
         _FIRST_PROMISES,
-        Moment("ballot 0 chooses v1", ("phase_2a(b=0, v=v1", *_vote(0, "a1", "a2"))),
-        Moment("a2, a3 promise ballot 1; a2 reports v1", _promise(1, "a2", "a3")),
-        Moment("ballot 1 proposes v2", ("phase_2a(b=1, v=v2",)),
-        Moment("ballot 1 chooses v2", _vote(1, "a2", "a3")),
+        Phase("ballot 0 chooses v1", ("phase_2a(b=0, v=v1", *_vote(0, "a1", "a2"))),
+        Phase("a2, a3 promise ballot 1; a2 reports v1", _promise(1, "a2", "a3")),
+        Phase("ballot 1 proposes v2", ("phase_2a(b=1, v=v2",)),
+        Phase("ballot 1 chooses v2", _vote(1, "a2", "a3")),
     ),
     without=rules.ADOPT_THE_VALUE.name,
 )
 
-UNASKED_VOTES = Story(
+UNASKED_VOTES = Scenario(
     _SCOPE,
     (
         _FIRST_PROMISES,
-        Moment("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
-        Moment("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
+        Phase("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
+        Phase("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
     ),
     mistake="ionian.proofs.paxos.properties.mutant:Impatient",
 )

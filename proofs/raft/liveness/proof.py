@@ -19,7 +19,7 @@ _VOTES = (Given.voting, Given.counting, Given.winning)
 _ENTRIES = (Given.sending, Given.storing, Given.learning)
 
 
-class RaftProgress(Given):
+class RaftLiveness(Given):
     """Raft with all its theorems of progress."""
 
     default_scope = Scope(node=2, term=1, index=1, value=1, pre_vote=1)

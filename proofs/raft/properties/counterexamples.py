@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explain_proofs.record import Moment, Story
+from ionian.model_check.explain_proofs.record import Phase, Scenario
 from ionian.spec.rules import raft as rules
 from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
 
@@ -53,39 +53,39 @@ def _repairs_n3(node: str, term: int) -> Steps:
     return refused + _sends(node, "n3", term, after=0, last=1)
 
 
-_N1_LEADS = Moment("n1 wins, appends an entry", _elected("n1", 1, "n2") + _appends("n1", "v1"))
-_N2_LEADS = Moment("n2 wins, appends another", _elected("n2", 2) + _appends("n2", "v2"))
+_N1_LEADS = Phase("n1 wins, appends an entry", _elected("n1", 1, "n2") + _appends("n1", "v1"))
+_N2_LEADS = Phase("n2 wins, appends another", _elected("n2", 2) + _appends("n2", "v2"))
 
-SECOND_VOTE = Story(
+SECOND_VOTE = Scenario(
     ONE_TERM,
     (
-        Moment("n1 and n2 stand in term 1", _stands("n1") + _stands("n2")),
-        Moment("n1 wins with n3's vote", _votes("n3", "n1", 1) + _wins("n1", 1)),
-        Moment("n3 votes again, for n2", _votes("n3", "n2", 1)),
-        Moment("n2 wins the same term", _wins("n2", 1)),
+        Phase("n1 and n2 stand in term 1", _stands("n1") + _stands("n2")),
+        Phase("n1 wins with n3's vote", _votes("n3", "n1", 1) + _wins("n1", 1)),
+        Phase("n3 votes again, for n2", _votes("n3", "n2", 1)),
+        Phase("n2 wins the same term", _wins("n2", 1)),
     ),
     without=rules.VOTE_ONCE.name,
 )
 
-CANCELLED_REQUEST = Story(
+CANCELLED_REQUEST = Scenario(
     ONE_TERM,
     (
         _N1_LEADS,
-        Moment("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
-        Moment("n1 deletes the entry", ("cancel_request(n=n1)",)),
+        Phase("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
+        Phase("n1 deletes the entry", ("cancel_request(n=n1)",)),
     ),
     mistake="ionian.proofs.raft.properties.mutant:Cancelling",
     moral="n1's next entry would have the index and the term of n3's entry, but another command.",
 )
 
-UNCHECKED_APPEND = Story(
+UNCHECKED_APPEND = Scenario(
     TWO_TERMS.replace(index=2, value=2),
     (
         _N1_LEADS,
         _N2_LEADS,
-        Moment("n3 stores n2's entry", _sends("n2", "n3", 2, after=0, last=1) + _hears("n2", 2)),
-        Moment("n2 appends entry 2", _appends("n2", "v2")),
-        Moment(
+        Phase("n3 stores n2's entry", _sends("n2", "n3", 2, after=0, last=1) + _hears("n2", 2)),
+        Phase("n2 appends entry 2", _appends("n2", "v2")),
+        Phase(
             "n1 accepts entry 2 alone",
             ("append_entries(n=n2, peer=n3, last=2)", *_gets("n1", "n2", 2, after=1)),
         ),
@@ -95,49 +95,49 @@ UNCHECKED_APPEND = Story(
     explains_rule=True,
 )
 
-KEPT_CONFLICT = Story(
+KEPT_CONFLICT = Scenario(
     TWO_TERMS.replace(index=2, value=2),
     (
         _N1_LEADS,
         _N2_LEADS,
-        Moment("n2 appends entry 2", _appends("n2", "v2")),
-        Moment("n1 gets both, keeps its own entry 1", _sends("n2", "n1", 2, after=0, last=2)),
+        Phase("n2 appends entry 2", _appends("n2", "v2")),
+        Phase("n1 gets both, keeps its own entry 1", _sends("n2", "n1", 2, after=0, last=2)),
     ),
     without=rules.TRUNCATE.name,
     explains_rule=True,
 )
 
-STALE_WINNER = Story(
+STALE_WINNER = Scenario(
     TWO_TERMS,
     (
         _N1_LEADS,
-        Moment("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
-        Moment("n3 votes for n2", _stands("n2") + _votes("n3", "n2", 2)),
-        Moment("n2 wins without the entry", _wins("n2", 2)),
-        Moment("n1 commits the entry", _commits("n1", 1)),
+        Phase("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
+        Phase("n3 votes for n2", _stands("n2") + _votes("n3", "n2", 2)),
+        Phase("n2 wins without the entry", _wins("n2", 2)),
+        Phase("n1 commits the entry", _commits("n1", 1)),
     ),
     without=rules.UP_TO_DATE.name,
 )
 
-FIGURE_8 = Story(
+FIGURE_8 = Scenario(
     ONE_TERM.replace(term=4, value=2),
     (
-        Moment("(a) n1 wins term 1, and appends an entry", _N1_LEADS.steps),
-        Moment(
+        Phase("(a) n1 wins term 1, and appends an entry", _N1_LEADS.steps),
+        Phase(
             "(b) n1 crashes; n2 wins term 2, appends another",
             ("restart(n=n1)", *_N2_LEADS.steps),
         ),
-        Moment(
+        Phase(
             "(c) n2 crashes; n1 wins term 3, and copies its old entry to n3",
             ("restart(n=n2)", *_stands("n1"), *_elected("n1", 3), *_repairs_n3("n1", 3)),
         ),
-        Moment("n1 commits that entry: a majority has it", _commits("n1", 3)),
-        Moment(
+        Phase("n1 commits that entry: a majority has it", _commits("n1", 3)),
+        Phase(
             "(d) n1 crashes; n2 gets n3's vote, because its last term is later",
             ("restart(n=n1)", *_stands("n2"), *_elected("n2", 4)[:-1]),
         ),
-        Moment("n2 wins term 4 without the entry", ("become_leader(n=n2)",)),
-        Moment(
+        Phase("n2 wins term 4 without the entry", ("become_leader(n=n2)",)),
+        Phase(
             "n2 overwrites the committed entry",
             _repairs_n3("n2", 4) + _gets("n1", "n2", 4, after=0),
         ),
@@ -152,13 +152,13 @@ FIGURE_8 = Story(
     explains_rule=True,
 )
 
-BLIND_COMMIT = Story(
+BLIND_COMMIT = Scenario(
     TWO_TERMS.replace(value=2),
     (
         _N1_LEADS,
         _N2_LEADS,
-        Moment("n2 commits its entry", _sends("n2", "n3", 2, after=0, last=1) + _commits("n2", 2)),
-        Moment(
+        Phase("n2 commits its entry", _sends("n2", "n3", 2, after=0, last=1) + _commits("n2", 2)),
+        Phase(
             "n2's heartbeat makes n1 commit its old entry",
             (
                 "append_entries(n=n2, peer=n1, last=0)",

@@ -4,7 +4,7 @@ import pytest
 
 from ionian import prove
 from ionian.model_check.explore.interpreted.cross_check import small_scopes
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.result import replaced_members
@@ -72,7 +72,7 @@ def test_a_replaced_action_gets_the_history_of_the_proof(load_spec):
 def test_a_new_action_gets_the_hints_of_the_one_that_it_calls(load_spec):
     text = "    @action\n" + FORGETS_PROMISE.replace("\n    def phase_2b", "    def vote")
     spec = load_spec(PAXOS + text).Mine
-    hints = read_ledger(with_inherited(lambda: spec))
+    hints = read_hints(with_inherited(lambda: spec))
     new, old = (hints[Obligation(name, "votes_bind")] for name in ("vote", "phase_2b"))
     assert new.support == old.support
 
@@ -84,7 +84,7 @@ def test_two_steps_in_one_get_the_hints_of_both(load_spec):
         super().phase_2b(a, Accept(b, v))
 """
     spec = load_spec(PAXOS + text).Mine
-    own, old = read_ledger(with_inherited(lambda: spec)), read_ledger(shipped_proof("paxos"))
+    own, old = read_hints(with_inherited(lambda: spec)), read_hints(shipped_proof("paxos"))
     (support,) = own[Obligation("phase_2a", "voting")].support
     assert "voting" not in support
     for name in ("phase_2a", "phase_2b"):

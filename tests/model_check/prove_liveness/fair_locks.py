@@ -16,12 +16,12 @@ from ionian import (
 )
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.prove_liveness.proof import prove_progress
+from ionian.model_check.prove_liveness.proof import prove_liveness
 from ionian.model_check.prove_liveness.solving import ClaimProver
 
 
 def proof_of(spec, **options):
-    return prove_progress(lambda: spec, jobs=IN_THIS_PROCESS, **options)
+    return prove_liveness(lambda: spec, jobs=IN_THIS_PROCESS, **options)
 
 
 def first_open(spec, theorem):

@@ -8,7 +8,7 @@ import pytest
 
 from ionian import SpecError
 from ionian.model_check.prove_liveness.parsing import theorems_of
-from ionian.model_check.prove_liveness.proof_hints import ledger_of
+from ionian.model_check.prove_liveness.proof_hints import hints_file_of
 from tests.model_check.prove_liveness.fair_locks import first_open, proof_of
 from tests.spec.language.errors.refusals import wrong_and_right
 
@@ -270,7 +270,7 @@ def test_the_actions_must_have_a_value_even_if_no_lemma_is_used(written):
 def test_a_ledger_cannot_make_a_claim_assume_what_is_not_an_invariant(written):
     spec = written(FINISH + method("@action_property", "wish", "self.dark()", "after"))
     name = "t: finish should help s, but is not possible"
-    ledger_of(spec).write_text(json.dumps({name: [["wish"]]}))
+    hints_file_of(spec).write_text(json.dumps({name: [["wish"]]}))
     assert first_open(spec, theorems_of(spec)["t"]).name == name
 
 

@@ -8,7 +8,7 @@ import pytest
 
 from ionian import assert_progress, check
 from ionian.cli.main import run
-from ionian.model_check.prove_liveness.checking import check_progress
+from ionian.model_check.prove_liveness.checking import check_theorems
 from ionian.model_check.prove_liveness.parsing import theorems_of
 from ionian.shipped_proofs.liveness import find_progress
 from tests.model_check.prove_liveness import fair_locks
@@ -18,7 +18,7 @@ from tests.model_check.prove_liveness.fair_locks import Lock, OldestFirst, Stron
 @pytest.mark.parametrize("spec", [Lock, StrongLock, OldestFirst])
 def test_both_checkers_give_one_verdict(spec):
     expected = "violated" if spec is Lock else "holds"
-    assert check_progress(spec()).verdict == check(spec(), engine="interpreter").verdict == expected
+    assert check_theorems(spec()).verdict == check(spec(), engine="interpreter").verdict == expected
 
 
 @pytest.mark.slow
@@ -33,8 +33,8 @@ def test_a_starving_waiter_is_shown_before_any_query():
 
 
 def test_a_sample_refutes_but_never_confirms():
-    assert check_progress(Lock(), max_states=2).verdict == "violated"
-    assert check_progress(StrongLock(), max_states=2).verdict == "inconclusive"
+    assert check_theorems(Lock(), max_states=2).verdict == "violated"
+    assert check_theorems(StrongLock(), max_states=2).verdict == "inconclusive"
 
 
 def test_plain_check_names_the_theorems_that_it_leaves_out():
@@ -98,7 +98,7 @@ def test_no_random_proof_passes_for_a_false_theorem(load_spec):
     for seed in range(250):
         spec = load_spec(random_proof(random.Random(seed))).P
         is_false = check(spec(), engine="interpreter", deadlock=False).verdict == "violated"
-        assert (check_progress(spec()).verdict == "violated") == is_false, seed
+        assert (check_theorems(spec()).verdict == "violated") == is_false, seed
         is_proved = first_open(spec, theorems_of(spec)["t"]) is None
         assert not (is_proved and is_false), seed
         seen.add((is_proved, is_false))

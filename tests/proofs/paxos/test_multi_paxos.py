@@ -12,7 +12,7 @@ from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.conformance.multi_paxos.scenarios import RUNS
 from ionian.generate.second_solver import opinions
-from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant, users_of
+from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query, obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
@@ -78,7 +78,7 @@ def test_the_listing_names_the_proof(capsys):
 
 
 def test_the_ledger_knows_every_obligation_and_uses_every_lemma():
-    hints = read_ledger(MultiPaxosProof)
+    hints = read_hints(MultiPaxosProof)
     assert list(hints) == obligations_of(MultiPaxosProof)
     assert redundant(MultiPaxosProof, hints) == []
 
@@ -119,7 +119,7 @@ def test_the_lemmas_exclude_no_action():
 @pytest.mark.long
 @pytest.mark.parametrize("name", LEMMAS)
 def test_without_a_lemma_an_obligation_is_open(name, monkeypatch):
-    hints = read_ledger(MultiPaxosProof)
+    hints = read_hints(MultiPaxosProof)
     others = tuple(p for p in MultiPaxosProof.ir.properties if p.name != name)
     monkeypatch.setattr(MultiPaxosProof, "ir", replace(MultiPaxosProof.ir, properties=others))
     prover = Prover(MultiPaxosProof, frozenset(), Limits(timeout=4.0))

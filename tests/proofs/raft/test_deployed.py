@@ -9,7 +9,7 @@ import pytest
 import z3
 
 from ionian.model_check.explore.interpreted.cross_check import Claim, cross_check
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.switched_off import left_off, provable_part
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
@@ -47,7 +47,7 @@ def test_a_proof_adds_only_history_and_lemmas(proof, spec):
         name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)
     }
     assert methods & set(dir(spec)) <= steps
-    assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
+    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
 
 
 def test_the_lemmas_hold_in_a_run_with_changes_and_a_deposed_reader():
@@ -83,7 +83,7 @@ def test_a_proof_without_counting_facts_covers_fixed_members_and_says_so():
     obligation = Obligation("become_leader", "leaders_were_elected")
     assert (
         Prover(part, frozenset(), Limits())
-        .discharge(obligation, read_ledger(part)[obligation])
+        .discharge(obligation, read_hints(part)[obligation])
         .discharged
     )
     assert (
@@ -130,7 +130,7 @@ NEEDED_BY = {
 def test_the_proof_fails_without_a_rule(rule):
     prover = Prover(DeployedRaftProof, frozenset({DeployedRaft.rule_named(rule)}), Limits())
     obligation = Obligation(*NEEDED_BY[rule])
-    supports = read_ledger(DeployedRaftProof)[obligation].support
+    supports = read_hints(DeployedRaftProof)[obligation].support
     paths = zip(prover.encoding.queries(obligation), supports, strict=True)
     assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
 

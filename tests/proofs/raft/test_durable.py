@@ -6,7 +6,7 @@ from types import FunctionType
 import pytest
 import z3
 
-from ionian.model_check.prove.hints.proof_hints import read_ledger, redundant
+from ionian.model_check.prove.hints.proof_hints import read_hints, redundant
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
@@ -40,11 +40,11 @@ def test_the_proof_adds_only_history_and_lemmas():
     steps = {"init", *spec.dropped_actions, *(a.name for a in spec.ir.actions)}
     methods = {name for c in added for name, f in vars(c).items() if isinstance(f, FunctionType)}
     assert methods & set(dir(spec)) <= steps
-    assert set(obligations_of(proof)) - untouched(proof) <= read_ledger(proof).keys()
+    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
 
 
 def test_only_the_facts_for_the_code_have_no_use_in_the_proof():
-    unused = set(redundant(DurableRaftProof, read_ledger(DurableRaftProof)))
+    unused = set(redundant(DurableRaftProof, read_hints(DurableRaftProof)))
     assert unused <= {fact.name for fact in FACTS} <= set(DurableRaftProof.theorems)
 
 
@@ -98,7 +98,7 @@ NEEDED_BY = {
 def test_the_proof_needs_a_rule(rule):
     prover = Prover(DurableRaftProof, frozenset({DurableRaft.rule_named(rule)}), Limits())
     obligation = Obligation(*NEEDED_BY[rule])
-    supports = read_ledger(DurableRaftProof)[obligation].support
+    supports = read_hints(DurableRaftProof)[obligation].support
     paths = zip(prover.encoding.queries(obligation), supports, strict=True)
     assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
 

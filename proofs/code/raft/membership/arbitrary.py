@@ -18,7 +18,7 @@ from ionian.model_check.symbolic.values.rows import Rows as NodeRows
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
 from ionian.proofs.code.raft import fields
-from ionian.proofs.code.raft.arbitrary import Scene, proof_of_the_spec
+from ionian.proofs.code.raft.arbitrary import PreState, proof_of_the_spec
 from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
 from ionian.proofs.code.raft.membership.encoding import is_marked, is_valid
 from ionian.proofs.code.raft.membership.invariant import OF_MEMBERS, ends_of, uses_the_latest
@@ -59,7 +59,7 @@ class _Start:
         return now.run.for_all(0, end, stays)
 
 
-class SceneWithMembers(Scene):
+class MembershipPreState(PreState):
     """`voters` are all ids that the cluster ever has, or the watched ones. The own is the first."""
 
     def __init__(self, nodes: int, leads: bool, lowest: int | None = 1) -> None:

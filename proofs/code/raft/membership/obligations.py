@@ -33,7 +33,7 @@ from ionian.model_check.symbolic.values.terms import (
 )
 from ionian.proofs.code.raft import obligations, writes
 from ionian.proofs.code.raft.membership import contracts
-from ionian.proofs.code.raft.membership.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.membership.arbitrary import MembershipPreState
 from ionian.proofs.code.raft.membership.encoding import Goal, is_valid
 from ionian.proofs.code.raft.membership.invariant import uses_the_latest
 from ionian.proofs.code.raft.membership.loop_invariants import (
@@ -42,17 +42,17 @@ from ionian.proofs.code.raft.membership.loop_invariants import (
     Starting,
 )
 from ionian.proofs.code.raft.membership.quorums import flags_of
-from ionian.proofs.code.raft.membership.refinement import JudgeOfMembers
+from ionian.proofs.code.raft.membership.refinement import MembershipRefinement
 from ionian.proofs.code.raft.membership.row_contracts import configurations
 from ionian.proofs.code.raft.membership.state import spec_of
 from ionian.proofs.code.raft.refinement import describe
 from ionian.proofs.code.raft.scope import SCOPE
 from ionian.proofs.code.raft.world import World
 
-Call = Callable[[World, JudgeOfMembers], None]
+Call = Callable[[World, MembershipRefinement], None]
 
 
-def change_members(w: World, judge: JudgeOfMembers) -> None:
+def change_members(w: World, judge: MembershipRefinement) -> None:
     """The caller names any integers as voters and learners, in any kind of collection."""
     ids, before = judge.scene.voters, w.mine.log.last
     # As in all other calls, the node knows only valid ids. The claim below keeps it so.
@@ -78,7 +78,7 @@ def change_members(w: World, judge: JudgeOfMembers) -> None:
     now.run.claim("`change_members` returns the index of its entry.", is_right)
 
 
-def ready(w: World, judge: JudgeOfMembers) -> None:
+def ready(w: World, judge: MembershipRefinement) -> None:
     """A leader may also append the next entry of a change, or complete it."""
     node = w.node
     now.run.assume(w.is_idle)
@@ -100,7 +100,7 @@ def ready(w: World, judge: JudgeOfMembers) -> None:
     writes.ready(w, judge, ChangingAndSending)
 
 
-def out_of_turn(w: World, judge: JudgeOfMembers) -> None:
+def out_of_turn(w: World, judge: MembershipRefinement) -> None:
     """The caller asks a question, or makes a call that the node must refuse."""
     node = w.node
     which = resolve(one_of("call", "has_ready", "ready or advance", "snapshot_data", "others"))
@@ -118,7 +118,7 @@ def out_of_turn(w: World, judge: JudgeOfMembers) -> None:
         _questions(w, judge)
 
 
-def _questions(w: World, judge: JudgeOfMembers) -> None:
+def _questions(w: World, judge: MembershipRefinement) -> None:
     for show in (repr, str):
         judge.call(show, w.node)
     names = "members", "voters", "quorum", "is_member"
@@ -145,7 +145,7 @@ def _lacks_its_removal(w: World) -> bool:
 
 def start(nodes: int) -> None:
     """A node finds its configurations in any storage."""
-    scene = SceneWithMembers(nodes, leads=False)
+    scene = MembershipPreState(nodes, leads=False)
     if now.is_symbolic:
         now.path.frame = Starting(scene.world)
     writes.start(scene)
@@ -153,16 +153,16 @@ def start(nodes: int) -> None:
 
 def latest_members(nodes: int) -> None:
     """What each call may assume beside the clauses."""
-    w = SceneWithMembers(nodes, leads=bool(flag("leads"))).assume_clauses()
+    w = MembershipPreState(nodes, leads=bool(flag("leads"))).assume_clauses()
     now.run.claim("The node uses the latest configuration in its log.", uses_the_latest(w))
 
 
 def one_call(make: Call, leads: bool, nodes: int) -> None:
     """One path of a call."""
-    scene = SceneWithMembers(nodes, leads, lowest=None if make is change_members else 1)
+    scene = MembershipPreState(nodes, leads, lowest=None if make is change_members else 1)
     w = scene.assume_invariant()
     now.run.show("state", lambda: describe(w))
-    judge = JudgeOfMembers(scene)
+    judge = MembershipRefinement(scene)
     if now.is_symbolic:
         now.path.frame = Changing(judge)
     try:

@@ -15,11 +15,11 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.incoming_messages import Arrival, reserved_contexts
-from ionian.proofs.code.raft.membership.arbitrary import SceneWithMembers
+from ionian.proofs.code.raft.membership.arbitrary import MembershipPreState
 from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
 from ionian.proofs.code.raft.membership.quorums import flags_of
 from ionian.proofs.code.raft.membership.state import command_at, define_snapshot, spec_of
-from ionian.proofs.code.raft.refinement import Judge
+from ionian.proofs.code.raft.refinement import Refinement
 from ionian.proofs.code.raft.world import term_at
 
 T = TypeVar("T")
@@ -27,15 +27,15 @@ _MOST_CHANGES = 3
 """In one call. The spec refuses the second change of voters anyway."""
 
 
-class JudgeOfMembers(Judge):
+class MembershipRefinement(Refinement):
     """Judges a call at a node whose members may change."""
 
-    scene: SceneWithMembers
+    scene: MembershipPreState
     goal: Goal | None = None
     """If this call may append a configuration: the voters and learners that it must lead to."""
     _snapshot: bytes | None = None
 
-    def __init__(self, scene: SceneWithMembers) -> None:
+    def __init__(self, scene: MembershipPreState) -> None:
         super().__init__(scene)
         self._notice = self.w.node.removed_index, self.w.node.removed_term
 

@@ -9,7 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from ionian.model_check.prove.hints.proof_hints import read_ledger
+from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.graph import OWN, proof_graph, write_proof_graph
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
@@ -51,7 +51,7 @@ def test_every_property_is_a_node_with_its_topic_and_prose() -> None:
 
 def test_mappings_and_definedness_are_nodes_too(tmp_path: Path) -> None:
     """Whatever a proof's obligations are of, its graph can be drawn."""
-    supports = {obligation: hint.support for obligation, hint in read_ledger(PaxosProof).items()}
+    supports = {obligation: hint.support for obligation, hint in read_hints(PaxosProof).items()}
     graph = proof_graph(PaxosProof, supports)
     assert {graph.nodes[o.lemma]["topic"] for o in supports if o.lemma in ("voting", DEFINED)} == {
         OWN
@@ -78,7 +78,7 @@ def test_the_picture_shows_every_lemma_and_dashes_what_leads_up(tmp_path: Path) 
 def test_no_box_hides_another_box_or_a_line(protocol: type[Protocol], tmp_path: Path) -> None:
     write_proof_graph(
         protocol,
-        {obligation: hint.support for obligation, hint in read_ledger(protocol).items()},
+        {obligation: hint.support for obligation, hint in read_hints(protocol).items()},
         tmp_path / "g.svg",
     )
     text = (tmp_path / "g.svg").read_text()

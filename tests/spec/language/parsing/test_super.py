@@ -5,7 +5,7 @@ import pytest
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.prove_liveness.checking import check_progress
+from ionian.model_check.prove_liveness.checking import check_theorems
 from ionian.model_check.shared.explaining.refusal import refusal
 from ionian.model_check.shared.verdicts.redefined import replaced_methods
 from ionian.spec.language import SpecError, Step
@@ -168,7 +168,7 @@ def test_a_pair_of_conditions(body, verdict, load_spec):
     spec = load_spec(text.replace("KIND", "leads_to")).Other
     assert check(spec, properties=("wakes",)).verdict == verdict
     spec = load_spec(text.replace("KIND", "progress()")).Other
-    assert check_progress(spec()).verdict == verdict
+    assert check_theorems(spec()).verdict == verdict
 
 
 MAPPED = """
