@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.infer_lemmas.candidates.filtering import filter_candidates
 from ionian.model_check.infer_lemmas.candidates.houdini import TEMPLATE_SPEEDUP
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof import search_small_scopes
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.result import extent_of, grounds_of

@@ -22,8 +22,8 @@ from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.model_check.prove_liveness import proof_hints
 from ionian.model_check.prove_liveness.parsing import selected
+from ionian.model_check.prove_liveness.proof_rule import claims_of
 from ionian.model_check.prove_liveness.queries import Queries
-from ionian.model_check.prove_liveness.rule import claims_of
 from ionian.model_check.prove_liveness.solving import ClaimProver, Outcome
 from ionian.model_check.shared.process.files import write_file
 from ionian.shipped_proofs.liveness import SHIPPED, find_progress

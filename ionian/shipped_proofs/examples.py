@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ionian.model_check.bounded.counterexample import InductionSteps
-from ionian.model_check.prove.solving.finite_models import SLOTS, sizes_of_clusters
+from ionian.model_check.prove.counterexamples.finite_models import SLOTS, sizes_of_clusters
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
 
 

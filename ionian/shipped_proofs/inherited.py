@@ -15,8 +15,8 @@ from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_b
 from ionian.model_check.prove.encoding.sort_order import default_order
 from ionian.model_check.prove.hints.proof_hints import read_hints, users_of
 from ionian.model_check.prove.preparation.inheritance import Inheritance
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.shared.loading.specs import find_protocol

@@ -8,7 +8,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from ionian.model_check.explain_proofs.fewer_lemmas import without_lemmas
+from ionian.model_check.explain_proofs.lemma_removal import without_lemmas
 from ionian.model_check.explain_proofs.names import Meaning
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.selection import Selection

@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from ionian.model_check.explain_proofs.names import Names
-from ionian.model_check.explain_proofs.record import Property
+from ionian.model_check.explain_proofs.property_record import Property
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.proofs.paxos.properties import arguments as paxos
 from ionian.proofs.raft.properties import arguments as raft

@@ -1,7 +1,7 @@
 """Searches a small cluster for a counterexample to induction, and decodes it into states and steps.
 
 The question is: does a step lead from a state that satisfies some properties to a state that
-violates another one? `induction.py` asks it for one scope, `prove/solving/finite_models.py` for several.
+violates another one? `induction.py` asks it for one scope, `prove/counterexamples/finite_models.py` for several.
 """
 
 from __future__ import annotations

@@ -11,7 +11,7 @@ from typing import Literal
 
 from ionian.former.names.lemmas import present_name
 from ionian.model_check.explain_proofs.definitions import parts_of, types_of
-from ionian.model_check.explain_proofs.record import Property
+from ionian.model_check.explain_proofs.property_record import Property
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean

@@ -11,7 +11,7 @@ from ionian.model_check.explain_proofs.broken_lemmas import (
     ProofHints,
     find_broken_lemmas,
 )
-from ionian.model_check.explain_proofs.record import Property, Scenario
+from ionian.model_check.explain_proofs.property_record import Property, Scenario
 from ionian.model_check.explain_proofs.stored_runs import run_of
 from ionian.model_check.shared.explaining.columns import Lanes, legend
 from ionian.model_check.shared.words.wording import summary_of

@@ -6,7 +6,7 @@ import pkgutil
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 
-from ionian.model_check.explain_proofs.record import Scenario
+from ionian.model_check.explain_proofs.property_record import Scenario
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, SpecError, State, Step

@@ -11,7 +11,7 @@ from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
 from ionian.model_check.infer_lemmas.lemmas import Draft
 from ionian.model_check.prove.encoding.sort_order import order_of
 from ionian.model_check.prove.hints.proof_hints import read_hints
-from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.proof import search_small_scopes
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.proof_obligations.selection import Selection

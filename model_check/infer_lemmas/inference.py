@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.candidates.filtering import Filtered, filte
 from ionian.model_check.infer_lemmas.confirming import confirm, proved_names
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate, predicates_of_types
 from ionian.model_check.infer_lemmas.language.spec_predicates import predicates_of_text
-from ionian.model_check.infer_lemmas.language.text import UnwritableError, Writer
+from ionian.model_check.infer_lemmas.language.unparsing import UnwritableError, Writer
 from ionian.model_check.infer_lemmas.lemmas import Draft, draft_of
 from ionian.model_check.infer_lemmas.refuting import refute
 from ionian.model_check.infer_lemmas.scopes.induction import goals_of
@@ -22,8 +22,8 @@ from ionian.model_check.infer_lemmas.search.partial_proof import Argument
 from ionian.model_check.infer_lemmas.search.shapes import LEVELS
 from ionian.model_check.infer_lemmas.search.simplifying import inductive_part, simplified
 from ionian.model_check.infer_lemmas.search.strengthening import Strengthening
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.model_check.prove.result import Proof

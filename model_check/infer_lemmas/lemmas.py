@@ -14,7 +14,7 @@ from types import ModuleType
 from ionian.model_check.infer_lemmas.language.clauses import Clause
 from ionian.model_check.infer_lemmas.language.formulas import split
 from ionian.model_check.infer_lemmas.language.readable_form import readable
-from ionian.model_check.infer_lemmas.language.text import CONJUNCT, Writer
+from ionian.model_check.infer_lemmas.language.unparsing import CONJUNCT, Writer
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import EnumType, RecordType, SortType, closure

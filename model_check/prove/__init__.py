@@ -26,7 +26,7 @@ that every expression has a value wherever CPython would evaluate it.
 **Refinement** (`proof_obligations/refinement.py`) is shown for each step, too: it is a stuttering step or a step of
 the abstract protocol.
 
-**Finite models** (`solving/finite_models.py`). Z3 is worst at satisfiable queries with quantifiers: for a
+**Finite models** (`counterexamples/finite_models.py`). Z3 is worst at satisfiable queries with quantifiers: for a
 wrong lemma it often says `unknown`. Whatever is not proved at once is therefore also looked for in
 small clusters, with the circuits of `bounded`: two, then three elements of each sort, at last a
 single node. The search wants a step from a state in which all lemmas hold to one in which the lemma
@@ -37,9 +37,9 @@ step of a small cluster is also a step of the unbounded encoding, so it answers 
 ends. The prover first tries what served before, then the lemma alone, then the lemmas that share
 most symbols with the query, then all. If a change gives an action other paths, it tries what served
 any of the old ones. What served before goes first to Z3's bare core: with matching alone, then with
-only the axioms that concern the query (`encoding/relevance.py`), and with several seeds if it was slow.
+only the axioms that concern the query (`encoding/relevant_axioms.py`), and with several seeds if it was slow.
 
-**Ledger** (`hints/proof_hints.py`, `hints/record_files.py`). This file records the lemmas that discharged each
+**Ledger** (`hints/proof_hints.py`, `record_files.py`). This file records the lemmas that discharged each
 obligation, the time, the solver and the seed. It only decides what is tried first. A wrong ledger
 costs time; it cannot prove anything. A subclass inherits it.
 
@@ -55,16 +55,16 @@ Also in this folder:
 - `proof.py`, `solving/processes.py`, `result.py`: run the provers, and sum up the result.
 - `encoding/formulas.py`, `encoding/comparisons.py`, `encoding/sequences.py`, `encoding/environment.py`: translate expressions.
 - `preparation/small_numbers.py`: rewrites numbers such as `2` and `len(log)` as elements.
-- `encoding/extremes.py`: `min` and `max` of many values, and neighbours in a ring.
-- `preparation/needs_scope.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not
+- `encoding/min_max.py`: `min` and `max` of many values, and neighbours in a ring.
+- `encoding/unsupported.py`: refuses what has no unbounded form, and kinds of nodes that the prover does not
   know.
 - `encoding/sort_order.py`: the order of sorts, if the protocol gives none.
-- `encoding/sort_ends.py`, `preparation/history.py`: sorts with a greatest element; why history stops no step there.
-- `encoding/configurations.py`, `encoding/opaque.py`: a configuration is a name, and tests of it are relations.
+- `encoding/sort_bounds.py`, `preparation/history.py`: sorts with a greatest element; why history stops no step there.
+- `encoding/configurations.py`, `encoding/opaque_helpers.py`: a configuration is a name, and tests of it are relations.
 - `proof_obligations/counting.py`, `proof_obligations/arithmetic.py`: prove the facts about those relations, and side conditions.
-- `preparation/switched_off.py`: what a proof without such facts leaves out.
+- `preparation/optional_parts.py`: what a proof without such facts leaves out.
 - `preparation/inheritance.py`: what a variant has taken over from a shipped proof.
-- `for_searches.py`, `on_demand.py`: prove the properties that would cost a search its reductions.
+- `implied_properties.py`, `on_demand.py`: prove the properties that would cost a search its reductions.
 - `lemma_dependencies/graph.py`, `lemma_dependencies/picture.py`: which lemma uses which.
 - `lemma_dependencies/needs.py`, `lemma_dependencies/minimal.py`, `lemma_dependencies/why.py`: which of these uses are needed, smaller supports, and
   `prove --why`.

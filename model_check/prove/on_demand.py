@@ -11,6 +11,6 @@ def prover(
     protocol: Protocol, wanted: Sequence[ir.Property], invariants: Sequence[ir.Property]
 ) -> tuple[str, ...]:
     """The names of the wanted properties that hold for as long as the invariants do."""
-    from ionian.model_check.prove.for_searches import proved_beside  # noqa: PLC0415  # it loads Z3
+    from ionian.model_check.prove.implied_properties import proved_beside  # noqa: PLC0415  # it loads Z3
 
     return proved_beside(protocol, wanted, invariants)

@@ -25,13 +25,13 @@ from ionian.model_check.explore.interpreted.cross_check import (
     small_scopes,
 )
 from ionian.model_check.prove.hints.proof_hints import read_hints
-from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import (
+from ionian.model_check.prove.preparation.optional_parts import (
     provable_part,
     refuse_left_off,
     whole_of,
     with_idle_history,
 )
+from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (

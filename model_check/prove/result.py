@@ -10,7 +10,7 @@ from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.prove.hints.proof_hints import entry_of, solver_version
 from ionian.model_check.prove.preparation.inheritance import Inheritance
-from ionian.model_check.prove.preparation.switched_off import (
+from ionian.model_check.prove.preparation.optional_parts import (
     left_off,
     whole_of,
 )

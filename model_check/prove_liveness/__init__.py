@@ -2,7 +2,7 @@
 
 A *theorem* says: in every fair run, if the start is true at some time, then the goal is true at
 that time or later, unless a forbidden step comes first. Its proof is a list of *stages*.
-`rule.py` turns both into claims about one state or one step, and says why these suffice.
+`proof_rule.py` turns both into claims about one state or one step, and says why these suffice.
 
 **Three things come before PROVED** (`proof.py`). CPython reaches the start, and plays fair runs
 from there to the goal. Z3 proves each claim. The prover of safety proves each lemma that Z3 has
@@ -15,11 +15,11 @@ Also in this folder:
 
 - `theorems.py`, `parsing.py`: the parts of a theorem, and how they are read from a class.
 - `soundness.py`: refuses what the rule's argument does not cover.
-- `edges.py`: keeps a proof from resting on the last element of a sort.
+- `sort_bounds.py`: keeps a proof from resting on the last element of a sort.
 - `claims.py`, `queries.py`, `solving.py`: claims as expressions of the IR, as formulas, and proved.
 - `encoding.py`: how the formulas of claims differ from those of lemmas.
-- `small_cases.py`: the small state or step that shows why a claim is open.
-- `runs.py`, `cross_check.py`, `checking.py`: what a theorem means under CPython; random fair runs; all
+- `counterexamples.py`: the small state or step that shows why a claim is open.
+- `semantics.py`, `cross_check.py`, `model_checking.py`: what a theorem means under CPython; random fair runs; all
   fair runs of a scope.
 - `proof_hints.py`: the lemmas that served each claim.
 """

@@ -13,8 +13,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
-from ionian.model_check.prove_liveness.edges import starts_with_more_room
-from ionian.model_check.prove_liveness.runs import (
+from ionian.model_check.prove_liveness.semantics import (
     FairnessCondition,
     Instance,
     Lasso,
@@ -23,6 +22,7 @@ from ionian.model_check.prove_liveness.runs import (
     with_all_variables,
     with_least_history,
 )
+from ionian.model_check.prove_liveness.sort_bounds import starts_with_more_room
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace

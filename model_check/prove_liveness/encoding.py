@@ -23,7 +23,7 @@ import z3
 
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming
 from ionian.model_check.prove.encoding.formulas import Case, Formulas
-from ionian.model_check.prove.encoding.opaque import is_opaque
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.model_check.prove.encoding.sorts import TRUE, fold_and, signed
 from ionian.model_check.prove.encoding.values import Presence, Scalar, Signature, Value
 from ionian.model_check.prove.proof_obligations.obligations import Encoding

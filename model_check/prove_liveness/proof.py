@@ -13,13 +13,13 @@ import z3
 
 from ionian.model_check.explore.interpreted.cross_check import small_scopes
 from ionian.model_check.prove.hints.proof_hints import read_hints, solver_version
-from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import (
+from ionian.model_check.prove.preparation.optional_parts import (
     left_off,
     provable_part,
     whole_of,
     with_idle_history,
 )
+from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -29,11 +29,11 @@ from ionian.model_check.prove.result import Proof, replaced_members
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS, Task
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
-from ionian.model_check.prove_liveness.edges import growing_sorts
 from ionian.model_check.prove_liveness.parsing import selected, theorems_of
-from ionian.model_check.prove_liveness.rule import claims_of
-from ionian.model_check.prove_liveness.runs import Lasso, settings_of
+from ionian.model_check.prove_liveness.proof_rule import claims_of
+from ionian.model_check.prove_liveness.semantics import Lasso, settings_of
 from ionian.model_check.prove_liveness.solving import ClaimProver, Outcome
+from ionian.model_check.prove_liveness.sort_bounds import growing_sorts
 from ionian.model_check.prove_liveness.soundness import finite_sorts, refuse_unsound, restated
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.model_check.shared.process import workers

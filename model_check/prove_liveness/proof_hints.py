@@ -11,7 +11,7 @@ from typing import TypeAlias
 
 import msgspec
 
-from ionian.model_check.prove.hints.record_files import record_of
+from ionian.model_check.prove.record_files import record_of
 from ionian.model_check.prove.solving.prover import Support
 from ionian.spec.language import IonianError, Protocol
 

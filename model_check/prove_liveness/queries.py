@@ -10,7 +10,7 @@ import z3
 
 from ionian.model_check.prove.encoding import steps as symbolic
 from ionian.model_check.prove.encoding.environment import Frame, Ground
-from ionian.model_check.prove.encoding.sort_ends import body_of, in_scope
+from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sorts import (
     Universe,
     exists,

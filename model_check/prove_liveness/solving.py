@@ -11,11 +11,11 @@ import z3
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation, Query
 from ionian.model_check.prove.solving.prover import Limits, Prover, Support
 from ionian.model_check.prove_liveness.claims import Claim
+from ionian.model_check.prove_liveness.counterexamples import SmallCase, small_case
 from ionian.model_check.prove_liveness.encoding import ClaimEncoding
 from ionian.model_check.prove_liveness.proof_hints import read_liveness_hints
+from ionian.model_check.prove_liveness.proof_rule import claims_of
 from ionian.model_check.prove_liveness.queries import Queries
-from ionian.model_check.prove_liveness.rule import claims_of
-from ionian.model_check.prove_liveness.small_cases import SmallCase, small_case
 from ionian.model_check.prove_liveness.soundness import refuse_unsound
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.spec.language import Protocol

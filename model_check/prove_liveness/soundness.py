@@ -1,18 +1,18 @@
-"""Refuses the theorems and proofs that the argument in `rule.py` does not cover."""
+"""Refuses the theorems and proofs that the argument in `proof_rule.py` does not cover."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from ionian.model_check.prove.encoding.extremes import ordered_in, sorts_with_an_end
-from ionian.model_check.prove.encoding.opaque import is_opaque
-from ionian.model_check.prove.preparation.needs_scope import (
+from ionian.model_check.prove.encoding.min_max import ordered_in, sorts_with_an_end
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
+from ionian.model_check.prove.encoding.unsupported import (
     refuse_unknown,
     refuse_what_needs_a_scope,
 )
-from ionian.model_check.prove_liveness.edges import growing_sorts
 from ionian.model_check.prove_liveness.parsing import statements_of
+from ionian.model_check.prove_liveness.sort_bounds import growing_sorts
 from ionian.model_check.prove_liveness.theorems import Help, RankPart, Stage, Theorem
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir

@@ -13,9 +13,9 @@ from ionian.generate.second_solver import PAGE
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_liveness.cross_check import sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import theorems_of
+from ionian.model_check.prove_liveness.proof_rule import claims_of
 from ionian.model_check.prove_liveness.queries import Queries
-from ionian.model_check.prove_liveness.rule import claims_of
-from ionian.model_check.prove_liveness.runs import instances
+from ionian.model_check.prove_liveness.semantics import instances
 from ionian.model_check.prove_liveness.solving import ClaimProver
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.shipped_proofs.liveness import SHIPPED, find_progress

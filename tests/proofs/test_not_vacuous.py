@@ -8,9 +8,9 @@ import pytest
 import z3
 
 from ionian import simulate
+from ionian.model_check.prove.counterexamples.finite_models import SmallClusters
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
-from ionian.model_check.prove.solving.finite_models import SmallClusters
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof

@@ -13,8 +13,8 @@ import z3
 from ionian.cli.main import run
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
+from ionian.model_check.prove.counterexamples.finite_models import SmallClusters
 from ionian.model_check.prove.proof_obligations.obligations import INITIATION, Encoding, Obligation
-from ionian.model_check.prove.solving.finite_models import SmallClusters
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.paxos.voting.proof import VotingProof
 from ionian.proofs.raft.proof import RaftProof

@@ -16,7 +16,7 @@ from ionian.model_check.prove.counterexamples.cti_records import Question, own_s
 from ionian.model_check.prove.counterexamples.third_node import voters_in, with_third_node
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.lemma_dependencies.why import is_complete, why
-from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs import SHIPPED, shipped_proof

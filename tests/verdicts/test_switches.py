@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import SpecError, assert_holds, assert_proved
-from ionian.model_check.prove.preparation.switched_off import provable_part, refuse_left_off
+from ionian.model_check.prove.preparation.optional_parts import provable_part, refuse_left_off
 from ionian.model_check.shared.loading.specs import find_protocol
 from tests.verdicts.locks import (
     ABOVE,

@@ -71,7 +71,7 @@ def _check_progress(
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive.
     """
-    from ionian.model_check.prove_liveness import checking  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove_liveness import model_checking as checking  # noqa: PLC0415  # likewise
     from ionian.report.proofs.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
 
     with live_line(console(stderr=True), "exploring the scope") as show:

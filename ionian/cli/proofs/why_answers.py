@@ -15,7 +15,7 @@ from ionian.model_check.explain_proofs.definitions import defined, defined_type
 from ionian.model_check.explain_proofs.property_summary import PropertyCard
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.lemma_dependencies.why import Why, why
-from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS

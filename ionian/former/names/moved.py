@@ -244,7 +244,9 @@ MOVES: dict[str, dict[str, str]] = {
     "model_check.explore.spelling": {"model_check.explore.common": "copying=ir_copies"},
     "model_check.infer.candidates": {"model_check.infer_lemmas.candidates": "sifting=filtering"},
     "model_check.infer.language": {
-        "model_check.infer_lemmas.language": "reading=readable_form phrases=spec_predicates"
+        "model_check.infer_lemmas.language": (
+            "reading=readable_form phrases=spec_predicates text=unparsing"
+        )
     },
     "model_check.infer.scopes": {"model_check.infer_lemmas.scopes": "lanes=bit_slices"},
     "model_check.infer.search": {
@@ -266,25 +268,30 @@ MOVES: dict[str, dict[str, str]] = {
         "model_check.explore.search.walks": "walker=compiled",
     },
     "model_check.progress": {
-        "model_check.prove_liveness": "playing=cross_check reading=parsing ledger=proof_hints"
+        "model_check.prove_liveness": (
+            "small_cases=counterexamples playing=cross_check checking=model_checking "
+            "reading=parsing ledger=proof_hints rule=proof_rule runs=semantics edges=sort_bounds"
+        )
     },
     "model_check.prove": {
         "former": "houdini=suggestion",
         "model_check.infer_lemmas.candidates": "templates",
         "model_check.prove.counterexamples": (
-            "wrong_steps=cti_records wrong_step_search=cti_search third_node"
+            "wrong_steps=cti_records wrong_step_search=cti_search finite_models third_node"
         ),
         "model_check.prove.encoding": (
-            "comparisons configurations environment extremes formulas opaque relevance sort_ends "
-            "sort_order sorts steps values"
+            "comparisons configurations environment formulas extremes=min_max "
+            "opaque=opaque_helpers relevance=relevant_axioms sort_ends=sort_bounds sort_order "
+            "sorts steps needs_scope=unsupported values"
         ),
-        "model_check.prove.hints": "ledger=proof_hints record_files",
+        "model_check.prove.hints": "ledger=proof_hints",
+        "model_check.prove": "for_searches=implied_properties record_files",
         "model_check.prove.lemma_dependencies": "graph minimal needs picture why",
-        "model_check.prove.preparation": "history inheritance needs_scope provable switched_off",
+        "model_check.prove.preparation": "history inheritance switched_off=optional_parts provable",
         "model_check.prove.proof_obligations": (
             "arithmetic counting definedness obligations refinement selection"
         ),
-        "model_check.prove.solving": "finite_models processes prover",
+        "model_check.prove.solving": "processes prover",
         "model_check.shared.verdicts": "redefined",
     },
     "model_check.shared.explaining": {"model_check.shared.explaining": "lanes=columns"},
@@ -302,16 +309,18 @@ MOVES: dict[str, dict[str, str]] = {
     },
     "model_check.smt.unbounded": {
         "model_check.infer_lemmas.candidates": "templates",
+        "model_check.prove.counterexamples": "small_clusters=finite_models",
         "model_check.prove.encoding": (
             "comparisons frames=environment formulas universe=sorts steps values"
         ),
         "model_check.prove.hints": "ledger=proof_hints",
         "model_check.prove.proof_obligations": "obligations refinement",
-        "model_check.prove.solving": "small_clusters=finite_models workers=processes",
+        "model_check.prove.solving": "workers=processes",
     },
     "model_check.study": {
         "model_check.explain_proofs": (
-            "dominoes=broken_lemmas card=property_summary stories=stored_runs"
+            "dominoes=broken_lemmas fewer_lemmas=lemma_removal record=property_record "
+            "card=property_summary stories=stored_runs"
         )
     },
     "model_check.symbolic.code": {
@@ -353,12 +362,17 @@ MOVES: dict[str, dict[str, str]] = {
     "proofs.code.paxos": {"proofs.code.paxos": "scene=pre_state"},
     "proofs.code.raft": {
         "proofs.code.raft": (
-            "arrivals=incoming_messages rounds=loop_invariants members=membership judge=refinement"
+            "data=data_classes arrivals=incoming_messages rounds=loop_invariants "
+            "members=membership arbitrary=pre_state judge=refinement"
         )
     },
     "proofs.code.raft.members": {
-        "proofs.code.raft.membership": "rounds=loop_invariants scope=obligations judge=refinement"
+        "proofs.code.raft.membership": (
+            "row_contracts=configurations_contract rows=configurations_summary "
+            "rounds=loop_invariants scope=obligations arbitrary=pre_state judge=refinement"
+        )
     },
+    "proofs.durable": {"proofs.raft.durable": "for_the_code=code_lemmas"},
     "proofs.paxos": {"proofs.paxos": "progress=liveness"},
     "proofs.paxos.multi_paxos": {"proofs.paxos.multi_paxos": "progress=liveness"},
     "proofs.paxos.properties": {"proofs.paxos.properties": "mistake=mutant"},

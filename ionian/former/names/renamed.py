@@ -75,8 +75,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
             "most_telling=most_informative"
         )
     },
+    "model_check.explain_proofs.property_record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explain_proofs.property_summary": {"": "Scene=PhaseEnd StoryRun=ScenarioRun"},
-    "model_check.explain_proofs.record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explore.common.contract": {
         "model_check.simulation.simulate": "interruptible with_some_engine"
     },
@@ -127,8 +127,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "ledger_of=hints_file_of read_ledger=read_hints ledger_text=hints_text"
     },
     "model_check.prove.proof": {"model_check.prove.result": "*"},
-    "model_check.prove_liveness.checking": {"": "check_progress=check_theorems"},
     "model_check.prove_liveness.cross_check": {"": "Played=FairRuns play=sample_fair_runs"},
+    "model_check.prove_liveness.model_checking": {"": "check_progress=check_theorems"},
     "model_check.prove_liveness.proof": {
         "": (
             "ProgressProof=LivenessProof prove_progress=prove_liveness "
@@ -138,7 +138,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.prove_liveness.proof_hints": {
         "": "ledger_of=hints_file_of ledger_text=hints_text read_hints=read_liveness_hints"
     },
-    "model_check.prove_liveness.runs": {"": "Duty=FairnessCondition"},
+    "model_check.prove_liveness.semantics": {"": "Duty=FairnessCondition"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
     "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
     "model_check.symbolic.paths.path": {
@@ -159,10 +159,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
     },
     "proofs.code.paxos.pre_state": {"": "Scene=PreState"},
-    "proofs.code.raft.arbitrary": {"": "Scene=PreState"},
-    "proofs.code.raft.membership.arbitrary": {"": "SceneWithMembers=MembershipPreState"},
+    "proofs.code.raft.membership.pre_state": {"": "SceneWithMembers=MembershipPreState"},
     "proofs.code.raft.membership.refinement": {"": "JudgeOfMembers=MembershipRefinement"},
     "proofs.code.raft.obligations": {"model_check.symbolic.shapes.ids": "STRANGER=_STRANGER"},
+    "proofs.code.raft.pre_state": {"": "Scene=PreState"},
     "proofs.code.raft.refinement": {
         "proofs.code.raft.ownership": "Shared=_Shared",
         "": "Judge=Refinement",

@@ -12,7 +12,7 @@ from rich.console import Console
 
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.explain_proofs.definitions import helpers_in
-from ionian.model_check.explain_proofs.record import Property
+from ionian.model_check.explain_proofs.property_record import Property
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed
 from ionian.model_check.prove.hints.proof_hints import hints_file_of
 from ionian.model_check.prove.lemma_dependencies.needs import Link

@@ -10,7 +10,7 @@ from rich.text import Text
 from ionian.model_check.prove.hints.proof_hints import solver_version
 from ionian.model_check.prove.result import scope_of
 from ionian.model_check.prove_liveness.proof import LivenessProof
-from ionian.model_check.prove_liveness.runs import with_all_variables
+from ionian.model_check.prove_liveness.semantics import with_all_variables
 from ionian.model_check.prove_liveness.solving import Outcome
 from ionian.model_check.prove_liveness.theorems import Applied, RankPart, Stage, Theorem
 from ionian.model_check.shared.words.wording import counted, duration, number

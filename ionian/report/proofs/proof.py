@@ -12,6 +12,7 @@ from rich.text import Text
 
 from ionian.model_check.explore.common.scope_lists import Ladder
 from ionian.model_check.explore.interpreted.cross_check import Refutation
+from ionian.model_check.prove.counterexamples.finite_models import SmallStep
 from ionian.model_check.prove.hints.proof_hints import solver_version
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -21,7 +22,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
 )
 from ionian.model_check.prove.result import Proof, scope_of
-from ionian.model_check.prove.solving.finite_models import SmallStep
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of

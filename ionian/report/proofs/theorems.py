@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
-from ionian.model_check.prove_liveness.runs import Lasso
+from ionian.model_check.prove_liveness.semantics import Lasso
 from ionian.model_check.prove_liveness.theorems import Assumption, Theorem
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
@@ -19,7 +19,7 @@ from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
 
 if TYPE_CHECKING:
-    from ionian.model_check.prove_liveness.checking import Checked
+    from ionian.model_check.prove_liveness.model_checking import Checked
 
 
 def print_heading(out: Console, name: str, place: ir.Place) -> None:

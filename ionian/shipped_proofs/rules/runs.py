@@ -13,7 +13,7 @@ from functools import cache
 
 from ionian.model_check.explain_proofs.broken_lemmas import find_broken_lemmas, first_false
 from ionian.model_check.explain_proofs.stored_runs import take
-from ionian.model_check.prove.hints.record_files import RECORDS
+from ionian.model_check.prove.record_files import RECORDS
 from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace, spec_reference

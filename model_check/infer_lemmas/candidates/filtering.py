@@ -10,7 +10,7 @@ from dataclasses import dataclass, replace
 from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
 from ionian.model_check.infer_lemmas.candidates.templates import Template, templates
 from ionian.model_check.infer_lemmas.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_source
-from ionian.model_check.prove.preparation.switched_off import provable_part
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Discharge, Limits

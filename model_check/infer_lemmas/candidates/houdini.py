@@ -12,6 +12,7 @@ from dataclasses import replace
 
 import z3
 
+from ionian.model_check.prove.counterexamples.finite_models import SmallStep
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
@@ -19,7 +20,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
     Query,
 )
-from ionian.model_check.prove.solving.finite_models import SmallStep
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.spec.language import Protocol
 

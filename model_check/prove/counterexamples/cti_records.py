@@ -13,9 +13,9 @@ from pathlib import Path
 from typing import Any
 
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
-from ionian.model_check.prove.hints.record_files import record_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
+from ionian.model_check.prove.record_files import record_of
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir

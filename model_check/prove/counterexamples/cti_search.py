@@ -16,9 +16,9 @@ from ionian.model_check.bounded.steps import Encoder, Move
 from ionian.model_check.bounded.values import Mask, Slots, Table, Value
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed, Question, confirm
+from ionian.model_check.prove.counterexamples.finite_models import SLOTS
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
-from ionian.model_check.prove.solving.finite_models import SLOTS
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol, ir
 

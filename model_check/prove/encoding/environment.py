@@ -12,7 +12,7 @@ from typing import TypeAlias
 
 import z3
 
-from ionian.model_check.prove.encoding.opaque import is_opaque
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
     Universe,
@@ -194,7 +194,7 @@ class Naming:
     def after(self, x: z3.ExprRef) -> z3.ExprRef:
         """The next element of an ordered sort.
 
-        For a greatest element it is x itself; see `sort_ends.py`.
+        For a greatest element it is x itself; see `sort_bounds.py`.
         """
         y = z3.Const("y!", x.sort())
         above = lt if x.sort().name() in self.universe.roomy else le

@@ -15,7 +15,7 @@ import z3
 from ionian.model_check.prove.encoding.comparisons import Comparisons
 from ionian.model_check.prove.encoding.configurations import passes
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Lookup, Naming
-from ionian.model_check.prove.encoding.extremes import (
+from ionian.model_check.prove.encoding.min_max import (
     FOUND,
     RingStep,
     follows_in_ring,

@@ -157,7 +157,7 @@ class Universe:
         self._collecting: list[list[z3.ExprRef]] = []
         self.axioms: list[z3.BoolRef] = []
         self.roomy = {sort.name for sort in roomy_sorts(protocol, Sums.ORDERED)}
-        """The sorts that go on without end beyond their elements (`sort_ends.py`)."""
+        """The sorts that go on without end beyond their elements (`sort_bounds.py`)."""
         for sort in protocol.sorts:
             self._declare(sort)
         alone = ((ir.QuorumDomain(kind.sort, kind.cls),) for kind in protocol.quorum_kinds)

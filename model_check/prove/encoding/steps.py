@@ -25,7 +25,7 @@ from ionian.model_check.prove.encoding.environment import (
     State,
 )
 from ionian.model_check.prove.encoding.formulas import Formulas
-from ionian.model_check.prove.encoding.sort_ends import body_of, in_scope
+from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
     TRUE,

@@ -15,8 +15,8 @@ from typing import Any
 import z3
 
 from ionian.former.names.lemmas import present_name
-from ionian.model_check.prove.hints.record_files import record_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
+from ionian.model_check.prove.record_files import record_of
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.spec.language import IonianError, Protocol, ir
 from ionian.spec.language.errors import is_shipped

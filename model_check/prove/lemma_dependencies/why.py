@@ -16,8 +16,8 @@ from ionian.model_check.prove.counterexamples.cti_records import Confirmed
 from ionian.model_check.prove.counterexamples.third_node import with_third_node
 from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
 from ionian.model_check.prove.lemma_dependencies.needs import Link, Needs
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
     obligations_of,

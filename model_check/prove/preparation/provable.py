@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from ionian.former.names.lemmas import present_name
 from ionian.model_check.prove.encoding.sort_order import order_of
+from ionian.model_check.prove.encoding.unsupported import refuse_what_needs_a_scope
 from ionian.model_check.prove.preparation.history import refuse_added_bounds
-from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
-from ionian.model_check.prove.preparation.switched_off import (
+from ionian.model_check.prove.preparation.optional_parts import (
     whole_of,
 )
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of

@@ -2,7 +2,7 @@
 
 Formulas know 0, `x + 1` and `x - 1`, but no numbers. So the term `2` becomes `0 + 1 + 1`, and
 `i <= len(log)` becomes `i <= log.last`. The result means the same in every scope of the spec. What
-still needs counting afterwards is refused (`needs_scope.py`).
+still needs counting afterwards is refused (`../encoding/unsupported.py`).
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ from dataclasses import replace
 from operator import add, eq, ge, gt, le, lt, ne, sub
 from typing import Any
 
-from ionian.model_check.prove.encoding.extremes import ring_step
-from ionian.model_check.prove.encoding.opaque import is_opaque
+from ionian.model_check.prove.encoding.min_max import ring_step
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.expressions.elements import (
     MOST_STEPS,

@@ -14,7 +14,7 @@ from typing import Any, NoReturn, TypeAlias
 
 import z3
 
-from ionian.model_check.prove.encoding.opaque import is_opaque, is_plain_set, translated
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, is_plain_set, translated
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.configurations import is_configuration
 from ionian.spec.language.declarations.switches import is_switch

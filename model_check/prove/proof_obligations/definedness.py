@@ -19,9 +19,9 @@ from collections.abc import Callable, Sequence
 import z3
 
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming, State
-from ionian.model_check.prove.encoding.extremes import has_values
 from ionian.model_check.prove.encoding.formulas import Formulas
-from ionian.model_check.prove.encoding.sort_ends import as_in_a_scope, equal_lengths, in_scope
+from ionian.model_check.prove.encoding.min_max import has_values
+from ionian.model_check.prove.encoding.sort_bounds import as_in_a_scope, equal_lengths, in_scope
 from ionian.model_check.prove.encoding.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from ionian.model_check.prove.encoding.steps import Path, Steps
 from ionian.model_check.prove.encoding.values import Entries, Optional, Scalar

@@ -19,13 +19,13 @@ import z3
 from ionian.model_check.prove.encoding.configurations import as_hypothesis
 from ionian.model_check.prove.encoding.environment import Frame, Ground, State
 from ionian.model_check.prove.encoding.formulas import Formulas
-from ionian.model_check.prove.encoding.relevance import Relevance
-from ionian.model_check.prove.encoding.sort_ends import body_of, in_scope
+from ionian.model_check.prove.encoding.relevant_axioms import Relevance
+from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sort_order import order_of
 from ionian.model_check.prove.encoding.sorts import FALSE, Universe, assert_all
 from ionian.model_check.prove.encoding.steps import Path, Steps
+from ionian.model_check.prove.encoding.unsupported import refuse_unknown
 from ionian.model_check.prove.encoding.values import Signature, Value
-from ionian.model_check.prove.preparation.needs_scope import refuse_unknown
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import (
     DEFINED,

@@ -21,7 +21,7 @@ import z3
 
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming, State
 from ionian.model_check.prove.encoding.formulas import Formulas
-from ionian.model_check.prove.encoding.sort_ends import body_of
+from ionian.model_check.prove.encoding.sort_bounds import body_of
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
     exists,
@@ -31,6 +31,7 @@ from ionian.model_check.prove.encoding.sorts import (
     forall,
 )
 from ionian.model_check.prove.encoding.steps import Path
+from ionian.model_check.prove.encoding.unsupported import refuse_unknown
 from ionian.model_check.prove.encoding.values import (
     Entries,
     Record,
@@ -40,7 +41,6 @@ from ionian.model_check.prove.encoding.values import (
     mentions,
 )
 from ionian.model_check.prove.encoding.values import replace as replace_term
-from ionian.model_check.prove.preparation.needs_scope import refuse_unknown
 from ionian.model_check.prove.proof_obligations.definedness import WatchedSteps
 from ionian.spec.language import ir
 from ionian.spec.language.types import MapType, SeqType

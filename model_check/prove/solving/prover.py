@@ -16,7 +16,8 @@ import z3
 
 from ionian.former.names.lemmas import present_name
 from ionian.model_check.bounded.circuit import z3_limit
-from ionian.model_check.prove.encoding.relevance import symbols
+from ionian.model_check.prove.counterexamples.finite_models import SmallClusters, SmallStep
+from ionian.model_check.prove.encoding.relevant_axioms import symbols
 from ionian.model_check.prove.encoding.sorts import assert_all
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
@@ -26,7 +27,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
     Query,
 )
-from ionian.model_check.prove.solving.finite_models import SmallClusters, SmallStep
 from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
 from ionian.spec.language import Protocol
 

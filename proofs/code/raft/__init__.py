@@ -5,10 +5,10 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 
 - `scope.py`: what the proof covers, assumes and leaves out.
 - `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
-- `world.py`: a node, its storage and its part of the spec. `arbitrary.py` makes any such world.
+- `world.py`: a node, its storage and its part of the spec. `pre_state.py` makes any such world.
 - `obligations.py`: the calls. `incoming_messages.py`: their messages. `writes.py`: Readys and crashes.
 - `refinement.py` finds the spec's steps for a call; `reads.py` those for reads. `loop_invariants.py`: loops.
-- `ownership.py`: who may change a list. `data.py`: the obligations for Config and Entries.
+- `ownership.py`: who may change a list. `data_classes.py`: the obligations for Config and Entries.
 - `membership/`: configurations, for any number of ids. It extends the modules above to the default
   proof. Alone, they take a given number of fixed members, for `--nodes` and for counterexamples.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.

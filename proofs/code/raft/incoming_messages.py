@@ -20,7 +20,7 @@ from ionian.model_check.symbolic.values.lists import holds_item, items_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
-from ionian.proofs.code.raft.arbitrary import PreState, any_log, columns
+from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
 from ionian.spec.raft_family import durable_raft
 

@@ -13,13 +13,13 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import implies, number
 from ionian.proofs.code.raft import fields
-from ionian.proofs.code.raft.arbitrary import any_cache
 from ionian.proofs.code.raft.invariant import (
     INVARIANT,
     OF_FOLLOWERS,
     cached_run_is_the_tail,
     waiting_reads_need_later_rounds,
 )
+from ionian.proofs.code.raft.pre_state import any_cache
 from ionian.proofs.code.raft.refinement import Refinement
 
 

@@ -23,9 +23,9 @@ from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft import reads
-from ionian.proofs.code.raft.arbitrary import PreState
 from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
 from ionian.proofs.code.raft.ownership import Ownership
+from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.scope import RESERVED
 from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
 from ionian.spec import raft

@@ -21,10 +21,10 @@ from ionian.model_check.symbolic.values.lists import is_empty, length
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, not_, number
-from ionian.proofs.code.raft.arbitrary import PreState
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
 from ionian.proofs.code.raft.loop_invariants import Sending
+from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry
 from ionian.spec import raft

@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explain_proofs.record import Claim, CodeNote, Phase, Property, Scenario
+from ionian.model_check.explain_proofs.property_record import (
+    Claim,
+    CodeNote,
+    Phase,
+    Property,
+    Scenario,
+)
 from ionian.spec.language import Scope
 from ionian.spec.rules import paxos as rules
 

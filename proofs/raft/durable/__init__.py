@@ -6,5 +6,5 @@
 - `votes.py`: only written votes elect a leader.
 - `logs.py`: only written entries are counted, and a torn write spares them.
 - `reads.py`: no read is stale.
-- `for_the_code.py`: the facts that the proof of `impl/raft` imports.
+- `code_lemmas.py`: the facts that the proof of `impl/raft` imports.
 """

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from ionian.proofs.raft.deployed.drift import rates_bound_the_timers
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
-from ionian.proofs.raft.durable.for_the_code import FactsForTheCode
+from ionian.proofs.raft.durable.code_lemmas import FactsForTheCode
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explain_proofs.record import Claim, CodeNote, Property
+from ionian.model_check.explain_proofs.property_record import Claim, CodeNote, Property
 from ionian.proofs.raft.properties import counterexamples as stories
 from ionian.spec.rules import raft as rules
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explain_proofs.record import Phase, Scenario
+from ionian.model_check.explain_proofs.property_record import Phase, Scenario
 from ionian.spec.rules import raft as rules
 from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
 

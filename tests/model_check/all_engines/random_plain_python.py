@@ -21,8 +21,8 @@ import differential
 from agreement import agree_folded
 from structure_agreement import Agreement
 
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
-from ionian.model_check.prove.preparation.switched_off import provable_part
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.model_check.tla.export import export
 from ionian.spec.language import Map, NotEnabled, Seq, Sort, SpecError, State, require

@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.prove.counterexamples.finite_models import SmallClusters
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
-from ionian.model_check.prove.solving.finite_models import SmallClusters
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.proofs.raft.proof import RaftProof

@@ -10,7 +10,7 @@ import z3
 
 from ionian.model_check.explore.interpreted.cross_check import Claim, cross_check
 from ionian.model_check.prove.hints.proof_hints import read_hints
-from ionian.model_check.prove.preparation.switched_off import left_off, provable_part
+from ionian.model_check.prove.preparation.optional_parts import left_off, provable_part
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.obligations import (

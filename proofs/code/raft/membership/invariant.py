@@ -25,9 +25,9 @@ from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.tables import each_entry
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft.invariant import Facts
+from ionian.proofs.code.raft.membership.configurations_summary import Rows, rows_in
 from ionian.proofs.code.raft.membership.encoding import is_marked
 from ionian.proofs.code.raft.membership.quorums import flags_of
-from ionian.proofs.code.raft.membership.rows import Rows, rows_in
 from ionian.proofs.code.raft.membership.state import command_at, spec_of
 from ionian.proofs.code.raft.world import World
 

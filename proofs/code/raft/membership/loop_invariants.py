@@ -18,7 +18,7 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import INDEX, all_of, least, number
 from ionian.proofs.code.raft import invariant
 from ionian.proofs.code.raft.loop_invariants import Answering, Sending
-from ionian.proofs.code.raft.membership.rows import (
+from ionian.proofs.code.raft.membership.configurations_summary import (
     AnyConfigurations,
     Rows,
     checked_rows,

@@ -33,7 +33,7 @@ from ionian.model_check.symbolic.values.terms import (
 )
 from ionian.proofs.code.raft import obligations, writes
 from ionian.proofs.code.raft.membership import contracts
-from ionian.proofs.code.raft.membership.arbitrary import MembershipPreState
+from ionian.proofs.code.raft.membership.configurations_contract import configurations
 from ionian.proofs.code.raft.membership.encoding import Goal, is_valid
 from ionian.proofs.code.raft.membership.invariant import uses_the_latest
 from ionian.proofs.code.raft.membership.loop_invariants import (
@@ -41,9 +41,9 @@ from ionian.proofs.code.raft.membership.loop_invariants import (
     ChangingAndSending,
     Starting,
 )
+from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
 from ionian.proofs.code.raft.membership.quorums import flags_of
 from ionian.proofs.code.raft.membership.refinement import MembershipRefinement
-from ionian.proofs.code.raft.membership.row_contracts import configurations
 from ionian.proofs.code.raft.membership.state import spec_of
 from ionian.proofs.code.raft.refinement import describe
 from ionian.proofs.code.raft.scope import SCOPE

@@ -15,8 +15,8 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.incoming_messages import Arrival, reserved_contexts
-from ionian.proofs.code.raft.membership.arbitrary import MembershipPreState
 from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
+from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
 from ionian.proofs.code.raft.membership.quorums import flags_of
 from ionian.proofs.code.raft.membership.state import command_at, define_snapshot, spec_of
 from ionian.proofs.code.raft.refinement import Refinement

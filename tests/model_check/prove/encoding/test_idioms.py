@@ -8,7 +8,7 @@ import pytest
 
 from ionian import Scope, ScopeError, SpecError, check
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.encoding.unsupported import refuse_what_needs_a_scope
 from ionian.model_check.prove.solving.prover import Limits, Prover
 
 LOCK = """

@@ -11,7 +11,7 @@ import pytest
 
 from ionian import Scope, ScopeError, SpecError, check
 from ionian.cli.main import run
-from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.encoding.unsupported import refuse_what_needs_a_scope
 
 LINK = """
 from ionian.spec.language import *

@@ -5,7 +5,7 @@ import pytest
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.prove_liveness.checking import check_theorems
+from ionian.model_check.prove_liveness.model_checking import check_theorems
 from ionian.model_check.shared.explaining.refusal import refusal
 from ionian.model_check.shared.verdicts.redefined import replaced_methods
 from ionian.spec.language import SpecError, Step

@@ -11,7 +11,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from ionian.model_check.prove.encoding.environment import Frame
-from ionian.model_check.prove.preparation.needs_scope import refuse_what_needs_a_scope
+from ionian.model_check.prove.encoding.unsupported import refuse_what_needs_a_scope
 from ionian.model_check.prove.proof_obligations.counting import monotonicity
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED, Definedness
 from ionian.model_check.prove.proof_obligations.obligations import (

@@ -8,7 +8,7 @@ import pytest
 
 from ionian import assert_progress, check
 from ionian.cli.main import run
-from ionian.model_check.prove_liveness.checking import check_theorems
+from ionian.model_check.prove_liveness.model_checking import check_theorems
 from ionian.model_check.prove_liveness.parsing import theorems_of
 from ionian.shipped_proofs.liveness import find_progress
 from tests.model_check.prove_liveness import fair_locks

@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ionian.model_check.prove_liveness.runs import Instance, with_all_variables
+from ionian.model_check.prove_liveness.semantics import Instance, with_all_variables
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.scope_bounds import exceeding
 from ionian.spec.language import NotEnabled, State, Step, ir

@@ -5,8 +5,8 @@ First-order formulas over unbounded sorts know the order of numbers, but no sums
 
 from __future__ import annotations
 
-from ionian.model_check.prove.encoding.extremes import is_of_a_sort, ring_step
-from ionian.model_check.prove.encoding.opaque import is_opaque, translated
+from ionian.model_check.prove.encoding.min_max import is_of_a_sort, ring_step
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, translated
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.switches import is_switch
@@ -45,7 +45,7 @@ _KNOWN = {
     *(ir.EmptySeq, ir.Bound, ir.At, ir.Append, ir.Slice, ir.Splice, ir.Extend),
     *(ir.Neighbour, ir.Fits, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
 }
-"""The kinds of expressions that `encoding/formulas.py` and `proof_obligations/definedness.py` translate or refuse by name."""
+"""The kinds of expressions that `formulas.py` and `proof_obligations/definedness.py` translate or refuse by name."""
 
 
 def refuse_unknown(protocol: ir.ProtocolIR) -> None:

@@ -9,7 +9,7 @@ from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import yielded_by
 from ionian.model_check.symbolic.values.terms import all_of, any_of, number
-from ionian.proofs.code.raft.arbitrary import any_log, columns
+from ionian.proofs.code.raft.pre_state import any_log, columns
 from ionian.proofs.code.raft.scope import SCOPE, is_covered, is_excluded
 
 

@@ -18,11 +18,8 @@ from ionian.model_check.symbolic.values.rows import Rows as NodeRows
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
 from ionian.proofs.code.raft import fields
-from ionian.proofs.code.raft.arbitrary import PreState, proof_of_the_spec
 from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
-from ionian.proofs.code.raft.membership.encoding import is_marked, is_valid
-from ionian.proofs.code.raft.membership.invariant import OF_MEMBERS, ends_of, uses_the_latest
-from ionian.proofs.code.raft.membership.rows import (
+from ionian.proofs.code.raft.membership.configurations_summary import (
     Rows,
     checked_rows,
     describe,
@@ -30,8 +27,11 @@ from ionian.proofs.code.raft.membership.rows import (
     rows_in,
     table_of,
 )
+from ionian.proofs.code.raft.membership.encoding import is_marked, is_valid
+from ionian.proofs.code.raft.membership.invariant import OF_MEMBERS, ends_of, uses_the_latest
 from ionian.proofs.code.raft.membership.state import StateWithMembers, command_at, define_snapshot
 from ionian.proofs.code.raft.membership.summaries import any_encoding, decoded, summaries
+from ionian.proofs.code.raft.pre_state import PreState, proof_of_the_spec
 from ionian.proofs.code.raft.scope import OPTIONS
 from ionian.proofs.code.raft.world import Log, World, durable_raft
 

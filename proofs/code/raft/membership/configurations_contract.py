@@ -1,4 +1,4 @@
-"""The obligation that the real `Configurations`, with lists of any length, does as `rows.py`."""
+"""The obligation that the real `Configurations`, with lists of any length, does as `configurations_summary.py`."""
 
 from __future__ import annotations
 
@@ -20,11 +20,9 @@ from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
-from ionian.proofs.code.raft.arbitrary import any_log, columns
 from ionian.proofs.code.raft.fields import SNAPSHOT
 from ionian.proofs.code.raft.invariant import Facts
-from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
-from ionian.proofs.code.raft.membership.rows import (
+from ionian.proofs.code.raft.membership.configurations_summary import (
     Rows,
     commands_of,
     describe,
@@ -32,6 +30,7 @@ from ionian.proofs.code.raft.membership.rows import (
     plain_fields,
     rows_in,
 )
+from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
 from ionian.proofs.code.raft.membership.summaries import (
     AnyMembers,
     AnyVoters,
@@ -39,6 +38,7 @@ from ionian.proofs.code.raft.membership.summaries import (
     count_alike,
     decoded,
 )
+from ionian.proofs.code.raft.pre_state import any_log, columns
 
 _POSITIONS = "positions"
 _FIELDS: Table = {
@@ -230,7 +230,9 @@ def _do(method: Callable[..., object], *arguments: object) -> None:
         raise Undecided(f"the model of `{method.__name__}` returns nothing", _ADVICE)
 
 
-_ADVICE = "change its summary in proofs/code/raft/membership/rows.py, and its contract"
+_ADVICE = (
+    "change its summary in proofs/code/raft/membership/configurations_summary.py, and its contract"
+)
 CALLS = {
     each.__name__[1:]: each
     for each in (_at, _changed_by, _replaced_by, _add, _store, _truncate, _forget_compacted)

@@ -1,4 +1,4 @@
-"""What stands for `Configurations`: a log with gaps. `row_contracts.py` checks the real class.
+"""What stands for `Configurations`: a log with gaps. `configurations_contract.py` checks the real class.
 
 The real class has two sorted lists. Facts about them speak of each position together with each
 index, and would cost Z3 seconds for each claim. A log with gaps needs only the index.

@@ -17,7 +17,7 @@ import networkx as nx
 
 from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import selected
-from ionian.model_check.prove_liveness.runs import (
+from ionian.model_check.prove_liveness.semantics import (
     FairnessCondition,
     Instance,
     Lasso,

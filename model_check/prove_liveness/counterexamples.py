@@ -14,13 +14,13 @@ from ionian.model_check.bounded.circuit import Literal, Solver
 from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.steps import Executor
 from ionian.model_check.bounded.values import Value
-from ionian.model_check.prove.solving.finite_models import (
+from ionian.model_check.prove.counterexamples.finite_models import (
     SLOTS,
     SmallStep,
     sizes_of_clusters,
 )
 from ionian.model_check.prove_liveness.claims import Claim, call, variables_in
-from ionian.model_check.prove_liveness.runs import settings_of, with_all_variables
+from ionian.model_check.prove_liveness.semantics import settings_of, with_all_variables
 from ionian.model_check.prove_liveness.theorems import Steps, of_step
 from ionian.spec.language import Protocol, Scope, ir
 from ionian.spec.language.declarations.switches import at_switches
