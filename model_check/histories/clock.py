@@ -2,6 +2,15 @@
 
 Operations that overlap may take effect in any order. So a wrong or a coarse clock can make any
 history linearizable. A client waits for each response, which shows whether the clock is plausible.
+
+A history without a violation is UNDECIDED in these cases:
+
+- `returned` is at least 1,000 times `invoked`, as with seconds and milliseconds.
+- Each operation of a client overlaps another operation of that client.
+- Operations of one client with equal times fit only in reverse order (`client_order.py`).
+- All operations have the same instant, and two of them share a key.
+
+If equal times leave every order open in another way, the verdict has a caveat.
 """
 
 from __future__ import annotations

@@ -3,6 +3,12 @@
 Two objects that are taken as one give false verdicts, green as well as red. So if no operation has
 a key, and a skipped field varies as a key would, the reader asks which field is the key. If the
 field more likely says how an operation ran, the verdict only names it.
+
+A field also varies if only some operations have it. The value of an `:acquire` counts as a field,
+and so do the fields of Jepsen's completions. The words of a line's prefix are the fields
+`(word 1)`, `(word 2)` and so on. The reader does not ask about fields such as `node`, `line` and
+`status`, about fractions, or about a flag that only reads have. It never takes times, durations or
+serial numbers as keys, nor the levels, threads and source lines of a prefix.
 """
 
 from __future__ import annotations

@@ -6,6 +6,11 @@ a correct `restore` may bring a list back in place of a deque.
 
 Nodes of different releases compare these forms, so they must never change. Each entry says whether
 its results take these, or those of `named_outcomes.py`.
+
+These are compared by value: plain values and their subclasses, deques, enums, decimals, fractions,
+UUIDs, dates, times, paths, and the compared fields of dataclasses and msgspec structs. For any
+other object, only the class name is compared. The comparison goes 16 levels deep and covers at most
+65,536 items; for a larger container, it covers only the length.
 """
 
 from __future__ import annotations

@@ -3,6 +3,9 @@
 With the running code's defaults, a replay after an upgrade would build another state. So a batch
 carries those of its writer's defaults that differ from the recorded ones. All nodes apply it with
 these, and with the recorded ones for the other fields. `restore` gets only the recorded ones.
+
+A batch falls back to the recorded default while a member lacks the field or cannot read the new
+default, and beyond 1 MiB of changed defaults.
 """
 
 from __future__ import annotations

@@ -1,4 +1,9 @@
-"""Dataclasses as plain values. Fields go by name, so a class may gain some, or reorder them."""
+"""Dataclasses as plain values. Fields go by name, so a class may gain some, or reorder them.
+
+A new field needs a *fixed* default, which is the same on all nodes. That is a value, or a
+`default_factory` of one of these kinds: a plain type such as `list[str]`; a dataclass that has
+fixed defaults and no `__post_init__`; a function that uses only such classes, enums and literals.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,8 @@
 """One connection: `IONIAN`, the version (2 bytes), then frames. Numbers are little-endian.
 
 Before each frame stand its length (4 bytes) and its CRC-32 (4 bytes).
+
+A frame has at most 8 MiB, and the first one at most 256 KiB. At most 32 MiB wait for one peer.
 """
 
 from __future__ import annotations

@@ -2,6 +2,13 @@
 
 The caller chooses a random owner before it sends anything. So it can withdraw a claim whose answer
 it never got, and no cluster from a backup can mistake another claim for this one.
+
+A call that is cancelled or times out withdraws its claim, and an item that no block has seen
+returns to the front of its queue. The call waits up to a second for that, and the withdrawal then
+continues in the background. `close()` gives it another second, and also withdraws waiting calls.
+
+After a restore, a new holder waits until the cluster is `seconds` old, so that earlier holders have
+ended. A member that restarts or joins in that time derives the cluster's age from the time of day.
 """
 
 from __future__ import annotations

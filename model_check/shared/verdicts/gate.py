@@ -2,6 +2,17 @@
 
 An engine that has found nothing wrong states its `Grounds`. The verdict is green only if the gate
 has no objection to them. Results ask the gate themselves, so commands and Python functions agree.
+
+The conditions are:
+
+- The spec has an initial state, and at least one state, proof obligation, event or run was checked.
+- The spec can take a step, unless the user asked for a depth of 0. For `simulate`, that step must
+  change the state, because random walks take no other steps.
+- The class with the lemmas has not changed the spec that it extends, unless it is a variant.
+- At least one property was checked, and the report names each property that was left out.
+- No lemma of this proof was assumed without being proved. A verdict prints its other assumptions:
+  fairness, a proof's `rests_on`, those of `prove impl`, or a history's first values.
+- Every run has a verdict, and the scope is the one that the user asked for.
 """
 
 from __future__ import annotations

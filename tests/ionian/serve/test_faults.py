@@ -1,5 +1,8 @@
 """The servers under the faults of `ionian run raft --real`: kills, outages, pauses, partitions and
 replaced members.
+
+The history must be linearizable, watches must have no gaps, and the trace must be valid. No lease
+may expire early (`leased_locks.py`), though an error of a few tenths of a second could be missed.
 """
 
 import json

@@ -2,6 +2,10 @@
 
 The test runs this file as a program, in namespaces of its own. Their only network is loopback, and
 all their processes end with it.
+
+It needs conda-forge's `kubernetes-server` and `kubernetes-client`. It tries `kubectl apply`,
+paginated lists, consistent lists from the watch cache, streamed lists, watches, a custom resource,
+an object of 900 kB, compaction, a killed leader, and a restart of everything.
 """
 
 import json

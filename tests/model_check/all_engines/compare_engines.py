@@ -4,6 +4,11 @@
 
 The log has a line for each seed. A second run skips those seeds, and prints the totals of the
 range. The spec of each finding is kept beside the log. The exit status is 1 after a finding.
+
+The searches, `refine`, `simulate` and the engines that use Z3 each get a share of the specs. Only
+some specs are compiled to machine code. Seeds from 20000 add the constructs of `random_idioms.py`,
+many of which `prove` refuses. No spec has an `any` or `all` over a set whose condition is undefined
+for some members: both stop early, so the set's order would decide whether CPython meets the error.
 """
 
 from __future__ import annotations

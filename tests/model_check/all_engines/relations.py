@@ -1,6 +1,11 @@
 """Runs one command on a random spec and on a rewriting of it. Both must give the same answer.
 
 python tests/model_check/all_engines/relations.py 0 3000 [additions]
+
+The rewritings use mixins, other names, or a switch that is off. The additions are a history
+variable, a witness, a local name or an unused bound, with a sum beyond the scope. Verdict, states
+and caveats must stay the same, except that `prove` may refuse a reserved name. These specs have no
+fixed tables, literal or initial maps, or `enabled`.
 """
 
 from __future__ import annotations

@@ -2,6 +2,10 @@
 
 Reports leave at the pace of heartbeats, so a stream of commands pays little for them. A read, a
 snapshot or a backup needs its index confirmed; the peers are then asked to report at once.
+
+The first result after a start also waits for confirmation, and so does every result after `apply`
+has raised an exception. That costs a round trip, plus the time that a majority needs to apply the
+commands. Other results do not wait, and neither do lease reads.
 """
 
 from __future__ import annotations

@@ -1,4 +1,11 @@
-"""Writes each entry so that all members can read it, and refuses a command that one cannot."""
+"""Writes each entry so that all members can read it, and refuses a command that one cannot.
+
+Members announce their classes, and remember those of a member that is down. New classes count only
+after their node has read the whole log with them, so a release that cannot start blocks nothing.
+While a member starts, a command that only its old or only its new classes can read waits for the
+outcome: for at most an election timeout, or up to 5 s if it would otherwise be refused. While an
+upgraded member is down, the others also accept what its previous classes could read.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""A real replica loses power before each write, sync and rename, or that call fails."""
+"""A real replica loses power before each write, sync and rename, or that call fails.
+
+Killing a process loses no unsynced data, so `ionian run raft --real` cannot find these bugs.
+"""
 
 import asyncio
 from contextlib import ExitStack, suppress

@@ -1,4 +1,11 @@
-"""One episode on a cluster of objects, while workers use them. The seed chooses it."""
+"""One episode on a cluster of objects, while workers use them. The seed chooses it.
+
+Consecutive seeds cover cancellations, a partitioned holder, late commands, a lagging member, a
+restore, changing classes and many waiters. The oracle requires one holder at a time, no lost item,
+no claim without a holder, no command after a later one, no stop of a healthy node, and at most four
+commands per item. In the episodes of `upgrades.py`, no stored value may change, and healthy nodes
+must accept commands.
+"""
 
 from __future__ import annotations
 
