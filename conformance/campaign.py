@@ -183,7 +183,7 @@ class Campaign(Judged):
         if subject.make_node:
             yield from not_covered("skipped", "reads", "crashes within a write")
         if subject.make_node and not subject.strained_runs:
-            yield from not_covered("skipped", "links that stay cut (add --progress)")
+            yield from not_covered("skipped", "links that stay cut (add --liveness)")
         if not subject.proof:
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")

@@ -67,7 +67,7 @@ if TYPE_CHECKING:
     from ionian.model_check.simulation.simulate import simulate as simulate
     from ionian.report.assertions.own_raft import assert_conforms as assert_conforms
     from ionian.report.assertions.proofs import ProofResult as ProofResult
-    from ionian.report.assertions.proofs import assert_progress as assert_progress
+    from ionian.report.assertions.proofs import assert_liveness as assert_liveness
     from ionian.report.assertions.proofs import assert_proved as assert_proved
     from ionian.report.assertions.proofs import prove as prove
     from ionian.report.assertions.proofs import prove_impl as prove_impl
@@ -79,7 +79,8 @@ _finder.install()  # `ionian.pth` looks for this name
 _PLACES = {
     "assert_holds": "ionian.report.assertions.specs",
     "ProofResult": "ionian.report.assertions.proofs",
-    "assert_progress": "ionian.report.assertions.proofs",
+    "assert_liveness": "ionian.report.assertions.proofs",
+    "assert_progress": "ionian.report.assertions.proofs",  # a former name
     "assert_proved": "ionian.report.assertions.proofs",
     "prove": "ionian.report.assertions.proofs",
     "prove_impl": "ionian.report.assertions.proofs",

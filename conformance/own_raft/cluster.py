@@ -46,13 +46,13 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         seed: of Python's own `random`, which the nodes may use.
         settings: `make_node` names the function that makes a node: `module:function` or
             `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
-            restarts does not hide all others. With `progress=True`, the judge of
+            restarts does not hide all others. With `liveness=True`, the judge of
             `impl/liveness_oracle` takes the place of the milder one here.
     """
 
     protocol = "your-raft"
     checker_class = Checker
-    needed = ("make_node", "progress")
+    needed = ("make_node", "liveness", "progress")
     weights: ClassVar[Mapping[str, float]] = {
         "message": 60,
         "tick": 20,
@@ -68,6 +68,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         self.transcript = Transcript()
         """What the nodes have printed and logged, in `lives.one_run_at_a_time`."""
         self._proposed: set[str] = set()
+        # `progress` is the former name of this setting.
+        self._checks_liveness = bool(settings.get("liveness") or settings.get("progress"))
         self.hosts = {}
         begin_run(self.close)
         super().__init__(nodes, seed, **settings)
@@ -159,7 +161,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def _draw_world(self, random: Random) -> World:
         """A minority may stay down."""
-        if self._settings.get("progress"):
+        if self._checks_liveness:
             return draw_world(random, self)
         return World(
             down=tuple(
@@ -176,7 +178,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             raise
 
     def _serves_clients(self, world: World) -> bool:
-        if self._settings.get("progress"):
+        if self._checks_liveness:
             try:
                 return super()._serves(world) and self._applies()
             except Flooded:

@@ -20,7 +20,7 @@ from ionian.model_check.traces.ionian.lines import Header, ShownEntry
 from ionian.spec.language.errors import IonianError
 
 _DEFENCES = ("pre_vote", "check_quorum")
-"""A node may set these attributes to False. `--progress` then cuts fewer links."""
+"""A node may set these attributes to False. `--liveness` then cuts fewer links."""
 
 
 @dataclass(slots=True)

@@ -1,4 +1,4 @@
-"""Shows a user's Raft to the judge of progress, for `refine impl --progress`."""
+"""Shows a user's Raft to the judge of progress, for `refine impl --liveness`."""
 
 from __future__ import annotations
 

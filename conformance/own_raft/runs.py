@@ -59,7 +59,7 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
 
     def draw_settings(random: Random) -> dict[str, Any]:
         if progress:
-            return {"make_node": make_node, "progress": True}
+            return {"make_node": make_node, "liveness": True}
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
     return _OwnRuns(

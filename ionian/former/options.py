@@ -21,6 +21,7 @@ class NewerOption(click.Option):
         """The line of help, without former names."""
         shown = copy(self)
         shown.opts = self.opts[:1]
+        shown.secondary_opts = self.secondary_opts[:1]
         return click.Option.get_help_record(shown, ctx)
 
     def get_error_hint(self, ctx: click.Context | None) -> str:

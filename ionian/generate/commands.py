@@ -46,7 +46,7 @@ def _rows(command: click.Command) -> Iterator[Row]:
         record = option.get_help_record(click.Context(command))
         if record and isinstance(option, click.Option):
             usage, meaning = (" ".join(text.split()) for text in record)
-            yield Row(max(option.opts, key=len), usage.removesuffix(" RANGE"), meaning)
+            yield Row(option.opts[0], usage.removesuffix(" RANGE"), meaning)
 
 
 def _list(rows: Iterable[Row]) -> str:

@@ -15,7 +15,7 @@ Modules:
 - `model_checking/bounded.py`, `proofs/proof.py`, `model_checking/cross_check.py`: `bmc` and `induct`, `prove`, and what CPython searched
   for them.
 - `implementations/code_proof.py`: `prove impl`.
-- `proofs/liveness_proof.py`, `proofs/theorems.py`: `--progress`.
+- `proofs/liveness_proof.py`, `proofs/theorems.py`: `--liveness`.
 - `implementations/simulated_runs.py`: `run`.
 - `counterexamples/broken_lemmas.py`: the order in which lemmas turn false.
 - `explanations/property.py`, `explanations/rule.py`, `explanations/definition.py`: `ionian why` for these.

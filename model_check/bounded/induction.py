@@ -89,7 +89,7 @@ class InductionResult(EngineResult):
     def _obstacles(self, limits: list[str]) -> Iterator[Caveat]:
         if self.cross_check is not None:
             yield from self.cross_check.obstacles()
-        fix = "raise --slots, add an invariant that limits the set, or use `ionian prove`"
+        fix = "raise --max-set-size, add an invariant that limits the set, or use `ionian prove`"
         if self.untested:
             fix = "inductive only if all properties are: leave out --property"
         if self.goals:

@@ -118,7 +118,7 @@ def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) 
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
     if doubtful and (creator := doubtful[0].creator) is not None:
         what = f"{doubtful[0]}, but {creator} (line {creator.line}) explains that value, too"
-        fix = "if there was data, add --first-values unknown; if not, --first-values empty"
+        fix = "if there was data, add --initial-values unknown; if not, --initial-values empty"
         yield Caveat("assumed", what, fix=fix, effect="not_green")
     if plain := [value for value in found if are_declared or value.creator is None]:
         others = f", and {counted(len(plain) - 1, 'other key')} had a value, too"

@@ -155,7 +155,7 @@ def grounds_of(
         assumed=tuple(missing),
         caveats=(
             *_obstacles(protocol, searched),
-            *beyond_solvers(checked, temporal, "use `ionian check`, or add --progress"),
+            *beyond_solvers(checked, temporal, "use `ionian check`, or add --liveness"),
             *searched.obstacles(),
         ),
     )

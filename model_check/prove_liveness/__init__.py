@@ -1,4 +1,4 @@
-"""Proves progress for any size (`prove --progress`), and tests it in a scope (`check --progress`).
+"""Proves progress for any size (`prove --liveness`), and tests it in a scope (`check --liveness`).
 
 A *theorem* says: in every fair run, if the start is true at some time, then the goal is true at
 that time or later, unless a forbidden step comes first. Its proof is a list of *stages*.

@@ -9,7 +9,7 @@ the class has exactly the states and steps of `raft.py`. With it on, there are t
   it might never commit the entries of earlier terms (section 5.4.2 of the paper).
 
 Each step is also one of `deployed_raft.py`: a `timeout`, an `adopt_term` or a `client_request`.
-`ionian prove raft --progress` shows what they are for.
+`ionian prove raft --liveness` shows what they are for.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from ionian import assert_progress
+from ionian import assert_liveness
 from tests.docs.pages import DOCS, assert_shown
 from tests.docs.test_example_protocols import example
 
@@ -47,4 +47,4 @@ def test_an_excerpt_is_in_its_file(excerpt, file):
 
 
 def test_every_operation_of_the_register_ends():
-    assert_progress(example("register_proof.py"))
+    assert_liveness(example("register_proof.py"))

@@ -55,7 +55,7 @@ def python(folder, program, *arguments):
 
 
 def test_simulations_run(tmp_path):
-    commands = ["--help", "run raft --seconds 1", "run raft --virtual --faults crash"]
+    commands = ["--help", "run raft --duration 1", "run raft --virtual --faults crash"]
     done = python(tmp_path, COMMANDS, *commands)
     assert done.stdout.endswith("[0, 0, 0]\n"), done.stderr
 

@@ -70,20 +70,20 @@ def test_a_spec_without_a_ledger_gets_the_order(capsys, check_lock):
     assert order in text
     assert "It breaks one_owner: One node owns the lock, [bold]and it is not free." in text
     assert order in says(capsys, "replay run.json", 0)
-    assert "turn false" not in says(capsys, "replay run.json --no-dominoes", 0)
+    assert "turn false" not in says(capsys, "replay run.json --no-broken-lemmas", 0)
     assert "turn false" not in says(capsys, check_lock), "the lemma itself is the violation"
 
 
 def test_a_damaged_ledger_does_not_change_the_verdict(capsys, check_lock, tmp_path):
     (tmp_path / "lock.ledger.json").write_text("{")
-    assert "is not a ledger" in says(capsys, f"{check_lock} --dominoes")
+    assert "is not a ledger" in says(capsys, f"{check_lock} --broken-lemmas")
 
 
 def test_a_shipped_spec_shows_them_on_request(capsys):
     command = "check paxos --acceptors 1 --ballots 1 --engine interpreter --without one-value"
     assert "turn false" not in says(capsys, command)
-    assert "It breaks one_proposal_per_ballot" in says(capsys, f"{command} --dominoes")
-    command = "break consensus --rule choose-only-once --engine interpreter --dominoes"
+    assert "It breaks one_proposal_per_ballot" in says(capsys, f"{command} --broken-lemmas")
+    command = "break consensus --rule choose-only-once --engine interpreter --broken-lemmas"
     assert "no dominoes: Consensus has no lemmas" in says(capsys, command, 0)
 
 

@@ -104,7 +104,7 @@ def is_refused(name, fault):
     [pytest.param(n, marks=pytest.mark.long if n == "raft" else pytest.mark.slow) for n in SHIPPED],
 )
 def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
-    assert run(["prove", name, "--progress", "--jobs", "1"]) == 0
+    assert run(["prove", name, "--liveness", "--jobs", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())
     assert "nothing calls" not in printed
     for theorem in theorems_of(find_progress(name)).values():
@@ -117,7 +117,7 @@ def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
     "words", ["raft", "raft --pre-vote 0", "multi-paxos --leases 1 --acceptors 1"]
 )
 def test_the_same_theorems_hold_in_a_small_scope(words):
-    assert run(["check", *words.split(), "--progress"]) == 0
+    assert run(["check", *words.split(), "--liveness"]) == 0
 
 
 @pytest.mark.slow

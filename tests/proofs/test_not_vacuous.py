@@ -117,7 +117,7 @@ def test_raft_is_not_proved_without_a_rule(
     """Red, with the step in the report."""
     action, name = obligation
     status, found = proved(
-        "raft", "--without", rule, "--action", action, "--lemma", name, tmp_path=tmp_path
+        "raft", "--without", rule, "--action", action, "--property", name, tmp_path=tmp_path
     )
     assert (status, found["verdict"]) == (3, "not_proved")
     out = capsys.readouterr().out

@@ -245,7 +245,7 @@ def test_a_proof_without_a_lemma(load_spec):
         ("--why Agree-mnt", "safety property `Agree-mnt`; did you mean `agreement`?"),
         ("--without shows_safe", "not the definition `shows_safe`"),
         ("--without promises_bnd", "did you mean `promises_bind`?"),
-        ("--without votes_bind --lemma votes-bind", "cannot be both proved and removed"),
+        ("--without votes_bind --property votes-bind", "cannot be both proved and removed"),
     ],
 )
 def test_a_wrong_name(capsys, words, message):

@@ -107,7 +107,7 @@ def test_a_damaged_ledger_is_named(tmp_path, capsys) -> None:
 
 def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
     status, found = proved(
-        "paxos", "--lemma", "one_proposal_per_ballot", "--action", "phase_2a", tmp_path=tmp_path
+        "paxos", "--property", "one_proposal_per_ballot", "--action", "phase_2a", tmp_path=tmp_path
     )
     assert (status, found["verdict"]) == (3, "partly_proved")
     assert [(o["action"], o["lemma"]) for o in found["obligations"]] == [
@@ -155,7 +155,7 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
     without: tuple[str, ...], tmp_path, capsys
 ) -> None:
     """`validity` stands alone; `agreement` needs lemmas that need others in turn."""
-    status, found = proved("paxos", "--lemma", "validity", *without, tmp_path=tmp_path)
+    status, found = proved("paxos", "--property", "validity", *without, tmp_path=tmp_path)
     assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (
         0,
         "proved",
@@ -165,7 +165,7 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
     assert "\nproved: validity\n" in out
     assert ("PROVED  without this rule, for any" in " ".join(out.split(" "))) == bool(without)
     if not without:
-        status, found = proved("paxos", "--lemma", "agreement", tmp_path=tmp_path)
+        status, found = proved("paxos", "--property", "agreement", tmp_path=tmp_path)
         assert (status, found["verdict"]) == (0, "proved")
         assert closed(found)
         assert len({o["lemma"] for o in found["obligations"]} - {"defined"}) == 9
@@ -178,7 +178,7 @@ def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -
     preserved.
     """
     rule = "adopt the value of the highest vote"
-    status, found = proved("paxos", "--without", rule, "--lemma", "agreement", tmp_path=tmp_path)
+    status, found = proved("paxos", "--without", rule, "--property", "agreement", tmp_path=tmp_path)
     assert (status, found["verdict"]) == (3, "not_proved")
     results = {(o["action"], o["lemma"]): o["result"] for o in found["obligations"]}
     assert (results["implied", "agreement"], results["phase_2a", "proposals_are_safe"]) == (
@@ -239,7 +239,7 @@ def test_a_false_lemma_of_a_user_proves_nothing() -> None:
         ),
         (["no/such.py:Thing"], "there is no file no/such.py"),
         (
-            ["paxos", "--lemma", "agrement"],
+            ["paxos", "--property", "agrement"],
             "PaxosProof has no lemma `agrement` to prove; did you mean `agreement`?",
         ),
         (
@@ -247,19 +247,19 @@ def test_a_false_lemma_of_a_user_proves_nothing() -> None:
             "PaxosProof has no action `phase_3` to prove; did you mean `phase_",
         ),
         (
-            ["paxos", "--lemma", "agreement", "--action", "phase_1a"],
+            ["paxos", "--property", "agreement", "--action", "phase_1a"],
             "`agreement` follows from other lemmas, so it is not checked for phase_1a; "
             "leave out --action to check the lemmas that it needs",
         ),
         (
-            ["paxos", "--lemma", "stability", "--lemma", "validity", "--action", "init"],
+            ["paxos", "--property", "stability", "--property", "validity", "--action", "init"],
             "there is nothing to check about `stability` for init; "
             "write --action with one of phase_1a, phase_1b, phase_2a, phase_2b, or leave it out",
         ),
         (
-            ["paxos", "--suggest", "--without", "keep the promise", "--lemma", "agreement"],
+            ["paxos", "--suggest", "--without", "keep the promise", "--property", "agreement"],
             "--suggest looks at the whole proof, with all rules, and only prints its result; "
-            "leave out --lemma and --without",
+            "leave out --property and --without",
         ),
         (["paxos", "--without", "luck"], "PaxosProof has no rule `luck`"),
     ],

@@ -259,7 +259,7 @@ def test_the_command_shows_what_becomes_of_the_abstract_state(
             [
                 "prove",
                 "paxos",
-                "--lemma",
+                "--property",
                 "voting",
                 "--action",
                 "phase_2b",

@@ -27,7 +27,7 @@ STATUS = {
     "prove no_initial_state.py": 3,
     "bmc no_initial_state.py --depth 3": 2,
     "prove only_liveness.py": 3,
-    "prove below_zero.py --lemma never_negative": 3,
+    "prove below_zero.py --property never_negative": 3,
     "induct induct_slots.py": 1,
     "check eager_stale_cell.py --eager": 1,
     "check eager_large_sort.py --eager": 1,

@@ -93,7 +93,7 @@ FORWARD = "self.at = self.at + 1"
 @pytest.mark.parametrize("command", ["prove --jobs 1", "check"])
 @pytest.mark.parametrize("edits", [{}, READ_BY_A_STAGE])
 def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
-    status, text = ionian(f"{command} {changed('sum_line.py', edits)}:LineProof --progress")
+    status, text = ionian(f"{command} {changed('sum_line.py', edits)}:LineProof --liveness")
     assert (status, "VIOLATED arrives" in text) == (1, True), text
 
 
@@ -108,7 +108,7 @@ def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
 )
 def test_progress_with_values_beyond_the_last_element(edits, status, ionian, changed):
     path = changed("sum_line.py", NEVER_LOST | edits)
-    found, text = ionian(f"prove {path}:LineProof --progress --jobs 1")
+    found, text = ionian(f"prove {path}:LineProof --liveness --jobs 1")
     assert found == status, text
 
 
@@ -195,7 +195,7 @@ def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, change
     assert (found, said in text) == (status, True), text
 
 
-@pytest.mark.parametrize("command", [PLAIN, "check --progress"])
+@pytest.mark.parametrize("command", [PLAIN, "check --liveness"])
 def test_liveness_names_the_runs_that_leave_the_scope(command, ionian, changed):
     path = changed("sum_poll.py", {"min(self.delay + 1, Delay(2))": "self.delay + 1"})
     status, text = ionian(f"{command} {path}")

@@ -49,7 +49,10 @@ _LEAST_FOR_LOCATING = 2.0
     help="The files' format (default: the contents tell; docs/how-to/check-linearizability.md).",
 )
 @click.option(
+    "--initial-values",
     "--first-values",
+    "first_values",
+    cls=NewerOption,
     type=click.Choice(["unknown", "empty"]),
     help=(
         "What keys held before the history: any value, or no data. Default: "
@@ -117,7 +120,7 @@ def linearize(
         if result.violation is not None and began_empty and is_about_first_value(result.violation):
             put(
                 out,
-                "next: if the key had a value before the history began, add --first-values unknown",
+                "next: if the key had a value before the history began, add --initial-values unknown",
                 0,
             )
         results.append(result)

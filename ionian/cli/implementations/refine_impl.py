@@ -35,6 +35,7 @@ from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import BrokenDuty, RefinementViolation
 from ionian.conformance.own_raft.harness.skeleton import write_skeleton
 from ionian.conformance.scenarios.runs import ROUTED, SCRIPTED, STRAINED
+from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
@@ -108,7 +109,9 @@ class _Command(GroupedCommand):
     help="Run N seeds at once.  [default: one for each core; 1 for your own Raft]",
 )
 @click.option(
+    "--liveness",
     "--progress",
+    cls=NewerOption,
     is_flag=True,
     help="For your own Raft: demand service and a lasting leader while links stay cut.",
 )
@@ -134,7 +137,7 @@ def refine_impl(
     seed: int | None,
     nodes: int | None,
     workers: int | None,
-    progress: bool,
+    liveness: bool,
     skeleton: bool,
     full: bool,
     stats: bool,
@@ -173,7 +176,7 @@ def refine_impl(
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = os.cpu_count() or 1
-    campaign = Campaign(find_implementation(name, progress), nodes, workers=workers)
+    campaign = Campaign(find_implementation(name, liveness), nodes, workers=workers)
     chosen = range(seeds) if seed is None else [seed]
     refactor = None
     if against is not None:
@@ -346,8 +349,8 @@ def _command(campaign: Campaign) -> str:
     name = campaign.subject.name
     if ":" not in name:
         return f"ionian refine impl {name.replace('_', '-')}{nodes}"
-    progress = " --progress" if campaign.subject.strained_runs else ""
-    return f"ionian refine impl {name}{nodes}{progress}"
+    liveness = " --liveness" if campaign.subject.strained_runs else ""
+    return f"ionian refine impl {name}{nodes}{liveness}"
 
 
 def _print_divergence(out: Console, campaign: Campaign, full: bool) -> None:

@@ -18,6 +18,7 @@ from ionian.cli.implementations.run_real import run_real
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.conformance.oracles.describe import describe_fault
+from ionian.former.options import NewerOption
 from ionian.impl.raft import TraceLines
 from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.impl.runtime.testing import real_run
@@ -100,7 +101,10 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     help="Number of runs, each with the next seed.",
 )
 @click.option(
+    "--duration",
     "--seconds",
+    "seconds",
+    cls=NewerOption,
     type=click.IntRange(min=1),
     default=10,
     show_default=True,
@@ -253,6 +257,10 @@ def run_cluster(
     return done[-1].status
 
 
+def _flag(parameter: str) -> str:
+    return next(option.opts[0] for option in run_cluster.params if option.name == parameter)
+
+
 def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
     context = click.get_current_context()
     asked = context.params
@@ -260,7 +268,9 @@ def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
         raise click.UsageError(f"--virtual: {protocol} has no runtime; only raft does", context)
     for name in ("real", "kills", "seconds", "leases", "drift", "full"):
         if context.get_parameter_source(name) is not ParameterSource.DEFAULT:
-            raise click.UsageError(f"--{name} does not go with --virtual; leave one out", context)
+            raise click.UsageError(
+                f"{_flag(name)} does not go with --virtual; leave one out", context
+            )
     if asked["nodes"] > virtual_run.MOST_NODES:
         raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MOST_NODES}", context)
     return virtual_run.Plan(seed, asked["nodes"], asked["faults"], model, asked["clients"])
@@ -453,7 +463,7 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
         if context.get_parameter_source(option) is ParameterSource.COMMANDLINE:
             value = context.params[option]
             again += [
-                f"--{option.replace('_', '-')}",
+                _flag(option),
                 (",".join(value) or "none") if option == "faults" else str(value),
             ]
     if context.params["leases"] is not None:

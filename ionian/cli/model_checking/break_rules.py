@@ -82,7 +82,9 @@ def break_rules(
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
     if dominoes and not rules:
-        raise click.UsageError("--dominoes follows the run of a rule; choose one with --rule RULE")
+        raise click.UsageError(
+            "--broken-lemmas follows the run of a rule; choose one with --rule RULE"
+        )
     protocol = find_protocol(spec)
     chosen = _chosen(protocol, rules)
     cover = cover_of(cover, boxes)

@@ -1,7 +1,8 @@
-"""`ionian check SPEC --progress`: test the theorems of progress in a small scope."""
+"""`ionian check SPEC --liveness`: test the theorems of progress in a small scope."""
 
 from __future__ import annotations
 
+from itertools import pairwise
 from pathlib import Path
 from typing import Any
 
@@ -11,6 +12,7 @@ from ionian.cli.shared.files import json_option, write_json
 from ionian.cli.shared.output import full_option
 from ionian.cli.shared.search_options import property_option
 from ionian.cli.shared.watch import WatchableCommand
+from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.running.trace import spec_reference
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
@@ -19,15 +21,17 @@ from ionian.shipped_proofs.liveness import SHIPPED, find_progress
 from ionian.spec.language import Protocol
 
 progress_option = click.option(
+    "--liveness",
     "--progress",
+    cls=NewerOption,
     is_flag=True,
     expose_value=False,
-    help="Test the theorems of `prove --progress` instead. This has options of its own.",
+    help="Test the theorems of `prove --liveness` instead. This has options of its own.",
 )
 
 
 class CheckCommand(WatchableCommand):
-    """The command `check`. With `--progress`, another command runs in its place."""
+    """The command `check`. With `--liveness`, another command runs in its place."""
 
     def make_context(
         self,
@@ -38,8 +42,10 @@ class CheckCommand(WatchableCommand):
     ) -> click.Context:
         """The theorems of a shipped spec stand in the class of their proof."""
         # A spec's own sort or constant of this name comes with a number.
-        following = args[args.index("--progress") + 1 :] if "--progress" in args else None
-        if following is None or "".join(following[:1]).isdigit():
+        if not any(
+            word in ("--liveness", "--progress") and not following.isdigit()
+            for word, following in pairwise([*args, ""])
+        ):
             return super().make_context(info_name, args, parent, **extra)
         reference, args = self._reference(click.Context(self), args), list(args)
         if reference is not None and reference.replace("_", "-") in SHIPPED:

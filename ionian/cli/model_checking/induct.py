@@ -41,7 +41,10 @@ from ionian.spec.language import Protocol
     help="Test only this property (may be repeated). All invariants are still assumed.",
 )
 @click.option(
+    "--max-set-size",
     "--slots",
+    "slots",
+    cls=NewerOption,
     type=click.IntRange(1, 1000),
     default=4,
     show_default=True,

@@ -25,12 +25,18 @@ from ionian.spec.language import Protocol
     help="The same seed gives the same walks, on any number of cores.",
 )
 @click.option(
+    "--runs",
     "--walks",
+    "walks",
+    cls=NewerOption,
     type=click.IntRange(min=1),
     help="How many walks (default: 100, or as many as fit into --max-time).",
 )
 @click.option(
+    "--max-depth",
     "--steps",
+    "steps",
+    cls=NewerOption,
     type=click.IntRange(min=1),
     default=100,
     show_default=True,

@@ -12,6 +12,7 @@ import click
 from click.core import ParameterSource
 
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.former.options import NewerOption
 from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.model_check.shared.process.extras import install_command
 from ionian.spec.language import IonianError
@@ -105,7 +106,15 @@ def _overridden(context: click.Context) -> Iterator[str]:
     metavar="AMOUNT",
 )
 @click.option("--restore", type=_FILE, help="Found a cluster from `etcdctl snapshot save`.")
-@click.option("--record", type=_FOLDER, metavar="DIR", help="Write traces for `ionian trace`.")
+@click.option(
+    "--trace",
+    "--record",
+    "record",
+    cls=NewerOption,
+    type=_FOLDER,
+    metavar="DIR",
+    help="Write traces for `ionian trace`.",
+)
 def serve(*, local: int | None, **options: Any) -> int:
     """Serve etcd's API: locks, elections, configuration.
 

@@ -60,15 +60,19 @@ class ProveCommand(GroupedCommand):
 @click.command(cls=ProveCommand)
 @click.argument("spec")
 @click.option(
+    "--liveness",
     "--progress",
     "of_progress",
+    cls=NewerOption,
     is_flag=True,
     help="Prove what happens in the end, instead of safety: for paxos, multi-paxos, raft or a "
-    "file. --lemma then names a theorem, and --why a stage.",
+    "file. --property then names a theorem, and --why a stage.",
 )
 @click.option(
+    "--property",
     "--lemma",
     "lemmas",
+    cls=NewerOption,
     multiple=True,
     metavar="NAME",
     help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).",
@@ -79,7 +83,7 @@ class ProveCommand(GroupedCommand):
     is_flag=False,
     flag_value=_ALL_LEMMAS,
     help="Explain a name instead of proving, like `ionian why --full`. This also works with "
-    "--progress and --stats.",
+    "--liveness and --stats.",
 )
 @click.option(
     "--action",
@@ -192,11 +196,11 @@ def prove(
     if max_time is not None and not suggesting:
         raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
     files = {"--graph": graph_file, "--smt": smt_folder}
-    parts = {"--lemma": lemmas, "--action": actions, "--without": without}
+    parts = {"--property": lemmas, "--action": actions, "--without": without}
     alone = Limits(timeout, seed, max_memory)
     if of_progress:
         others = {"--action": actions, **files, "--suggest": suggesting}
-        _refuse(others, "--progress proves whole theorems")
+        _refuse(others, "--liveness proves whole theorems")
     if why is not None:
         others = {**parts, **files, "--suggest": suggesting}
         _refuse(others, "--why explains one lemma of the whole proof")

@@ -48,7 +48,10 @@ class _Name(click.Choice[str]):
     help="Prove only this number of fixed members (default: any number).",
 )
 @click.option(
+    "--membership-changes",
     "--members",
+    "members",
+    cls=NewerOption,
     is_flag=True,
     help="Prove raft with membership changes among only --nodes ids (default: 3).",
 )
@@ -61,7 +64,14 @@ class _Name(click.Choice[str]):
     metavar="N",
     help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",
 )
-@click.option("--fresh", is_flag=True, help="Ignore the cache, and prove everything again.")
+@click.option(
+    "--no-cache",
+    "--fresh",
+    "fresh",
+    cls=NewerOption,
+    is_flag=True,
+    help="Ignore the cache, and prove everything again.",
+)
 @click.option(
     "--timeout",
     type=click.FloatRange(0, 10**6, min_open=True),
@@ -97,7 +107,7 @@ def prove_impl(
     NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
     any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
     the invariant holds again. Code that no path reaches must belong to a named exclusion, except
-    with --nodes 1 or 2, and for raft with --nodes but without --members. A second run repeats only
+    with --nodes 1 or 2, and for raft with --nodes but without --membership-changes. A second run repeats only
     what a change can reach. proofs/code/README.md has the argument.
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.

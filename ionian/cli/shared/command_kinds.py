@@ -85,13 +85,15 @@ class SpecCommand(GroupedCommand):
                 p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden
             ]
             own = [
-                p.opts[:2][-1] if str(p.name).startswith("scope_") else max(p.opts, key=len)
+                p.opts[:2][-1]
+                if str(p.name).startswith("scope_")
+                else next(name for name in p.opts if name.startswith("--"))
                 for p in listed
             ]
             # Compare without the dashes: they make short names look alike.
             given = error.option_name.lstrip("-")
-            # `--nodes` and `--votes` are sizes of other specs, and no slips for these two.
-            unlike = [name for name in ("--boxes", "--dominoes") if name[2] != given[:1]]
+            # `--nodes` and `--votes` are sizes of other specs, and not typos for `--boxes`.
+            unlike = [] if given.startswith("b") else ["--boxes"]
             alike = [name.lstrip("-") for name in own if name not in unlike]
             nearest = did_you_mean(given, alike).replace("`", "`--", 1)
             instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"

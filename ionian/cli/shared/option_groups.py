@@ -12,8 +12,8 @@ MOST_WITHOUT_GROUPS = 6
 COMMON = {
     "check": "without property max-time watch",
     "break": "rule",
-    "simulate": "walks steps max-time seed",
-    "prove": "lemma without suggest",
+    "simulate": "runs max-depth max-time seed",
+    "prove": "property without suggest",
     "bmc": "max-depth without max-time",
     "induct": "property k",
     "refine": "without max-time",
@@ -26,13 +26,13 @@ COMMON = {
 """The options that most users of a command need. `impl` is `prove impl` and `refine impl`."""
 
 GROUPS = {
-    "Input": "format first-values key",
+    "Input": "format initial-values key",
     "What to check": """
-        without quorums property thorough progress constraint no-deadlock unfair from at
-        action members candidates slots
+        without quorums property thorough liveness constraint no-deadlock unfair from at
+        action membership-changes candidates max-set-size
         """,
     "Runs": """
-        seeds seconds model clients leases drift clock-error real virtual kills
+        seeds duration model clients leases drift clock-error real virtual kills
         fsync jitter operations crashes
         """,
     "Cluster": """
@@ -46,7 +46,7 @@ GROUPS = {
         cert-file key-file trusted-ca-file client-cert-auth insecure
         peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth
         """,
-    "Output": "why full stats dominoes json itf html graph plot history trace record skeleton",
+    "Output": "why full stats broken-lemmas json itf html graph plot history trace skeleton",
     "Limits": """
         max-time max-memory max-depth max-states timeout
         quota-backend-bytes max-request-bytes max-txn-ops
@@ -54,7 +54,7 @@ GROUPS = {
         """,
     "Long searches": "estimate save resume on",
     "Engine": """
-        workers seed fresh engine symmetry eager cover boxes diagrams certify
+        workers seed no-cache engine symmetry eager cover boxes diagrams certify
         no-walks uniform print-code
         """,
 }

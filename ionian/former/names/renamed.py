@@ -172,6 +172,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "proofs.paxos.multi_paxos.liveness": {"": "MultiPaxosProgress=MultiPaxosLiveness"},
     "proofs.raft": {"proofs.raft.proof": "*"},
     "proofs.raft.liveness.proof": {"": "RaftProgress=RaftLiveness"},
+    "report.assertions.proofs": {"": "assert_progress=assert_liveness"},
     "report.model_checking.check": {
         "report.counterexamples.counterexample": "*",
         "report.shared.printing": "*",

@@ -17,7 +17,8 @@ def assert_conforms(
     *,
     seeds: int = SEEDS,
     nodes: int | None = None,
-    progress: bool = False,
+    liveness: bool = False,
+    progress: bool = False,  # the former name of `liveness`
 ) -> Campaign:
     """Check a Raft as `ionian refine impl` does with these options, and return the result.
 
@@ -28,7 +29,7 @@ def assert_conforms(
     reference = reference_to(make_node) if callable(make_node) else make_node
     if not isinstance(reference, str) or ":" not in reference:
         raise IonianError(f'pass the class of your node, or "adapter.py:Node"; got {make_node!r}')
-    campaign = Campaign(runs_of(reference, progress), nodes)
+    campaign = Campaign(runs_of(reference, liveness or progress), nodes)
     with campaign.subject.surroundings():
         campaign.go(range(seeds))
         report = campaign.objection if campaign.failure is None else text(campaign.failure)

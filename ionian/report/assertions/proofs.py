@@ -137,7 +137,7 @@ def assert_proved(spec: type[Protocol], **options: Any) -> ProofResult:
     return result
 
 
-def assert_progress(
+def assert_liveness(
     spec: type[Protocol],
     *,
     theorems: Collection[str] = (),
@@ -145,7 +145,7 @@ def assert_progress(
     timeout: float = 20.0,
     seed: int = 0,
 ) -> None:
-    """Prove the named theorems of progress, or all, as `ionian prove --progress` does.
+    """Prove the named theorems of progress, or all, as `ionian prove --liveness` does.
 
     Raises AssertionError with the whole report unless the verdict is `proved`. The other arguments
     are those of `prove`.

@@ -106,7 +106,7 @@ def _command(proof: CodeProof) -> str:
     words = ["ionian prove impl", proof.subject.name]
     if proof.subject.nodes != DEFAULT_NODES:
         words.append(f"--nodes {proof.subject.nodes}")
-        words += ["--members"] if proof.subject.has_changes else []
+        words += ["--membership-changes"] if proof.subject.has_changes else []
     if proof.settings.seed != Settings.seed:
         words.append(f"--seed {proof.settings.seed}")
     if proof.settings.timeout != Settings.timeout:
@@ -136,7 +136,11 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
     paths = counted(sum(outcome.paths for outcome in outcomes), "path")
     put(out, f"{counted(len(outcomes), 'obligation')}, {paths}, {duration(proof.seconds)}", 2)
     if reused := sum(outcome.is_reused for outcome in outcomes):
-        put(out, f"{reused} from an earlier run: no change reaches them (--fresh repeats them)", 2)
+        put(
+            out,
+            f"{reused} from an earlier run: no change reaches them (--no-cache repeats them)",
+            2,
+        )
     replays = counted(sum(outcome.replays for outcome in outcomes), "path")
     compared = number(sum(outcome.compared for outcome in outcomes))
     put(out, f"CPython replayed {replays}, and compared the results of {compared}", 2)

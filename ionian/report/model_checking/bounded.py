@@ -213,7 +213,7 @@ def _induction_where(result: InductionResult) -> str:
     if result.cross_check is not None and result.cross_check.refutation is not None:
         beyond = (
             "CPython found this run; "
-            f"Z3 tried only sets of up to {counted(result.slots, 'member')} (--slots)"
+            f"Z3 tried only sets of up to {counted(result.slots, 'member')} (--max-set-size)"
         )
         return refuted(result.cross_check.refutation, beyond if result.bounded else MISSED)
     if result.violation is not None:

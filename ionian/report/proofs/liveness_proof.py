@@ -1,4 +1,4 @@
-"""The reports of `ionian prove --progress`, and of its `--why`."""
+"""The reports of `ionian prove --liveness`, and of its `--why`."""
 
 from __future__ import annotations
 

@@ -74,7 +74,7 @@ def print_lasso(out: Console, lasso: Lasso, full: bool = False) -> str:
 
 
 def print_checked(out: Console, result: Checked, full: bool = False) -> None:
-    """Print the report of `ionian check --progress`."""
+    """Print the report of `ionian check --liveness`."""
     print_origin(out, Origin.of(result.protocol))
     states = f"{'' if result.is_complete else 'at least '}{counted(result.states, 'state')}"
     put(out, f"{states}, searched by CPython in {duration(result.seconds)}", 0, style="dim")
@@ -93,5 +93,5 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
 
 def command_for(lasso: Lasso) -> str:
     """The command that searches the scope of a random lasso for a short one."""
-    arguments = [*lasso.trace.origin.arguments(), "--progress", "--property", lasso.trace.violates]
+    arguments = [*lasso.trace.origin.arguments(), "--liveness", "--property", lasso.trace.violates]
     return f"ionian check {shlex.join(arguments)}"

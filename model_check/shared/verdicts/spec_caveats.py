@@ -29,7 +29,7 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
         *quorum_caveats(protocol),
         *(() if changed is None else (changed.caveat(f"not {changed.spec.__name__} itself"),)),
         *class_caveats(spec, protocol.ir),
-        *naming("skipped", "theorems not checked", theorems, "run ionian check --progress"),
+        *naming("skipped", "theorems not checked", theorems, "run ionian check --liveness"),
         *switches_off(protocol),
         *left_out_properties(spec.ir, protocol.ir),
     )

@@ -193,4 +193,4 @@ FIXED_MEMBERS = replace(
     proved={kind: parts for kind, parts in SCOPE.proved.items() if kind not in _OF_CHANGES},
     exclusions=(CHANGES, *SCOPE.exclusions),
 )
-"""The scope of `--nodes` without `--members`."""
+"""The scope of `--nodes` without `--membership-changes`."""

@@ -319,7 +319,7 @@ def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp
     "command",
     [
         ["refine", "impl", "raft", "--seeds", "1"],
-        ["run", "raft", "--seconds", "1"],
+        ["run", "raft", "--duration", "1"],
         ["latency", "--operations", "5", "--crashes", "1"],
     ],
 )

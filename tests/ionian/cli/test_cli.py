@@ -31,7 +31,7 @@ BROKEN = [
     "interpreter",
     "--symmetry",
 ]
-WALKS = ["simulate", *BROKEN[:-1], "--seed", "1", "--walks", "300", "--steps", "60"]
+WALKS = ["simulate", *BROKEN[:-1], "--seed", "1", "--runs", "300", "--max-depth", "60"]
 SMALL = ["paxos", "--acceptors", "2", "--ballots", "1", "--values", "1", "--engine", "interpreter"]
 
 TOGGLE = '''
@@ -384,8 +384,8 @@ def test_limits_are_inconclusive(capsys):
     "command",
     [
         ["check", "paxos", "--engine", "interpreter", "--ballots", "3"],
-        ["simulate", "paxos", "--walks", "1000000000"],
-        ["simulate", "paxos", "--walks", "1000000000", "--engine", "interpreter"],
+        ["simulate", "paxos", "--runs", "1000000000"],
+        ["simulate", "paxos", "--runs", "1000000000", "--engine", "interpreter"],
     ],
     ids=["interpreter", "walks", "walks of the interpreter"],
 )
@@ -398,7 +398,7 @@ def test_an_interrupt_ends_with_the_figures_so_far(command):
 
 
 def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
-    command = ["simulate", *BROKEN[:-3], "--seed", "1", "--walks", "300", "--steps", "60"]
+    command = ["simulate", *BROKEN[:-3], "--seed", "1", "--runs", "300", "--max-depth", "60"]
     results = []
     for name in ("a.json", "b.json"):
         assert (
@@ -410,7 +410,9 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
     assert "; a shorter run may exist" in capsys.readouterr().out
     assert run(["replay", str(tmp_path / "t.json")]) == 0
     for engine in ("native", "interpreter"):
-        assert run(["simulate", "paxos", "--walks", "3", "--steps", "5", "--engine", engine]) == 0
+        assert (
+            run(["simulate", "paxos", "--runs", "3", "--max-depth", "5", "--engine", engine]) == 0
+        )
         out = capsys.readouterr().out
         assert re.search(r"\n3 walks, 15 steps, \d+ states, seed 0, ", out)
         assert "NO VIOLATION FOUND" in out

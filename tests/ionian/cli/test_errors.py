@@ -44,8 +44,8 @@ REFUSALS = [
         ["(once); a value follows its option, in quotes if it has spaces"],
     ),
     (
-        ["prove", "raft", "--lemma"],
-        ["'--lemma' requires an argument", "(see `ionian prove --help`)"],
+        ["prove", "raft", "--property"],
+        ["'--property' requires an argument", "(see `ionian prove --help`)"],
     ),
     (["trace", "validate", "x", "--html"], ["(see `ionian trace validate --help`)"]),
     (["export", "tla", "paxos", "-o"], ["(see `ionian export tla --help`)"]),
@@ -116,7 +116,7 @@ REFUSALS = [
     (["check", "paxos", "--itf", "/"], ["cannot be written: it is a folder"]),
     (["replay", "no-such-file"], ["no-such-file: cannot be read: No such file or directory"]),
     (["replay", __file__], ["not a trace: line 1, column 3"]),
-    (["simulate", "paxos", "--walks", "0"], ["0 is not in the range x>=1"]),
+    (["simulate", "paxos", "--runs", "0"], ["0 is not in the range x>=1"]),
 ]
 
 

@@ -291,7 +291,7 @@ ionian.main()
     ("command", "verdict"),
     [
         ("check paxos --ballots 1 --engine interpreter", "holds"),
-        ("simulate paxos --walks 3 --engine interpreter", "no violation found"),
+        ("simulate paxos --runs 3 --engine interpreter", "no violation found"),
         ("refine paxos voting --ballots 1 --engine interpreter", "holds"),
         ("bmc paxos --depth 2", "holds"),
         ("induct voting --acceptors 2 --ballots 1", "holds"),
@@ -385,7 +385,7 @@ TRACE = str(ROOT / "tests" / "data" / "etcd" / "joint-1.ndjson.gz")
             "ionian.cli.implementations.trace.check_trace",
         ),
         (
-            ["run", "raft", "--runs", "3", "--seconds", "1"],
+            ["run", "raft", "--runs", "3", "--duration", "1"],
             "ionian.cli.implementations.run_cluster.Simulation.settle",
         ),
         (

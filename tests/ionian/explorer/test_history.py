@@ -28,7 +28,7 @@ def opened(text: str) -> Any:
 
 
 def test_pages_show_every_operation_and_bars_overlap_as_operations_do(tmp_path: Path) -> None:
-    assert run(["run", "raft", "--seconds", "1", "--history", str(tmp_path / "history")]) == 0
+    assert run(["run", "raft", "--duration", "1", "--history", str(tmp_path / "history")]) == 0
     result = opened((tmp_path / "history").read_text())
     assert result.history.faults
     operations, seen = {o.line: o for o in result.history.operations}, set()

@@ -116,7 +116,7 @@ def test_the_history_is_linearizable_the_trace_valid_and_no_watcher_has_a_gap(
         simulation.Simulation, "_fault_ends", compacting(simulation.Simulation._fault_ends)
     )
     trace = str(tmp_path / "run.ndjson")
-    assert run(["run", "raft", "--seed", str(seed), "--seconds", "3", "--trace", trace]) == 0
+    assert run(["run", "raft", "--seed", str(seed), "--duration", "3", "--trace", trace]) == 0
     assert run(["trace", "validate", trace]) == 0
     assert any(machine.restores for machine in machines)
     assert max(len(machine.revisions) for machine in machines) > 20

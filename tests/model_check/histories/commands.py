@@ -35,7 +35,7 @@ def linearize(folder: Path, lines, model="register", *, key=None, first_values=N
     path.write_text(text)
     options = [
         *(["--key", key] if key else []),
-        *(["--first-values", first_values] if first_values else []),
+        *(["--initial-values", first_values] if first_values else []),
     ]
     with redirect_stdout(io.StringIO()) as shown, redirect_stderr(shown):
         status = run(["linearize", str(path), "--model", model, "--json", str(written), *options])

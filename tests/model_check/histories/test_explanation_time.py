@@ -38,7 +38,7 @@ def test_a_lost_append_is_refuted_in_few_steps():
 def stale(tmp_path):
     lines = [op(1, "write", [1], 0), op(1, "write", [2], 2), op(1, "read", [], 4, result=1)]
     (path := tmp_path / "history").write_text(json.dumps(lines, indent=1))
-    return ["linearize", str(path), "--model", "register", "--first-values", "empty"]
+    return ["linearize", str(path), "--model", "register", "--initial-values", "empty"]
 
 
 def test_the_verdict_comes_before_a_slow_explanation(stale, monkeypatch, capsys):

@@ -151,10 +151,10 @@ def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
         'assumed: key "a" held "old" before the history began (client 1, line 1), '
         "and 1 other key had a value, too"
     )
-    assert linearize(str(path), options=("--first-values", "empty")) == 1
+    assert linearize(str(path), options=("--initial-values", "empty")) == 1
     shown = " ".join(capsys.readouterr().out.split())
     assert shown.endswith(
-        "next: if the key had a value before the history began, add --first-values unknown"
+        "next: if the key had a value before the history began, add --initial-values unknown"
     )
 
 
@@ -163,7 +163,7 @@ def test_the_formats_of_tests_begin_without_data(tmp_path, capsys) -> None:
     path.write_text("INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :ok :read 3\n")
     command = ["linearize", str(path), "--model", "register", "--format", "jepsen"]
     assert run(command) == 1
-    assert run([*command, "--first-values", "unknown"]) == 0
+    assert run([*command, "--initial-values", "unknown"]) == 0
 
 
 def test_an_unknown_first_value_is_explained(tmp_path, capsys) -> None:
@@ -198,7 +198,7 @@ def test_what_a_long_report_leaves_out(tmp_path, capsys) -> None:
     tests = "".join(line(50 + i, "cas", [f"\u001b[31m{i}", "x"], 2, False) for i in range(20))
     path = tmp_path / "long"
     path.write_text(unknown + tests + line(99, "read", [], 8, "never"))
-    assert linearize(str(path), options=("--timeout", "20", "--first-values", "empty")) == 1
+    assert linearize(str(path), options=("--timeout", "20", "--initial-values", "empty")) == 1
     shown = capsys.readouterr().out
     assert "\u001b" not in shown
     assert len(shown.splitlines()) < 24

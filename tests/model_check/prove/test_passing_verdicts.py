@@ -267,7 +267,7 @@ def test_the_verdict_names_temporal_properties(load, prove):
         print_induction: induct(protocol()),
     }
     for printer, found in results.items():
-        more = ", or add --progress" if printer is print_proof else ""
+        more = ", or add --liveness" if printer is print_proof else ""
         assert f"; not checked: never (use `ionian check`{more})" in shown(printer, found)
         assert found.to_json()["not_checked"] == ["never"]
 
@@ -340,7 +340,7 @@ def test_sets_that_outgrow_their_slots(load, monkeypatch, full, change):
     protocol = load(MESSAGES.format(full=full, change=change))()
     assert induct(protocol, slots=2).verdict == "violated"
     monkeypatch.setattr(induction, "cross_check", lambda *_: CrossCheck())
-    verdict = "INCONCLUSIVE assumed without proof: sent has at most 2 members; raise --slots"
+    verdict = "INCONCLUSIVE assumed without proof: sent has at most 2 members; raise --max-set-size"
     assert verdict in shown(print_induction, induct(protocol, slots=2))
 
 

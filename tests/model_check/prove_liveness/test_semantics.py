@@ -6,7 +6,7 @@ import textwrap
 
 import pytest
 
-from ionian import assert_progress, check
+from ionian import assert_liveness, check
 from ionian.cli.main import run
 from ionian.model_check.prove_liveness.model_checking import check_theorems
 from ionian.model_check.prove_liveness.parsing import theorems_of
@@ -24,12 +24,12 @@ def test_both_checkers_give_one_verdict(spec):
 @pytest.mark.slow
 @pytest.mark.parametrize("spec", [StrongLock, OldestFirst])
 def test_a_fair_lock_is_proved(spec):
-    assert_progress(spec)
+    assert_liveness(spec)
 
 
 def test_a_starving_waiter_is_shown_before_any_query():
     with pytest.raises(AssertionError, match="VIOLATED  served: this run meets all assumptions"):
-        assert_progress(Lock)
+        assert_liveness(Lock)
 
 
 def test_a_sample_refutes_but_never_confirms():
@@ -45,7 +45,7 @@ def test_plain_check_names_the_theorems_that_it_leaves_out():
 @pytest.mark.parametrize("command", ["check", "prove"])
 def test_the_run_is_written_as_json(command, tmp_path):
     file = tmp_path / "result.json"
-    assert run([command, f"{fair_locks.__file__}:Lock", "--progress", "--json", str(file)]) == 1
+    assert run([command, f"{fair_locks.__file__}:Lock", "--liveness", "--json", str(file)]) == 1
     found = json.loads(file.read_text())
     assert found["theorems"][0]["weakly_fair"] == ["grant(c)", "release(c)"]
     assert found["fair_runs"]["served"]["lasso"]["trace"][-1]["repeats"]
@@ -56,13 +56,13 @@ def test_the_run_is_written_as_json(command, tmp_path):
     [
         ("prove voting", "comes with no proof of progress"),
         ("prove paxos --suggest", "leave out --suggest"),
-        ("prove paxos --lemma choise", "did you mean `choice`"),
+        ("prove paxos --property choise", "did you mean `choice`"),
         ("prove paxos --why has_votd", "did you mean `has_voted`"),
         ("check voting", "has no theorem of progress"),
     ],
 )
 def test_bad_input_gets_one_message(words, message, capsys):
-    assert run([*words.split(), "--progress"]) == 2
+    assert run([*words.split(), "--liveness"]) == 2
     assert message in " ".join(capsys.readouterr().err.split())
 
 

@@ -76,7 +76,7 @@ def test_all_actions_and_witnesses_of_any_raft_are_reached():
 
 
 def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_path):
-    command = ["simulate", load_spec(CLIMB).__file__, "--walks", "1000"]
+    command = ["simulate", load_spec(CLIMB).__file__, "--runs", "1000"]
     assert run(command) == 0
     assert "never" not in capsys.readouterr().out
     assert run([*command, "--uniform", "--json", str(tmp_path / "out.json")]) == 0
@@ -158,7 +158,7 @@ def test_the_time_limit_is_green_only_without_a_number_of_walks(engine, load_spe
 
 @pytest.mark.parametrize("engine", ["native", "interpreter"])
 def test_the_time_limit_ends_a_single_long_walk(engine, load_spec, capsys):
-    options = f"--engine {engine} --walks 1 --steps {10**12} --max-time 0.1"
+    options = f"--engine {engine} --runs 1 --max-depth {10**12} --max-time 0.1"
     assert run(["simulate", load_spec(CLIMB).__file__, *options.split()]) == 3
     assert "time limit of 0.1 s" in capsys.readouterr().out
 

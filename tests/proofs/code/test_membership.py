@@ -26,7 +26,7 @@ def refuted(call):
 
 
 def test_paxos_has_no_such_proof(capsys):
-    assert run(["prove", "impl", "paxos", "--members"]) == 2
+    assert run(["prove", "impl", "paxos", "--membership-changes"]) == 2
     assert "the members of paxos never change" in capsys.readouterr().err
 
 

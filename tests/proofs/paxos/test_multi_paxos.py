@@ -98,7 +98,7 @@ def test_every_rule_is_removed_below():
 @pytest.mark.long
 @pytest.mark.parametrize(("rule", "obligation"), OPEN_WITHOUT.items())
 def test_without_a_rule_a_step_breaks_a_lemma(rule, obligation, tmp_path):
-    selection = ("--action", obligation.action, "--lemma", obligation.lemma)
+    selection = ("--action", obligation.action, "--property", obligation.lemma)
     status, found = proved(tmp_path, "--without", rule, *selection)
     assert (status, found["verdict"]) == (3, "not_proved")
     (entry,) = found["obligations"]

@@ -179,7 +179,7 @@ _WITHOUT_A_CALL: dict[str, Body] = {
     f.__name__: f for f in (*_CONTRACTS, configurations, latest_members, start)
 }
 DEFAULT_IDS = 3
-"""For `--members` without `--nodes`."""
+"""For `--membership-changes` without `--nodes`."""
 _ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
 """A Config may list fewer voters than a path watches. Only given ids show that a no is right."""
 _OF_CHANGES = [f"{SCOPE.package}.{name}" for name in ("membership", "members", "removal")]

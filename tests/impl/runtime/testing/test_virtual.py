@@ -173,7 +173,7 @@ def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
     [
         ("paxos --virtual", "paxos has no runtime"),
         ("raft --virtual --real", "--real does not go with --virtual"),
-        ("raft --virtual --seconds 3", "--seconds does not go with --virtual"),
+        ("raft --virtual --duration 3", "--duration does not go with --virtual"),
         ("raft --virtual --nodes 10", "at most 9"),
         ("raft --virtual --faults drift", "unknown kind of fault"),
         ("raft --faults cancel", "`cancel` needs --virtual"),

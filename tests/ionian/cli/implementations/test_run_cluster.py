@@ -23,7 +23,7 @@ def _wide(monkeypatch):
     "command", [["raft", "--nodes", "5"], ["multi-paxos", "--model", "kv"], ["paxos"]]
 )
 def test_a_correct_cluster(command, capsys):
-    assert run(["run", *command, "--seconds", "2", "--runs", "2"]) == 0
+    assert run(["run", *command, "--duration", "2", "--runs", "2"]) == 0
     verdict, covered, *more, operations, following = capsys.readouterr().out.splitlines()
     features = r"  [1-9]\d* completed changes? of members; 1 run with leases and drifting clocks"
     expected = {"raft": features, "multi-paxos": "  1 run with leases and clock errors"}
@@ -40,7 +40,7 @@ def test_a_correct_cluster(command, capsys):
     )
     assert total == sum(ended) > ended[0] // 2 > 0
     more = re.fullmatch(
-        r"not covered: other seeds; next: ionian (run .* --seconds 2 .*--seed 2 --runs 20)",
+        r"not covered: other seeds; next: ionian (run .* --duration 2 .*--seed 2 --runs 20)",
         following,
     )[1]
     assert run(more.replace("--runs 20", "--runs 1").split()) == 0
@@ -49,7 +49,7 @@ def test_a_correct_cluster(command, capsys):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", ["multi-paxos", "multi_paxos"])
 @pytest.mark.parametrize(
-    "command", [["refine", "impl", "--seeds", "1"], ["run", "--seconds", "1"]], ids=lambda c: c[0]
+    "command", [["refine", "impl", "--seeds", "1"], ["run", "--duration", "1"]], ids=lambda c: c[0]
 )
 def test_a_name_may_be_that_of_the_module(command, name):
     assert run([*command, name]) == 0
@@ -66,7 +66,7 @@ def test_the_files_are_the_same_each_time(tmp_path):
                     "raft",
                     "--seed",
                     "7",
-                    "--seconds",
+                    "--duration",
                     "2",
                     "--history",
                     str(history),
@@ -92,10 +92,10 @@ def test_an_interrupt_says_how_far_the_runs_got(monkeypatch, capsys):
         simulate(self, until)
 
     monkeypatch.setattr(Simulation, "run", interrupted_at_the_third)
-    assert run(["run", "raft", "--seconds", "1", "--runs", "5"]) == 3
+    assert run(["run", "raft", "--duration", "1", "--runs", "5"]) == 3
     assert capsys.readouterr().out.splitlines() == [
         "UNDECIDED  interrupted after 2 runs; no violation found in these",
-        "next: ionian run raft --seconds 1 --seed 2 --runs 3 (the rest)",
+        "next: ionian run raft --duration 1 --seed 2 --runs 3 (the rest)",
     ]
 
 
@@ -148,7 +148,7 @@ def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
 
 @pytest.mark.parametrize(
     ("options", "first"),
-    [("--seconds=1", "other seeds"), pytest.param("--virtual", "TLS", marks=pytest.mark.slow)],
+    [("--duration=1", "other seeds"), pytest.param("--virtual", "TLS", marks=pytest.mark.slow)],
 )
 def test_json_lists_what_is_not_covered(options, first, capsys, tmp_path):
     assert run(["run", "raft", options, "--json", str(tmp_path / "verdicts.json")]) == 0
@@ -183,7 +183,7 @@ def test_a_node_that_fails(monkeypatch, capsys, tmp_path):
 def test_a_cluster_that_serves_nobody(monkeypatch, capsys, tmp_path):
     """Its history is linearizable: nothing is ever answered."""
     monkeypatch.setattr(Raft, "step", lambda node, message: None)
-    assert run(["run", "raft", "--seconds", "1", "--json", str(tmp_path / "verdicts.json")]) == 1
+    assert run(["run", "raft", "--duration", "1", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
     assert re.search(
         r"^The nodes at the end:\n"
@@ -227,7 +227,7 @@ def test_a_mistake_is_one_message(arguments, message, capsys):
 
 
 def test_leases_are_safe_within_their_bound_on_drift_only(capsys):
-    command = ["run", "raft", "--seconds", "2", "--seed", "7"]
+    command = ["run", "raft", "--duration", "2", "--seed", "7"]
     assert run([*command, "--leases"]) == 0
     assert run([*command, "--drift", "90"]) == 1
     out = capsys.readouterr().out
@@ -253,18 +253,18 @@ def test_a_change_that_waits_for_idle_clients_without_need(monkeypatch, capsys):
     clients_have_stopped, caught_up = [], membership.have_caught_up
     monkeypatch.setattr(membership, "have_caught_up", have_caught_up)
     monkeypatch.setattr(Clients, "stop", stop)
-    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--faults", "members"]) == 1
+    assert run(["run", "raft", "--duration", "1", "--clients", "1", "--faults", "members"]) == 1
     assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
 
 
 def test_a_change_of_members_that_never_ends(monkeypatch, capsys):
     monkeypatch.setattr(membership, "proceed", lambda node: None)
-    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--faults", "members"]) == 1
+    assert run(["run", "raft", "--duration", "1", "--clients", "1", "--faults", "members"]) == 1
     assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
 
 
 def test_the_trace_of_joint_changes_is_valid(tmp_path):
     trace = tmp_path / "run.ndjson"
-    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--trace", str(trace)]) == 0
+    assert run(["run", "raft", "--duration", "1", "--clients", "1", "--trace", str(trace)]) == 0
     assert '"old_voters"' in trace.read_text()
     assert run(["trace", "validate", str(trace)]) == 0

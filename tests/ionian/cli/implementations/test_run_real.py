@@ -21,7 +21,7 @@ def real(tmp_path, monkeypatch):
             [
                 "run",
                 "raft",
-                "--seconds",
+                "--duration",
                 "1",
                 *options,
                 "--real",

@@ -102,7 +102,7 @@ def test_the_page_of_a_valid_trace(before, tmp_path):
 
 def test_a_trace_that_is_checked_to_its_end(before, tmp_path):
     path = tmp_path / "trace"
-    assert run(["run", "raft", "--seconds", "1", "--faults", "none", "--trace", str(path)]) == 0
+    assert run(["run", "raft", "--duration", "1", "--faults", "none", "--trace", str(path)]) == 0
     lines = [json.loads(line) for line in path.read_text().splitlines()[:60]]
     wrong = next(line for line in lines[30:] if line.get("event") == "receive")
     wrong["commit_index"] = wrong["last_log_index"] + 1

@@ -23,7 +23,7 @@ def lines(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> list[str]:
                 "raft",
                 "--nodes",
                 "3",
-                "--seconds",
+                "--duration",
                 "1",
                 "--trace",
                 str(tmp_path / "run.ndjson"),

@@ -263,7 +263,9 @@ def test_the_command_names_what_has_no_value(tmp_path, capsys, monkeypatch) -> N
     path, (old, new, _) = tmp_path / "logs.py", MUTANTS["one less than none"]
     path.write_text(SPEC.replace(old, new))
     assert (
-        run(["prove", f"{path}:Logs", "--lemma", DEFINED, "--action", "step_back", "--jobs", "1"])
+        run(
+            ["prove", f"{path}:Logs", "--property", DEFINED, "--action", "step_back", "--jobs", "1"]
+        )
         == 3
     )
     out = " ".join(capsys.readouterr().out.split())

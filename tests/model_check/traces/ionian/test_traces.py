@@ -243,7 +243,7 @@ def test_a_simulated_run_can_be_written_and_validated(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     path = tmp_path / "run.ndjson"
-    assert run(["run", "raft", "--seconds", "1", "--clients", "1", "--trace", str(path)]) == 0
+    assert run(["run", "raft", "--duration", "1", "--clients", "1", "--trace", str(path)]) == 0
     assert run(["trace", "validate", str(path), "--format", "ionian"]) == 0
     assert check_trace(path).events == len(path.read_text().splitlines()) - 1
     assert run(["run", "paxos", "--trace", str(path)]) == 2
