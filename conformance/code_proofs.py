@@ -9,7 +9,6 @@ from importlib import import_module
 from typing import Final, NoReturn
 
 from ionian.model_check.symbolic.paths.replay import Inputs
-from ionian.model_check.symbolic.proving.campaign import prove_all
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
@@ -21,6 +20,7 @@ from ionian.model_check.symbolic.proving.obligations import (
 from ionian.model_check.symbolic.proving.prover import unfit
 from ionian.model_check.symbolic.proving.replays import replay
 from ionian.model_check.symbolic.proving.results import CodeProof
+from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language import IonianError

@@ -57,7 +57,7 @@ if TYPE_CHECKING:
     from ionian.impl.runtime.replica.replica import Replica as Replica
     from ionian.impl.runtime.replica.status import Status as Status
     from ionian.impl.runtime.roster import Lease as Lease
-    from ionian.impl.runtime.testing.simulated import assert_replicates as assert_replicates
+    from ionian.impl.runtime.testing.determinism import assert_replicates as assert_replicates
     from ionian.model_check.checking.check import check as check
     from ionian.model_check.checking.refine import refine as refine
     from ionian.model_check.checking.state_graph import state_graph as state_graph
@@ -119,7 +119,7 @@ _RUNTIME = {
     "Replica": "ionian.impl.runtime.replica.replica",
     "salvage": "ionian.impl.runtime.replica.offline.salvaging",
     "Status": "ionian.impl.runtime.replica.status",
-    "assert_replicates": "ionian.impl.runtime.testing.simulated",
+    "assert_replicates": "ionian.impl.runtime.testing.determinism",
 }
 """The names for replicas. They need no package but `impl`,
 and a spec's `import *` leaves them out.

@@ -8,7 +8,7 @@ from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import ExitStack, asynccontextmanager, suppress
 from typing import TypeVar
 
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.threads import last_work
 
 T = TypeVar("T")

@@ -27,6 +27,6 @@ Also in this folder:
 
 - `cluster.py`, `workload.py`: what is simulated.
 - `network.py`, `latency.py`: links, and distributions of times.
-- `changes.py`: the operator who changes the members. `clocks.py`: the drifting clocks of leases.
+- `membership_changes.py`: the operator who changes the members. `clocks.py`: the drifting clocks of leases.
 - `history.py`: what clients saw.
 """

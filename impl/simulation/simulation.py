@@ -28,7 +28,6 @@ from ionian.impl.host.raft_host import RaftHost
 from ionian.impl.raft import Role, Tracer
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.impl.simulation import faults
-from ionian.impl.simulation.changes import Operator
 from ionian.impl.simulation.clients import Clients, Handler
 from ionian.impl.simulation.clocks import DriftingClock, SynchronizedClock
 from ionian.impl.simulation.cluster import SimulatedCluster
@@ -36,6 +35,7 @@ from ionian.impl.simulation.faults import Fault, LastingFault
 from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.latency import MILLISECOND
 from ionian.impl.simulation.machines import Sessions
+from ionian.impl.simulation.membership_changes import Operator
 from ionian.impl.simulation.network import full_mesh
 from ionian.impl.simulation.workload import OBJECTS, READS, Workload
 

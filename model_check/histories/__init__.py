@@ -8,7 +8,7 @@ and a key-value store. Keys are independent objects, and a history is linearizab
 its part for each key is (Herlihy and Wing, 1990, theorem 1). So each key is checked alone.
 
 The search (`search.py`) is Wing and Gong's, with memoization (Lowe, 2017), and with six reductions
-that never lose the last linearization. Its module and `needs.py` say why. A linearization that it
+that never lose the last linearization. Its module and `needed_updates.py` say why. A linearization that it
 finds is checked once more without the search. If there is none, `explain.py` finds the shortest
 prefix of the history that has none, and the response that does not fit. If the time limit ends the
 search, the verdict is UNDECIDED.
@@ -18,9 +18,9 @@ Also in this folder:
 - `history.py`: operations with their times.
 - `times.py`: reads times without rounding.
 - `values.py`, `keys.py`: reads values and keys; asks which field is the key.
-- `clock.py`, `client_order.py`: doubts about times that make operations overlap.
+- `clock_checks.py`, `client_order.py`: doubts about times that make operations overlap.
 - `checker.py`: checks key by key, within a time limit.
-- `timeouts.py`: refutes histories with many unknown outcomes.
+- `unknown_outcomes.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.
 - `edn.py`, `jepsen_files.py`, `jepsen.py`: Jepsen's notation, the events in its files, and the
   operations that they form.

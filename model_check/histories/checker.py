@@ -23,7 +23,7 @@ from ionian.model_check.histories.history import History, Operation, Value
 from ionian.model_check.histories.keys import doubts_about_missing_keys
 from ionian.model_check.histories.models import REFUSED, Model
 from ionian.model_check.histories.search import Stuck, Timeout
-from ionian.model_check.histories.timeouts import decide
+from ionian.model_check.histories.unknown_outcomes import decide
 from ionian.model_check.shared.inputs.file import caveats_of_reading
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection

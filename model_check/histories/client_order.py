@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 
-from ionian.model_check.histories.clock import FINER_CLOCK, by_client
+from ionian.model_check.histories.clock_checks import FINER_CLOCK, by_client
 from ionian.model_check.histories.history import Operation
 from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck

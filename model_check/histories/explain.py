@@ -13,7 +13,7 @@ from dataclasses import dataclass, replace
 from ionian.model_check.histories.history import Operation
 from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.search import OutOfSteps, Search, Stuck, Timeout
-from ionian.model_check.histories.timeouts import decide
+from ionian.model_check.histories.unknown_outcomes import decide
 
 _STEPS = 20_000
 """The number of search steps that may be spent on finding further orders."""

@@ -11,7 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, Final, Protocol
 
-from ionian.model_check.histories.clock import check_units, doubts_about_clock
+from ionian.model_check.histories.clock_checks import check_units, doubts_about_clock
 from ionian.model_check.histories.history import Fault, History, Operation, shown
 from ionian.model_check.histories.jepsen import paired
 from ionian.model_check.histories.jepsen_files import json_events, logged_events, stored_events

@@ -17,7 +17,7 @@ Six reductions go beyond these papers. Each keeps at least one linearization if 
   exists from the first. An unknown operation is not placed if it changes nothing, nor just before
   an operation that has the same effect without it.
 - *Among equal unknown operations, the one invoked first goes first.*
-- *An operation is not placed if it makes a needed value impossible* (`needs.py`).
+- *An operation is not placed if it makes a needed value impossible* (`needed_updates.py`).
 - *Idle operations come together, just before an operation that overwrites them.* They create no
   needed value, and nothing observes their value before it is overwritten. So an idle operation can
   be moved to just before any overwriting operation, or next to another idle one that is placed in
@@ -35,7 +35,7 @@ from typing import NamedTuple
 
 from ionian.model_check.histories.history import Operation, Value
 from ionian.model_check.histories.models import REFUSED, Model
-from ionian.model_check.histories.needs import Needs, update_of
+from ionian.model_check.histories.needed_updates import Needs, update_of
 
 _DEAD_ENDS = 8
 _STEPS_BETWEEN_LOOKS_AT_THE_CLOCK = 256

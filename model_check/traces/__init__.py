@@ -16,8 +16,8 @@ Also in this folder:
 
 - `monitor/`: the second witness of VALID. It checks Raft's safety on the lines alone.
 - `validate.py`: detects the format and runs its checker.
-- `file.py`: typed fields. In the folder of each format, `logged.py` removes what a logger has
+- `typed_fields.py`: typed fields. In the folder of each format, `logged.py` removes what a logger has
   added.
-- `short_logs.py`: makes the cost independent of the size of indexes.
+- `log_shortening.py`: makes the cost independent of the size of indexes.
 - `verdict.py`, `reasons.py`: the result, and shared sentences of reports.
 """

@@ -20,17 +20,17 @@ from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, objection
-from ionian.model_check.traces import short_logs
-from ionian.model_check.traces.etcd import logged as etcd_logged
+from ionian.model_check.traces import log_shortening as short_logs
+from ionian.model_check.traces.etcd import logger_output as etcd_logged
+from ionian.model_check.traces.etcd.fast_decoder import UsualLines
 from ionian.model_check.traces.etcd.lines import Event, decode, read_etcd_events
-from ionian.model_check.traces.etcd.usual_lines import UsualLines
 from ionian.model_check.traces.ionian.initial_disks import begins_empty, given_disks
 from ionian.model_check.traces.ionian.lines import NO_HEADER, Line
-from ionian.model_check.traces.ionian.logged import RECORDS, LoggedTrace
+from ionian.model_check.traces.ionian.logger_output import RECORDS, LoggedTrace
+from ionian.model_check.traces.log_shortening import STRETCH, Shortening
 from ionian.model_check.traces.monitor.etcd_lines import monitor_events
 from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
 from ionian.model_check.traces.monitor.rules import PROPERTIES, MonitorReport
-from ionian.model_check.traces.short_logs import STRETCH, Shortening
 from ionian.model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
 
 _NO_TRACE = (

@@ -2,5 +2,5 @@
 
 - `client.py`, `blocking.py`: what users call. `link.py`: the connection to any useful member.
 
-The members' part is in `replica/client_requests/client_port.py` and `machine/clients.py`.
+The members' part is in `replica/operations/client_port.py` and `machine/clients.py`.
 """

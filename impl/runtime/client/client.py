@@ -29,7 +29,7 @@ from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.network.certificates import TLS
 from ionian.impl.runtime.network.endpoints import Endpoints
 from ionian.impl.runtime.network.frames import Answer, Outcome, Query, Submit
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _PAUSE = 0.05
 """Seconds before a call is repeated that a member has turned away."""

@@ -16,7 +16,7 @@ from itertools import count, cycle
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.network.endpoints import Endpoints
 from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Query, Submit
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _PING = 0.25
 _SILENCE = 3.0

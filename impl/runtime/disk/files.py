@@ -12,7 +12,7 @@ from threading import get_ident
 from typing import ParamSpec, TypeVar
 
 from ionian.impl.runtime.errors import DamagedFile, DiskError, NoDescriptor, NoSpace
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 P = ParamSpec("P")
 T = TypeVar("T")

@@ -15,7 +15,7 @@ from ionian.impl.runtime.disk import records
 from ionian.impl.runtime.disk.files import File, Folder, OptionalFile, Source
 from ionian.impl.runtime.errors import DamagedFile, NoDescriptor
 from ionian.impl.runtime.formats import FIRST, SECOND, SECOND_SNAPSHOT
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 BACKUP = "backup"
 """The label of every backup, so that its file can be renamed."""

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Callable
 
 from ionian.impl.runtime.disk.log import Log
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.threads import last_work
 
 

@@ -15,11 +15,11 @@ from types import GeneratorType
 from typing import Any, TypeAlias
 
 from ionian.impl.runtime.machine.entries import WITH_DEFAULTS
+from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
 from ionian.impl.runtime.machine.lookahead import Lookahead
-from ionian.impl.runtime.machine.reading import READING
 from ionian.impl.runtime.machine.sessions import Sessions
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread
 
 _SLICE = 0.01

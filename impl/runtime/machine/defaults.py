@@ -21,7 +21,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from ionian.impl.runtime.errors import Outdated, Unreadable
 from ionian.impl.runtime.machine import values
-from ionian.impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.machine.declared_types import Bits, Declared
 from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
 from ionian.impl.runtime.machine.values import Codec
 

@@ -46,7 +46,7 @@ class Batch(Head):
     baseline: dict[str, bytes] | None = None
     """What its writer adds to the baseline of those forms."""
     defaults: dict[str, bytes] | None = None
-    """Its writer's defaults, where they differ from the recorded ones. See `overrides.py`."""
+    """Its writer's defaults, where they differ from the recorded ones. See `default_overrides.py`."""
 
 
 class _Unread(Head):

@@ -9,8 +9,8 @@ from enum import Flag
 from hashlib import blake2b
 from typing import Any
 
-from ionian.impl.runtime.machine.declared import bits_of
-from ionian.impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.machine.declared_types import bits_of
+from ionian.impl.runtime.machine.log_format import Reading
 
 
 def fingerprint(value: Any, reading: Reading) -> bytes:

@@ -15,7 +15,7 @@ from typing import Any, TypeAlias
 from msgspec import NODEFAULT, Struct
 
 from ionian.impl.runtime.machine import values
-from ionian.impl.runtime.machine.declared import Declared, bits_of
+from ionian.impl.runtime.machine.declared_types import Declared, bits_of
 from ionian.impl.runtime.machine.outcomes import (
     AS_THEY_ARE,
     Forms,

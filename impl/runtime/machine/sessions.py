@@ -21,14 +21,15 @@ from typing import Any, Protocol
 
 from ionian.impl.runtime.errors import CommandFailed, Outdated, ReplicaError, ResultLost, Unreadable
 from ionian.impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
-from ionian.impl.runtime.machine import clients, entries, outcomes, parts, values
+from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import clients, entries, outcomes, values
 from ionian.impl.runtime.machine.clients import Clients, Ticket
+from ionian.impl.runtime.machine.default_overrides import Overrides
 from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
+from ionian.impl.runtime.machine.log_format import Reading
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.named_outcomes import Baseline
-from ionian.impl.runtime.machine.overrides import Overrides
-from ionian.impl.runtime.machine.reading import Reading
 
 MAX_KEPT_RESULT = 4096
 """Bytes. A larger result does not travel in snapshots."""

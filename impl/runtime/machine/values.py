@@ -21,7 +21,7 @@ from typing import Any
 from msgspec import Raw, ValidationError, msgpack
 
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.machine.declared_types import Bits, Declared
 
 MAX_DEPTH = 64
 """For commands. Far below Python's limit, so that every node can decode what one has encoded."""

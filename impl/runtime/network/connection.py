@@ -18,7 +18,7 @@ from msgspec import DecodeError
 
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.frames import Frame, Ping, Pong
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 F = TypeVar("F", bound=Frame)
 

@@ -9,7 +9,7 @@ import ssl
 
 from ionian.impl.runtime.network.certificates import TLS, Certificates
 from ionian.impl.runtime.network.connection import BadPeer, Connection
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import logger
 

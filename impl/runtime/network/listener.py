@@ -7,7 +7,7 @@ from collections.abc import Callable, Coroutine
 from functools import partial
 
 from ionian.impl.runtime.errors import ReplicaError
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.sockets import Accepted, Server
 from ionian.impl.runtime.tasks import Tasks, logger
 

@@ -15,7 +15,7 @@ from ionian.impl.runtime.network.endpoints import Endpoints
 from ionian.impl.runtime.network.frames import Description, Frame, Greeting
 from ionian.impl.runtime.network.listener import Listener
 from ionian.impl.runtime.roster import DISPUTED, Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import Tasks, logger
 

@@ -11,7 +11,7 @@ from weakref import WeakKeyDictionary
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.machine import values
 from ionian.impl.runtime.objects.store import Objects
-from ionian.impl.runtime.replica.client_requests import admission as calls
+from ionian.impl.runtime.replica.operations import submit as calls
 from ionian.impl.runtime.replica.replica import Replica
 
 T = TypeVar("T")

@@ -22,10 +22,10 @@ from typing import Any
 from ionian.impl.runtime.checks import check_seconds
 from ionian.impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
 from ionian.impl.runtime.objects.access import Access
-from ionian.impl.runtime.objects.guard import OWN_SHARE, Guard
+from ionian.impl.runtime.objects.claim_guard import OWN_SHARE, Guard
 from ionian.impl.runtime.objects.store import LOCK, Chance, Ending
 from ionian.impl.runtime.objects.wait_queues import NOBODY, Turn
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _RENEWALS = 4
 """In each period."""

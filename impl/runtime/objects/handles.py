@@ -15,11 +15,11 @@ from typing import Any, Generic, TypeVar, cast
 from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine.values import codec_for
 from ionian.impl.runtime.objects.access import Access, Home, Owner
+from ionian.impl.runtime.objects.claim_guard import OWN_SHARE
 from ionian.impl.runtime.objects.claiming import Claim, check_period
 from ionian.impl.runtime.objects.decoding import decoder_for
-from ionian.impl.runtime.objects.guard import OWN_SHARE
 from ionian.impl.runtime.objects.store import LOCK, QUEUE
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 T = TypeVar("T")
 

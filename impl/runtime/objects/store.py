@@ -12,10 +12,10 @@ from collections.abc import Callable
 from dataclasses import astuple, dataclass
 from typing import Any, Literal, TypeAlias
 
+from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.long_work import Copy
-from ionian.impl.runtime.machine.reading import READING
 from ionian.impl.runtime.objects.wait_queues import Held, Line, Turn
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 Ending: TypeAlias = Literal["done", "failed", "unused"]
 

@@ -14,7 +14,7 @@ import math
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 NOBODY = b""
 """The owner of a claim that release 0.3.0 has taken."""

@@ -4,13 +4,13 @@
 
 - `replica.py`, `blocking.py`: what users call. `settings.py`, `status.py`: what goes in and out.
 - `node/startup.py`: the start from a folder, a backup or a running cluster.
-- `snapshots/backups.py`: a backup of a running node. `offline/salvaging.py`: one from the folder of a stopped node.
+- `operations/backups.py`: a backup of a running node. `offline/salvaging.py`: one from the folder of a stopped node.
   `offline/inspecting.py`: what a folder holds.
 - `node/driver.py`: the host's events, and the order of writing, sending and applying.
-- `client_requests/admission.py`: lets a command in. `client_requests/client_port.py`: the port for clients.
+- `operations/submit.py`: lets a command in. `operations/client_port.py`: the port for clients.
 - `client_requests/commands.py`, `client_requests/reads.py`: the calls that wait. `client_requests/lost_proposals.py`: which commands must be sent again.
-- `membership/changes.py`: members and leadership. `membership/leader_requests.py`: the leader's guard for them.
-- `node/peer_health.py`: which peers count as alive. `node/unavailability.py`: why calls get no answer.
+- `operations/membership.py`: members and leadership. `node/leader_requests.py`: the leader's guard for them.
+- `peer_health.py`: which peers count as alive. `node/unavailability.py`: why calls get no answer.
 - `snapshots/compaction.py`: `SnapshotMachine`, the host's state machine. It takes and restores snapshots,
   and ignores commands: the driver gives those to the applier, which has the user's object.
 - `snapshots/transfers.py`: sends and receives snapshots. `snapshots/staggering.py`: which node may take one.

@@ -22,22 +22,25 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.machine import claims, entries, parts, shapes, values
+from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import class_schemas as shapes
+from ionian.impl.runtime.machine import entries, values
+from ionian.impl.runtime.machine import single_use as claims
 from ionian.impl.runtime.machine.long_work import LongWork, state_of
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
 from ionian.impl.runtime.replica import settings
-from ionian.impl.runtime.replica.client_requests import admission as calls
-from ionian.impl.runtime.replica.client_requests.client_port import ClientPort
 from ionian.impl.runtime.replica.client_requests.reads import Kind
 from ionian.impl.runtime.replica.divergence.marker_file import standing_verdict
-from ionian.impl.runtime.replica.membership import changes
-from ionian.impl.runtime.replica.membership.changes import Wish
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.startup import open_log
+from ionian.impl.runtime.replica.operations import membership as changes
+from ionian.impl.runtime.replica.operations import submit as calls
+from ionian.impl.runtime.replica.operations.backups import back_up, backup_path
+from ionian.impl.runtime.replica.operations.client_port import ClientPort
+from ionian.impl.runtime.replica.operations.membership import Wish
 from ionian.impl.runtime.replica.settings import AnyPath, Options, Settings
-from ionian.impl.runtime.replica.snapshots.backups import back_up, backup_path
 from ionian.impl.runtime.replica.status import Status, status_of
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import in_thread
 
 M = TypeVar("M", bound=StateMachine)

@@ -12,7 +12,8 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from ionian.impl.runtime.system import forks, links
+from ionian.impl.runtime.system import deleted_files as links
+from ionian.impl.runtime.system import forks
 
 try:
     import fcntl

@@ -18,8 +18,8 @@ from msgspec import DecodeError, json, msgpack
 from ionian.folders import PACKAGE
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.tasks import Tasks
-from ionian.impl.runtime.testing import member
-from ionian.impl.runtime.testing.member import Answer, Call
+from ionian.impl.runtime.testing import node_process as member
+from ionian.impl.runtime.testing.node_process import Answer, Call
 from ionian.impl.runtime.testing.ports import LOOPBACK, reserve_address
 
 PROGRAM: Sequence[str] = (sys.executable, "-P", "-m", member.__name__)

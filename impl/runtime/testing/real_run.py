@@ -17,7 +17,7 @@ from time import monotonic
 from typing import Any
 
 from ionian.impl.runtime.tasks import Tasks
-from ionian.impl.runtime.testing.member import Call
+from ionian.impl.runtime.testing.node_process import Call
 from ionian.impl.runtime.testing.processes import ELECTION_TIMEOUT, PATIENCE, Processes, RunFailed
 from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.workload import READS, Requests, Workload

@@ -125,7 +125,7 @@ def serve(*, local: int | None, **options: Any) -> int:
         raise IonianError(f"ionian serve cannot start: {NO_FOLDERS}")
     try:
         from ionian.serve.ports.listening import StartError  # noqa: PLC0415  # an extra
-        from ionian.serve.start import flags, process, variables  # noqa: PLC0415  # an extra
+        from ionian.serve.start import environment, flags, process  # noqa: PLC0415  # an extra
         from ionian.serve.start import local as several  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
         if str(error.name).partition(".")[0] not in _EXTRA:
@@ -135,7 +135,7 @@ def serve(*, local: int | None, **options: Any) -> int:
     context = click.get_current_context()
     supported = [str(option.envvar) for option in context.command.params]
     try:
-        for warning in (*variables.check(os.environ, supported), *_overridden(context)):
+        for warning in (*environment.check(os.environ, supported), *_overridden(context)):
             click.echo(f"warning: {warning}", err=True)
         if local is not None:
             several.run(several.configure_all(given, local), click.echo)

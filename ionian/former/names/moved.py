@@ -96,21 +96,32 @@ MOVES: dict[str, dict[str, str]] = {
         )
     },
     "impl.runtime": {"impl.runtime": "farewells=close_hooks"},
-    "impl.runtime.objects": {"impl.runtime.objects": "lines=wait_queues"},
+    "impl.runtime.machine": {
+        "impl.runtime.machine": (
+            "parts=chunking shapes=class_schemas declared=declared_types reading=log_format "
+            "claims=single_use zones=time_zones"
+        )
+    },
+    "impl.runtime.objects": {
+        "impl.runtime.objects": "awaited=awaited_tasks guard=claim_guard lines=wait_queues"
+    },
     "impl.runtime.replica": {
-        "impl.runtime.replica.client_requests": (
-            "calls=admission serving=client_port commands losses=lost_proposals reads"
-        ),
+        "impl.runtime.replica.client_requests": "commands losses=lost_proposals reads",
         "impl.runtime.replica.divergence": "audit comparison verdicts=marker_file tally",
-        "impl.runtime.replica.membership": "changes requests=leader_requests",
         "impl.runtime.replica.node": (
-            "driver inbox outbox hearing=peer_health opening=startup recording=tracing "
+            "driver inbox requests=leader_requests outbox opening=startup recording=tracing "
             "obstacles=unavailability"
         ),
         "impl.runtime.replica.offline": "inspecting salvaging",
+        "impl.runtime.replica.operations": (
+            "backups serving=client_port changes=membership calls=submit"
+        ),
+        "impl.runtime.replica": "hearing=peer_health",
         "impl.runtime.replica.rolling_upgrades": "readers=compatibility versions",
-        "impl.runtime.replica.snapshots": "backups compaction turns=staggering transfers",
+        "impl.runtime.replica.snapshots": "compaction turns=staggering transfers",
     },
+    "impl.runtime.system": {"impl.runtime.system": "present=current links=deleted_files"},
+    "impl.runtime.testing": {"impl.runtime.testing": "simulated=determinism member=node_process"},
     "impl.runtime.testing.virtual": {
         "impl.runtime.testing.virtual": (
             "service=availability subject=liveness_adapter lasting=permanent_faults life=process"
@@ -119,7 +130,10 @@ MOVES: dict[str, dict[str, str]] = {
     "impl.runtime.testing.virtual.objects": {
         "impl.runtime.testing.virtual.objects": "judge=oracle shop=sample_application"
     },
-    "impl.simulation": {"impl.host": "events host multi_paxos_host paxos_host raft_host"},
+    "impl.simulation": {
+        "impl.host": "events host multi_paxos_host paxos_host raft_host",
+        "impl.simulation": "changes=membership_changes",
+    },
     "model_check": {
         "former": "native",
         "model_check.checking": "refine",
@@ -242,6 +256,11 @@ MOVES: dict[str, dict[str, str]] = {
         "model_check.explore.prepare.reduction": "watching=observed_messages"
     },
     "model_check.explore.spelling": {"model_check.explore.common": "copying=ir_copies"},
+    "model_check.histories": {
+        "model_check.histories": (
+            "clock=clock_checks needs=needed_updates timeouts=unknown_outcomes"
+        )
+    },
     "model_check.infer.candidates": {"model_check.infer_lemmas.candidates": "sifting=filtering"},
     "model_check.infer.language": {
         "model_check.infer_lemmas.language": (
@@ -255,7 +274,7 @@ MOVES: dict[str, dict[str, str]] = {
         )
     },
     "model_check.linearizability": {
-        "model_check.histories": "checker edn models needs search",
+        "model_check.histories": "checker edn models needs=needed_updates search",
         "report.implementations": "report=histories",
     },
     "model_check.native": {
@@ -325,17 +344,30 @@ MOVES: dict[str, dict[str, str]] = {
     },
     "model_check.symbolic.code": {
         "model_check.symbolic.code": (
-            "blending=joined_values live=loaded_code crowd_calls=per_node_calls texts=strings"
+            "admission=allowed_classes restarts=cut_points blending=joined_values "
+            "live=loaded_code crowd_calls=per_node_calls texts=strings"
         )
     },
-    "model_check.symbolic.paths": {"model_check.symbolic.paths": "lasts=last_index"},
+    "model_check.symbolic.paths": {
+        "model_check.symbolic.paths": "scripts=decisions lasts=last_index"
+    },
+    "model_check.symbolic.proving": {"model_check.symbolic.proving": "campaign=runner"},
     "model_check.symbolic.values": {
         "model_check.symbolic.values": (
-            "groups=per_node_containers crowds=per_node_containers shares=ratios"
+            "groups=per_node_containers crowds=per_node_containers shares=ratios direct=z3_c_api"
+        )
+    },
+    "model_check.traces": {"model_check.traces": "short_logs=log_shortening file=typed_fields"},
+    "model_check.traces.etcd": {
+        "model_check.traces.etcd": (
+            "usual_lines=fast_decoder logged=logger_output effort=search_budget"
         )
     },
     "model_check.traces.ionian": {
-        "model_check.traces.ionian": "commit_news=commit_propagation given_disks=initial_disks"
+        "model_check.traces.ionian": (
+            "commit_news=commit_propagation given_disks=initial_disks first_logs=initial_logs "
+            "logged=logger_output"
+        )
     },
     "model_check.validation": {
         "model_check.shared.given_steps": "run",
@@ -403,6 +435,9 @@ MOVES: dict[str, dict[str, str]] = {
         "report.shared": "caveats printing terminal",
     },
     "serve.ports": {"serve.ports": "room=quotas"},
+    "serve.services": {
+        "serve.services": "spans=range_index signature=response_header racing=task_helpers"
+    },
     "serve.store": {"serve.store": "piecemeal=incremental"},
     "shipped_proofs": {"shipped_proofs": "progress=liveness"},
     "spec": {

@@ -142,14 +142,14 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
     "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
     "model_check.symbolic.paths.path": {
-        "model_check.symbolic.paths.scripts": "Decision MOST_DECISIONS"
+        "model_check.symbolic.paths.decisions": "Decision MOST_DECISIONS"
     },
     "model_check.symbolic.shapes": {
         "model_check.symbolic.shapes.objects": "*",
         "model_check.symbolic.shapes.kinds": "*",
     },
     "model_check.tla.expressions": {"model_check.tla.layout": "comprehension=set_of set_of"},
-    "model_check.traces.file": {
+    "model_check.traces.typed_fields": {
         "model_check.shared.inputs.file": (
             "LONGEST_FILE STANDARD_INPUT readable TraceFile=InputFile"
         )

@@ -27,7 +27,7 @@ from ionian.serve.ports.quotas import Body, Room, client_left, until_client_leav
 from ionian.serve.services import methods
 from ionian.serve.services.member import Member
 from ionian.serve.services.methods import Method, Streaming, Unary
-from ionian.serve.services.racing import race
+from ionian.serve.services.task_helpers import race
 
 T = TypeVar("T")
 

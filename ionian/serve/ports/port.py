@@ -18,7 +18,7 @@ from ionian.serve.ports.http.http2 import Http2
 from ionian.serve.ports.http.site import Site
 from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services.member import Limits
-from ionian.serve.services.racing import Turn
+from ionian.serve.services.task_helpers import Turn
 from ionian.serve.services.urls import Url
 
 _OWN_DESCRIPTORS = 128

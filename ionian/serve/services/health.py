@@ -11,7 +11,7 @@ from collections.abc import AsyncIterator, Awaitable, Callable
 from ionian.serve.api.errors import CallError, Code, invalid
 from ionian.serve.api.health import HealthCheckRequest, HealthCheckResponse, ServingStatus
 from ionian.serve.services.member import Member
-from ionian.serve.services.racing import forever
+from ionian.serve.services.task_helpers import forever
 
 
 class Health:

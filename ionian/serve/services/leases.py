@@ -13,7 +13,7 @@ from ionian import LongWork
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import Error, EtcdError
 from ionian.serve.services.member import Member
-from ionian.serve.services.racing import forever, race
+from ionian.serve.services.task_helpers import forever, race
 from ionian.serve.store import commands
 from ionian.serve.store.incremental import sorted_in_runs
 from ionian.serve.store.store import Store, paced

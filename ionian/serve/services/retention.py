@@ -16,7 +16,7 @@ from typing import NamedTuple
 from ionian import ReplicaError
 from ionian.serve.api.errors import EtcdError
 from ionian.serve.services.member import Member, logger
-from ionian.serve.services.racing import forever
+from ionian.serve.services.task_helpers import forever
 from ionian.serve.store import commands
 
 _HOUR = 3600

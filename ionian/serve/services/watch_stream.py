@@ -21,8 +21,8 @@ from ionian.serve.api.checks import check_enum
 from ionian.serve.api.errors import invalid
 from ionian.serve.services.events import Events, News
 from ionian.serve.services.member import Member
-from ionian.serve.services.racing import Turn, forever, race
-from ionian.serve.services.spans import Span
+from ionian.serve.services.range_index import Span
+from ionian.serve.services.task_helpers import Turn, forever, race
 from ionian.serve.services.watchers import AT_ONCE, Group, Watcher, Watchers
 from ionian.serve.store.keyspace import NO_END
 from ionian.serve.store.store import Store

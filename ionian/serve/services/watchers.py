@@ -13,8 +13,8 @@ from typing import Protocol
 
 from ionian.serve.api import messages as pb
 from ionian.serve.services.events import Encoder, News
-from ionian.serve.services.racing import Turn
-from ionian.serve.services.spans import Span, Spans
+from ionian.serve.services.range_index import Span, Spans
+from ionian.serve.services.task_helpers import Turn
 from ionian.serve.store.keyspace import Changes, Keyspace
 from ionian.serve.store.store import Store
 

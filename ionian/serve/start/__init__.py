@@ -4,5 +4,5 @@
 - `local.py`: several such processes, for `--local`.
 - `server.py`: joins the replica, the services and the ports.
 - `identity.py`: which member of which cluster a data folder is.
-- `flags.py`: checks etcd's flags, and makes a `Config` of them. `variables.py`: the environment.
+- `flags.py`: checks etcd's flags, and makes a `Config` of them. `environment.py`: the environment.
 """

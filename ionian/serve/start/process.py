@@ -17,7 +17,7 @@ import uvloop
 from ionian import ReplicaError
 from ionian.serve.ports.listening import StartError
 from ionian.serve.services.member import Member
-from ionian.serve.services.racing import race
+from ionian.serve.services.task_helpers import race
 from ionian.serve.start.flags import Config
 from ionian.serve.start.server import serve
 

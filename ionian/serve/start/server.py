@@ -20,7 +20,7 @@ from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services import backups, cluster, expiry, retention
 from ionian.serve.services.member import Member, logger
 from ionian.serve.services.methods import methods
-from ionian.serve.services.racing import race
+from ionian.serve.services.task_helpers import race
 from ionian.serve.services.urls import Url
 from ionian.serve.services.watchers import Watchers
 from ionian.serve.start import identity

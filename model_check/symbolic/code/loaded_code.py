@@ -25,8 +25,9 @@ from types import (
 from typing import Any, TypeGuard, get_args, get_origin
 
 from ionian.folders import path_of
-from ionian.model_check.symbolic.code import admission, hooks
-from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
+from ionian.model_check.symbolic.code import allowed_classes as admission
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.assignments import assignments_to
 from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.imports import read_from_outside

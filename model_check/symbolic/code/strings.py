@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 from contextlib import suppress
 from typing import Any, cast
 
-from ionian.model_check.symbolic.code.admission import is_own
+from ionian.model_check.symbolic.code.allowed_classes import is_own
 from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import Counts

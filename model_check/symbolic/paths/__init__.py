@@ -2,6 +2,6 @@
 
 - `path.py` runs on symbolic inputs, and notes each fork. `universals.py` has its facts about all
   indexes, `pairs.py` those about two, and `last_index.py` those that define one. `solver.py` asks Z3.
-- `scripts.py` has the decisions that lead to a path, and `knowledge.py` what the path has learnt.
+- `decisions.py` has the decisions that lead to a path, and `knowledge.py` what the path has learnt.
 - `inputs.py` finds plain inputs that take a path, and `replay.py` runs on them.
 """

@@ -8,7 +8,8 @@ from typing import Any
 
 from ionian.model_check.symbolic.paths.solver import Facts
 from ionian.model_check.symbolic.paths.universals import Universal
-from ionian.model_check.symbolic.values import direct, terms
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values import z3_c_api as direct
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import Bool, Int, all_of, implies, key_of

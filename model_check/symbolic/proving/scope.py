@@ -16,7 +16,7 @@ from fnmatch import fnmatchcase
 from functools import partial
 from typing import Any, TypeVar, cast, get_origin
 
-from ionian.model_check.symbolic.code.admission import is_own, is_python, is_special
+from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.obligations import (

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterable
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
-from ionian.model_check.symbolic.code.admission import is_python
+from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
-from ionian.model_check.symbolic.paths.scripts import Script
+from ionian.model_check.symbolic.paths.decisions import Script
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
 from ionian.model_check.symbolic.values.containers import (

@@ -12,7 +12,7 @@ from collections.abc import Sequence
 from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
-from ionian.model_check.symbolic.code.admission import is_python
+from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.assignments import assignments_to
 from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,

@@ -1,7 +1,7 @@
 """Symbolic values, which stand in for Python's own.
 
 - `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
-  `direct.py` builds their terms. `ratios.py`: floats from 0 to below 1.
+  `z3_c_api.py` builds their terms. `ratios.py`: floats from 0 to below 1.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
   `containers.py` has what they share. `counts.py`: dicts for monitoring.
 - `iterables.py`: arguments that may be any kind of collection.

@@ -27,7 +27,7 @@ What a trace lacks, and what it is inferred from:
 The modules:
 
 - `lines.py`: decodes lines, or names the field that is wrong.
-- `logged.py`, `usual_lines.py`: finds the lines in a log; reads the usual ones quickly.
+- `logger_output.py`, `fast_decoder.py`: finds the lines in a log; reads the usual ones quickly.
 - `cluster.py`: reads ahead: the nodes, their names in trace and spec, what their later lines show.
 - `initial_state.py`: the state with which each node begins.
 - `state.py`: the spec's run, what each node is in the middle of, the comparison with a line.
@@ -36,7 +36,7 @@ The modules:
 - `explanations.py`: the possible explanations of a line: one, or several if the trace leaves a
   choice.
 - `checker.py`: the search among them.
-- `effort.py`: how long that search goes on.
+- `search_budget.py`: how long that search goes on.
 - `after_mismatch.py`: takes an invalid line as given, so that the check can go on.
 - `reasons.py`: one sentence that says why a line is invalid.
 
@@ -56,7 +56,7 @@ return to that choice for them. A trace that is found invalid in this way is che
 the heuristic.
 
 **Limits.** Both searches together repeat about as many lines as the trace has, unless the line is
-about members (`effort.py`). If choices are left untried, the result says so. After going back 5,000
+about members (`search_budget.py`). If choices are left untried, the result says so. After going back 5,000
 times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
 
 The line that is reported is the farthest one that any explanation has reached.

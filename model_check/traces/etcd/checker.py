@@ -11,7 +11,7 @@ choices on which any of these failures depends. `invalid` means that no explanat
 Choices multiply, and most are irrelevant to a failure that seems to depend on them. Heuristic: if
 all explanations at a choice lead to the same failures, the search does not return to that choice
 for them. A trace that is found invalid in this way is checked a second time without the heuristic.
-`effort.py` limits both searches.
+`search_budget.py` limits both searches.
 """
 
 from __future__ import annotations
@@ -24,10 +24,10 @@ from typing import Any
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.traces.etcd.after_mismatch import take_as_given
-from ionian.model_check.traces.etcd.effort import Effort, concerns_members
 from ionian.model_check.traces.etcd.explanations import ways
 from ionian.model_check.traces.etcd.initial_state import initial_state
 from ionian.model_check.traces.etcd.lines import Event, WireMessage
+from ionian.model_check.traces.etcd.search_budget import Effort, concerns_members
 from ionian.model_check.traces.etcd.state import Phase, Replay, Way
 from ionian.model_check.traces.verdict import Findings, InvalidLine, TraceMismatch
 from ionian.spec.abstract.replicated_log import Index

@@ -15,13 +15,13 @@ from typing import Any
 
 from ionian.model_check.shared.inputs.file import as_file
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
-from ionian.model_check.traces.etcd.logged import (
+from ionian.model_check.traces.etcd.logger_output import (
     RECORDS,
     may_have_other_fields,
     outer_fields,
     plain,
 )
-from ionian.model_check.traces.file import field, number, one_of
+from ionian.model_check.traces.typed_fields import field, number, one_of
 
 ROLES = ("StateFollower", "StatePreCandidate", "StateCandidate", "StateLeader")
 WITH_MESSAGE = {
@@ -51,7 +51,7 @@ _WORDS = (*_NAMES, *ROLES, *ACTIONS, *(name for types in WITH_MESSAGE.values() f
 NOBODY = 0
 _USUAL = {str(node): node for node in range(256)}
 LONGEST_LOG = 1 << 24
-"""In entries, without those that `short_logs.py` leaves out."""
+"""In entries, without those that `log_shortening.py` leaves out."""
 MOST_NODES = 128
 """The check stores the progress of each node for each possible leader,
 so memory grows with the square.
@@ -131,7 +131,7 @@ def read_etcd_events(
 ) -> list[Event]:
     """Decode numbered lines.
 
-    Raises BadLine if a line is malformed. `quickly` is the shortcut of `usual_lines.py`.
+    Raises BadLine if a line is malformed. `quickly` is the shortcut of `fast_decoder.py`.
     """
     events: list[Event] = []
     file = as_file(lines)

@@ -15,7 +15,7 @@ crash needs no line: it is a `start` of a node that was up.
 
 **What may be left out**: messages that are lost, PreVote, reads, leadership transfer. `next_index`
 and `match_index` are not shown. A logger's fields are skipped, but a misspelt field is an error
-(`logged.py`). A message must be sent before it is received.
+(`logger_output.py`). A message must be sent before it is received.
 
 **Checking a line** (`steps.py`): the message that was received, then what else brings the spec's
 node to the state shown. Every field is compared. A message that is sent must be one that the spec's

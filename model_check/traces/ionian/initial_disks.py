@@ -4,7 +4,7 @@ The first `start` of a node shows its last entry, and nothing of the others. The
 in advance, for what its messages say of them. An entry's index and term identify it, and all
 entries before it (Raft, section 5.3, Log Matching). So one message about an entry speaks for every
 log that has the entry. Where the messages leave a choice, the node's own steps decide
-(`first_logs.py`). What no line speaks of can be anything: nothing is ever compared with it.
+(`initial_logs.py`). What no line speaks of can be anything: nothing is ever compared with it.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
-from ionian.model_check.traces.ionian.first_logs import Clues, FirstLog
+from ionian.model_check.traces.ionian.initial_logs import Clues, FirstLog
 from ionian.model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
 MOST_ENTRIES = 100_000

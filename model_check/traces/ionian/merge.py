@@ -20,7 +20,7 @@ from ionian.model_check.shared.inputs.file import InputFile, readable
 from ionian.model_check.shared.inputs.input_lines import InputError, at_its_place
 from ionian.model_check.shared.inputs.log_lines import Fields
 from ionian.model_check.traces.ionian.lines import NOTE, Line, Message, Shown
-from ionian.model_check.traces.ionian.logged import LoggedTrace
+from ionian.model_check.traces.ionian.logger_output import LoggedTrace
 
 
 class _Log:

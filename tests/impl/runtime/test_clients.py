@@ -24,9 +24,9 @@ from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.replica.client_requests import client_port as serving
+from ionian.impl.runtime.replica.operations import client_port as serving
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, with_cluster
-from tests.impl.runtime.machine.test_declared import JOB, Job
+from tests.impl.runtime.machine.test_declared_types import JOB, Job
 from tests.impl.runtime.network.test_network import certified
 from tests.impl.runtime.worlds import in_virtual_time
 

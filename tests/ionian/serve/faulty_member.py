@@ -14,7 +14,7 @@ from pathlib import Path
 import grpc
 
 from ionian import ReplicaError
-from ionian.impl.runtime.testing.member import Answer, Call, _say
+from ionian.impl.runtime.testing.node_process import Answer, Call, _say
 from ionian.impl.runtime.testing.ports import reserve_address
 from ionian.serve.api import messages as pb
 from ionian.serve.services.member import Limits

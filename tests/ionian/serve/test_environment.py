@@ -17,7 +17,8 @@ from ionian.cli.main import run
 from ionian.cli.operations.serve import serve
 from ionian.serve.ports.certificates import ClientTLS, Handshakes
 from ionian.serve.ports.listening import StartError
-from ionian.serve.start import identity, variables
+from ionian.serve.start import environment as variables
+from ionian.serve.start import identity
 from tests.impl.runtime.network.test_renewals import cut_off, install
 from tests.ionian.serve.clients import Client, needs_etcd, refusal
 

@@ -9,7 +9,7 @@ from ionian.impl.runtime.machine import values
 from ionian.impl.simulation import simulation
 from ionian.impl.simulation.machines import Reply, decode
 from ionian.serve.api import messages as pb
-from ionian.serve.services.racing import Turn
+from ionian.serve.services.task_helpers import Turn
 from ionian.serve.services.watchers import Watcher, Watchers
 from ionian.serve.store import commands
 from ionian.serve.store.store import Store

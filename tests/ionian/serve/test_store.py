@@ -8,7 +8,7 @@ import pytest
 from msgspec import msgpack
 
 from ionian import LongWork, assert_replicates
-from ionian.impl.runtime.machine import parts
+from ionian.impl.runtime.machine import chunking as parts
 from ionian.serve.api import messages as pb
 from ionian.serve.store import commands, ranges
 from ionian.serve.store import incremental as piecemeal

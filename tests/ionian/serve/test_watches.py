@@ -13,7 +13,7 @@ import pytest
 from ionian.serve.api import messages as pb
 from ionian.serve.services import events, watch_stream
 from ionian.serve.services.member import Limits, Summary
-from ionian.serve.services.spans import Span, Spans
+from ionian.serve.services.range_index import Span, Spans
 from ionian.serve.services.watch_stream import WatchStream
 from ionian.serve.services.watchers import Watcher, Watchers
 from ionian.serve.store import commands
@@ -219,7 +219,7 @@ async def test_events_and_notices_keep_their_order_at_any_pace(monkeypatch, seed
     """With tiny limits, watchers fall behind and catch up all the time."""
     for name, value in {"_LAG_BYTES": 1500, "_ROOM_BYTES": 800, "AT_ONCE": 3}.items():
         monkeypatch.setattr(watch_stream, name, value)
-    monkeypatch.setattr("ionian.serve.services.racing._TURN", -1)
+    monkeypatch.setattr("ionian.serve.services.task_helpers._TURN", -1)
     random = Random(seed)
     requests, written, starts, seen = [], {}, {}, {}
 

@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from ionian.serve.services.signature import Signature
+from ionian.serve.services.response_header import Signature
 from tests.ionian.serve import wire
 from tests.ionian.serve.clients import EVERYTHING, Watch, pb
 

@@ -11,7 +11,8 @@ from ionian.conformance.refactor_check.proof import Status, summary_of
 from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
 from ionian.model_check.symbolic.coverage.names import Names
-from ionian.model_check.symbolic.proving import campaign, prover
+from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving import runner as campaign
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
 from ionian.report.implementations.code_proof import CodeProofResult
 from tests.model_check.symbolic.test_verdicts import subject, tally

@@ -13,7 +13,6 @@ import pytest
 
 from ionian.model_check.symbolic.code import calls
 from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.campaign import prove_all
 from ionian.model_check.symbolic.proving.obligations import (
     Invariant,
     Obligation,
@@ -21,6 +20,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     Subject,
     call,
 )
+from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.model_check.symbolic.shapes import CONSTANT, NUMBER, AtLeast, ListOf, Objects, Shaped
 from ionian.model_check.symbolic.values.lists import length
 from ionian.model_check.symbolic.values.run import now

@@ -6,8 +6,8 @@ import pytest
 
 from ionian.conformance.code_proofs import subject_of
 from ionian.conformance.refactor_check.proof import summary_of
-from ionian.model_check.symbolic.proving.campaign import prove_all
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.report.implementations.code_proof import CodeProofResult
 from tests.proofs.code.editing import Edit, edited
 

@@ -19,7 +19,7 @@ from ionian.impl.runtime.machine.sessions import Failure
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers, Undecided
 from ionian.impl.runtime.replica.rolling_upgrades.versions import Versions
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 MAX_PENDING_BYTES = 256 << 20
 _BATCH_COMMANDS = 1024

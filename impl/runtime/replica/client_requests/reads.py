@@ -24,7 +24,7 @@ from ionian.impl.runtime.machine.applier import Applier, Steps
 from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.roster import Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _LOOK_PAUSE = 0.1
 

@@ -43,12 +43,12 @@ from ionian.impl.runtime.replica.client_requests.reads import Reads
 from ionian.impl.runtime.replica.divergence.audit import Audit
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.divergence.marker_file import remove_verdict, write_verdict
-from ionian.impl.runtime.replica.membership.leader_requests import Requests
 from ionian.impl.runtime.replica.node.inbox import Inbox
+from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.node.outbox import Outbox
-from ionian.impl.runtime.replica.node.peer_health import Hearing
 from ionian.impl.runtime.replica.node.tracing import Recording
 from ionian.impl.runtime.replica.node.unavailability import obstacles
+from ionian.impl.runtime.replica.peer_health import Hearing
 from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.replica.rolling_upgrades.versions import Versions
@@ -57,7 +57,7 @@ from ionian.impl.runtime.replica.snapshots.compaction import Hooks, SnapshotMach
 from ionian.impl.runtime.replica.snapshots.staggering import Turn, Turns
 from ionian.impl.runtime.replica.snapshots.transfers import Transfers
 from ionian.impl.runtime.roster import Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20

@@ -10,7 +10,7 @@ from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.connection import BadPeer
 from ionian.impl.runtime.replica.client_requests.lost_proposals import Losses
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.membership.leader_requests import Requests
+from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.snapshots.staggering import Turn, Turns
 
 

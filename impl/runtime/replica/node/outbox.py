@@ -16,7 +16,7 @@ from ionian.impl.raft.messages import AppendEntries, InstallSnapshot, Message
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.snapshots.transfers import Transfers
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _LINGER = 0.002
 """Seconds."""

@@ -19,7 +19,7 @@ from ionian.impl.runtime.network.frames import Greeting
 from ionian.impl.runtime.replica.divergence.marker_file import read_verdict
 from ionian.impl.runtime.replica.settings import Settings
 from ionian.impl.runtime.roster import LEVEL, Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import in_thread
 
 

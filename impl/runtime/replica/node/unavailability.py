@@ -5,7 +5,7 @@ from __future__ import annotations
 from ionian.impl.raft import Raft
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.node.peer_health import Hearing
+from ionian.impl.runtime.replica.peer_health import Hearing
 
 
 def obstacles(

@@ -10,14 +10,14 @@ from ionian.impl.raft.members import without_members
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import DiskError
-from ionian.impl.runtime.machine import claims
+from ionian.impl.runtime.machine import single_use as claims
 from ionian.impl.runtime.machine.entries import defaults_in
-from ionian.impl.runtime.machine.reading import READING
+from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
 from ionian.impl.runtime.replica.divergence.marker_file import repeated, standing_verdict
 from ionian.impl.runtime.replica.node.startup import read_folder
+from ionian.impl.runtime.replica.operations.backups import Draft, backup_path
 from ionian.impl.runtime.replica.settings import AnyPath, check_methods, check_skip
-from ionian.impl.runtime.replica.snapshots.backups import Draft, backup_path
 
 
 def salvage(

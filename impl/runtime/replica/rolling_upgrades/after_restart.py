@@ -18,7 +18,7 @@ from ionian.impl.runtime.machine import entries
 from ionian.impl.runtime.machine.applier import Applier
 from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, key_of
 from ionian.impl.runtime.network.admission import Admission
-from ionian.impl.runtime.replica.node.peer_health import Hearing
+from ionian.impl.runtime.replica.peer_health import Hearing
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS
 from ionian.impl.runtime.tasks import Tasks, in_thread, logger

@@ -15,14 +15,15 @@ from dataclasses import dataclass
 from ionian.impl.raft import Members, Raft
 from ionian.impl.runtime.errors import NotApplied, Unreadable
 from ionian.impl.runtime.formats import FIRST, SECOND
-from ionian.impl.runtime.machine import clients, shapes
+from ionian.impl.runtime.machine import class_schemas as shapes
+from ionian.impl.runtime.machine import clients
 from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, field_of
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
-from ionian.impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.machine.log_format import Reading
 from ionian.impl.runtime.machine.values import Codec, codec_for
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.roster import Reader, Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _LEAST_PATIENCE = 5.0
 

@@ -25,7 +25,7 @@ from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.machine.lookahead import Unread
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.replica.snapshots.staggering import Turn
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
 
 T = TypeVar("T")

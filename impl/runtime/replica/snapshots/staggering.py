@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from ionian.impl.runtime.network.frames import AskTurn, GiveTurn
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _LAPSE = 3
 """Election timeouts without a renewal."""

@@ -13,7 +13,7 @@ from functools import partial
 from random import Random
 from typing import TypeVar
 
-from ionian.impl.runtime.system.present import PRESENT, System, system
+from ionian.impl.runtime.system.current import PRESENT, System, system
 from ionian.impl.runtime.system.threads import Done, Worker
 from ionian.impl.runtime.tasks import logger
 from ionian.impl.runtime.testing.virtual.disk import Disk, VirtualFiles

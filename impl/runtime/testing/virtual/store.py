@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, Protocol
 
-from ionian.impl.runtime.testing.member import Store
+from ionian.impl.runtime.testing.node_process import Store
 from ionian.impl.simulation.machines import Value
 
 

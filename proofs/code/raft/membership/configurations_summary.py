@@ -19,7 +19,8 @@ from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.paths.last_index import last_where
 from ionian.model_check.symbolic.shapes import build
 from ionian.model_check.symbolic.shapes.constants import alike
-from ionian.model_check.symbolic.values import direct, terms
+from ionian.model_check.symbolic.values import terms
+from ionian.model_check.symbolic.values import z3_c_api as direct
 from ionian.model_check.symbolic.values.choices import resolve, type_of
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now

@@ -9,7 +9,7 @@ from types import MethodType
 from typing import Any, cast
 
 from ionian.impl.raft import ProposalRefused, UsageError
-from ionian.model_check.symbolic.code.restarts import Restart
+from ionian.model_check.symbolic.code.cut_points import Restart
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_SIZE,
     SIZES,

@@ -17,7 +17,7 @@ import msgspec
 import pytest
 
 from ionian.impl.runtime.machine import outcomes
-from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.declared_types import Declared
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from tests.impl.runtime.clusters import Journal, with_cluster
 

@@ -7,7 +7,8 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ionian.impl.runtime.machine import parts, values
+from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import values
 
 SCALARS = (
     st.none()

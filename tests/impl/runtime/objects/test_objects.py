@@ -8,7 +8,7 @@ import pytest
 from ionian import BlockingReplica, NotApplied, Replica, assert_replicates
 from ionian.objects import ClaimLost, Dict, Lock, Objects, Queue
 from tests.impl.runtime.clusters import PATIENCE, Journal
-from tests.impl.runtime.machine.test_declared import JOB, Job
+from tests.impl.runtime.machine.test_declared_types import JOB, Job
 from tests.impl.runtime.worlds import in_virtual_time
 
 both = pytest.mark.parametrize("by_client", [False, True])

@@ -7,7 +7,7 @@ import pytest
 
 from ionian import Diverged
 from ionian.impl.runtime.machine.fingerprints import fingerprint
-from ionian.impl.runtime.machine.reading import Reading
+from ionian.impl.runtime.machine.log_format import Reading
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.replica.test_changing_classes import CHANGES, Old, journal_of, restart
 from tests.impl.runtime.worlds import in_virtual_time

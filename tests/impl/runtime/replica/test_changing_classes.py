@@ -14,8 +14,10 @@ import pytest
 
 from ionian import NotApplied
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import outcomes, parts, shapes
-from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import class_schemas as shapes
+from ionian.impl.runtime.machine import outcomes
+from ionian.impl.runtime.machine.declared_types import Declared
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from ionian.impl.runtime.machine.values import Codec
 from ionian.objects import Objects, Queue

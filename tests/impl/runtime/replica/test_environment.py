@@ -9,7 +9,7 @@ from uuid import UUID
 import pytest
 
 from ionian import BlockingReplica, DiskError
-from ionian.impl.runtime.machine.declared import Declared
+from ionian.impl.runtime.machine.declared_types import Declared
 from ionian.impl.runtime.system.files import Files
 from tests.impl.runtime.clusters import Journal
 from tests.impl.runtime.worlds import in_virtual_time

@@ -11,10 +11,10 @@ import pytest
 from ionian.cli.main import run as command
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.membership import changes
-from ionian.impl.runtime.replica.membership.leader_requests import Requests
 from ionian.impl.runtime.replica.node.driver import Driver
-from ionian.impl.runtime.replica.node.peer_health import Hearing
+from ionian.impl.runtime.replica.node.leader_requests import Requests
+from ionian.impl.runtime.replica.operations import membership as changes
+from ionian.impl.runtime.replica.peer_health import Hearing
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
 from ionian.impl.runtime.testing.virtual.run import KINDS, Plan, run
 from tests.impl.runtime.testing.test_mutants import plant

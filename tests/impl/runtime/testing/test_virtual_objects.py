@@ -7,11 +7,11 @@ import pytest
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.client.link import Link
 from ionian.impl.runtime.machine.defaults import Defaults, _Classes
+from ionian.impl.runtime.machine.log_format import Reading
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
-from ionian.impl.runtime.machine.reading import Reading
 from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.objects.claim_guard import Guard
 from ionian.impl.runtime.objects.claiming import Claim
-from ionian.impl.runtime.objects.guard import Guard
 from ionian.impl.runtime.objects.store import Objects
 from ionian.impl.runtime.objects.wait_queues import Line
 from ionian.impl.runtime.replica.client_requests.commands import Commands

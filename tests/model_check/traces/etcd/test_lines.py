@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from ionian.model_check.shared.inputs.input_lines import LONGEST_LINE, InputError, at_its_place
 from ionian.model_check.traces.etcd.lines import MOST_NODES, read_etcd_events
-from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 
 GOOD = {

@@ -14,7 +14,7 @@ from ionian.model_check.traces.etcd import checker as etcd
 from ionian.model_check.traces.etcd.checker import TraceChecker
 from ionian.model_check.traces.etcd.lines import Event, read_etcd_events
 from ionian.model_check.traces.etcd.state import Replay, Way
-from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.raft_family.etcd_raft.records import Node

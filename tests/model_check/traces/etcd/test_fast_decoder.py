@@ -10,8 +10,8 @@ import pytest
 
 from ionian.model_check.shared.inputs.file import as_file
 from ionian.model_check.shared.inputs.input_lines import BadLine
+from ionian.model_check.traces.etcd.fast_decoder import UsualLines
 from ionian.model_check.traces.etcd.lines import named_nodes, read_etcd_events
-from ionian.model_check.traces.etcd.usual_lines import UsualLines
 
 TRACE = Path(__file__).parents[3] / "data/etcd/rejectconf+learner-9100273.ndjson.gz"
 LINES = gzip.decompress(TRACE.read_bytes()).decode().splitlines()

@@ -15,7 +15,7 @@ from ionian.impl.host import events
 from ionian.impl.raft import Members, ProposalRefused, Raft, Role, UsageError
 from ionian.impl.runtime.machine import entries
 from ionian.impl.runtime.network.frames import Change, HandOver
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _REST = 5
 """Election timeouts from one hand-over to a node to the next. Each refuses commands for one."""

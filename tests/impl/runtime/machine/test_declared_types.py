@@ -12,7 +12,7 @@ import pytest
 
 from ionian import Outdated, Replica, assert_replicates, salvage
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import parts
+from ionian.impl.runtime.machine import chunking as parts
 from ionian.impl.runtime.machine.values import Codec
 from tests.impl.runtime.clusters import Journal, items, with_cluster
 

@@ -15,7 +15,8 @@ from itertools import cycle
 from random import Random
 
 from ionian.impl.runtime.checks import check_number
-from ionian.impl.runtime.machine import parts, values
+from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import values
 from ionian.impl.runtime.machine.sessions import StateMachine
 from ionian.impl.runtime.replica.settings import check_function, check_methods
 from ionian.impl.runtime.testing import other_process

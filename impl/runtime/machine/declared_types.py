@@ -17,7 +17,7 @@ from typing import Any, NamedTuple, NewType, get_args
 from uuid import UUID
 
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import zones
+from ionian.impl.runtime.machine import time_zones as zones
 from ionian.impl.runtime.machine.records import Record
 
 _KINDS = "dataclasses, enums, UUID, datetime, date, time, timedelta and Decimal"

@@ -7,12 +7,12 @@ from contextvars import ContextVar
 from functools import lru_cache
 
 from ionian.impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.machine.class_schemas import Observed
+from ionian.impl.runtime.machine.default_overrides import Overrides
 from ionian.impl.runtime.machine.defaults import Defaults
 from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.named_outcomes import Baseline, NamedForms
 from ionian.impl.runtime.machine.outcomes import Forms
-from ionian.impl.runtime.machine.overrides import Overrides
-from ionian.impl.runtime.machine.shapes import Observed
 from ionian.impl.runtime.machine.values import Codec, codec_of
 
 

@@ -10,10 +10,10 @@ from dataclasses import dataclass
 from ionian.impl.raft import Members
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
 from ionian.impl.runtime.network.frames import Change, HandOver
-from ionian.impl.runtime.replica.membership.leader_requests import would_strand
 from ionian.impl.runtime.replica.node.driver import Driver
+from ionian.impl.runtime.replica.node.leader_requests import would_strand
 from ionian.impl.runtime.roster import Roster
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.system.current import system
 
 _GLANCE = 0.01
 """Seconds between two looks at a condition. These calls are rare."""

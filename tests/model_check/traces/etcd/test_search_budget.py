@@ -7,10 +7,11 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.traces.etcd import checker, effort
+from ionian.model_check.traces.etcd import checker
+from ionian.model_check.traces.etcd import search_budget as effort
 from ionian.model_check.traces.etcd.lines import read_etcd_events
 from ionian.model_check.traces.etcd.state import Replay
-from ionian.model_check.traces.file import TraceFile
+from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import NOT_ALL_TRIED
 from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines

@@ -7,7 +7,7 @@ import re
 import pytest
 
 from ionian.model_check.shared.inputs.input_lines import InputError
-from ionian.model_check.traces import short_logs
+from ionian.model_check.traces import log_shortening as short_logs
 from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.etcd.etcd_by_hand import ByHand
 from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines

@@ -11,8 +11,8 @@ import asyncio
 from typing import Self
 
 from ionian.impl.runtime.errors import ClaimLost
-from ionian.impl.runtime.objects.awaited import with_awaited
-from ionian.impl.runtime.system.present import system
+from ionian.impl.runtime.objects.awaited_tasks import with_awaited
+from ionian.impl.runtime.system.current import system
 
 _WORK_SHARE = 0.85
 """After this share of its time, the block is cancelled once, so that it can clean up."""

@@ -12,8 +12,8 @@ from msgspec import Struct, msgpack
 from msgspec.structs import replace
 
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import zones
-from ionian.impl.runtime.machine.declared import Bits, Declared
+from ionian.impl.runtime.machine import time_zones as zones
+from ionian.impl.runtime.machine.declared_types import Bits, Declared
 from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
 MAX_ANNOUNCED = 64 << 10

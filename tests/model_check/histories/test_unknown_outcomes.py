@@ -8,7 +8,7 @@ import pytest
 from ionian.model_check.histories import MODELS, Register, check_history
 from ionian.model_check.histories.first_value import possible_models
 from ionian.model_check.histories.search import OutOfSteps, Search
-from ionian.model_check.histories.timeouts import Sweep, around
+from ionian.model_check.histories.unknown_outcomes import Sweep, around
 from tests.model_check.histories.brute_force import is_linearizable
 from tests.model_check.histories.constructed import history, operation, record, register_call
 

@@ -22,9 +22,9 @@ from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.network.connection import MAX_FRAME, BadPeer, Connection
 from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Outcome, Query, Submit
 from ionian.impl.runtime.network.listener import Listener
-from ionian.impl.runtime.replica.client_requests import admission as calls
 from ionian.impl.runtime.replica.client_requests.reads import Kind
 from ionian.impl.runtime.replica.node.driver import Driver
+from ionian.impl.runtime.replica.operations import submit as calls
 from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import logger
 

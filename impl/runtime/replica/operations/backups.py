@@ -8,8 +8,8 @@ from pathlib import Path
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.machine.sessions import Sessions
-from ionian.impl.runtime.replica.membership.changes import until
 from ionian.impl.runtime.replica.node.driver import Driver
+from ionian.impl.runtime.replica.operations.membership import until
 from ionian.impl.runtime.replica.settings import AnyPath
 from ionian.impl.runtime.tasks import closed_in_thread, in_thread
 

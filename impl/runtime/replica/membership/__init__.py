@@ -1,1 +1,0 @@
-"""Membership changes and leadership transfers."""

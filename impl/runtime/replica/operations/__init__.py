@@ -1,0 +1,1 @@
+"""The operations that users and clients start on a running node."""
