@@ -25,10 +25,12 @@ Also in this folder:
 from __future__ import annotations
 
 import importlib
+import sys
 from typing import TYPE_CHECKING, Any
 
 from ionian.folders import FOLDERS
 from ionian.former.names import finder as _finder
+from ionian.former.names.lookup import star_names
 from ionian.former.names.modules import IN_IONIAN
 
 if TYPE_CHECKING:
@@ -148,7 +150,7 @@ def __getattr__(name: str) -> Any:
         return getattr(importlib.import_module(_OWN_RAFT[name]), name)
     names = [*_PLACES, *importlib.import_module("ionian.spec.language").__all__]
     if name == "__all__":
-        return names
+        return star_names(names, sys._getframe(1).f_globals)
     if name not in names:
         raise AttributeError(
             f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME, *_OWN_RAFT]))}"

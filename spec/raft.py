@@ -17,21 +17,21 @@ from ionian.spec.language import (
     Map,
     Option,
     Protocol,
-    Rung,
     Scope,
     Seq,
     Set,
     Sort,
+    ThoroughScope,
     Volatile,
     Window,
     action,
     action_property,
+    column,
     constraint,
     first,
     in_force,
     invariant,
     is_quorum,
-    lane,
     record,
     refines,
     require,
@@ -113,8 +113,8 @@ class Raft(Protocol):
     default_scope = Scope(node=3, term=2, index=2, value=1)
     default_reductions = frozenset({"symmetry", "eager"})
     leaves_out = "membership changes, snapshots"
-    scope_ladder = (
-        Rung(
+    thorough_scopes = (
+        ThoroughScope(
             Scope(term=1, index=1),
             unreduced=True,
             shows=(
@@ -123,7 +123,7 @@ class Raft(Protocol):
                 "votes and terms survive a restart",
             ),
         ),
-        Rung(
+        ThoroughScope(
             Scope(term=2, index=1),
             shows=(
                 "ignore stale-term messages",
@@ -134,12 +134,12 @@ class Raft(Protocol):
                 "clamp the leader's commit index",
             ),
         ),
-        Rung(Scope(term=2, index=2)),
-        Rung(Scope(node=5, term=2, index=1)),
-        Rung(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
-        Rung(Scope(node=5, term=2, index=2)),
-        Rung(Scope(term=3, index=3)),
-        Rung(Scope(term=4, index=2)),
+        ThoroughScope(Scope(term=2, index=2)),
+        ThoroughScope(Scope(node=5, term=2, index=1)),
+        ThoroughScope(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
+        ThoroughScope(Scope(node=5, term=2, index=2)),
+        ThoroughScope(Scope(term=3, index=3)),
+        ThoroughScope(Scope(term=4, index=2)),
     )
 
     current_term: Map[Node, Term]
@@ -491,7 +491,7 @@ class Raft(Protocol):
 
     # --- In a counterexample
 
-    @lane
+    @column
     def summary(self, n: Node) -> str:
         """L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them committed.
 

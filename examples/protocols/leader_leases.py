@@ -27,7 +27,7 @@ from ionian import (
     configuration,
     invariant,
     is_majority,
-    lane,
+    column,
     require,
     witness,
 )
@@ -246,7 +246,7 @@ class LeaderLeases(Protocol):
         leaders = {n for n in Node if self.role[n] == Role.LEADER and self.term[n] > 0}
         return any(self.lease[n] > self.now > 0 for n in leaders)
 
-    @lane
+    @column
     def summary(self, n: Node) -> str:
         """Role and term; `>n1` if it fortifies n1; `*` if it holds a lease."""
         fortified = f">{self.choice[n]}" if self.promised[n] else ""

@@ -13,7 +13,7 @@ from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
-from ionian.spec.language import IonianError, Protocol, Rung
+from ionian.spec.language import IonianError, Protocol, ThoroughScope
 
 _UNREACHED = ("never taken", "never reached", "never possible in this scope")
 """A rung may lack such an action or witness altogether, so `_of_ladder` sums these up itself."""
@@ -113,7 +113,7 @@ class Climb(EngineResult):
 def climb(
     protocol: Protocol,
     search: Callable[[Protocol], Result],
-    ended: Callable[[Climb, Rung], None] = lambda *_: None,
+    ended: Callable[[Climb, ThoroughScope], None] = lambda *_: None,
 ) -> Climb:
     """Search each rung, without the protocol's removed rules. `ended` is called after each.
 

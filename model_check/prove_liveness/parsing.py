@@ -29,7 +29,7 @@ from ionian.spec.language.protocol import refresh
 from ionian.spec.language.types import BOOL
 
 _PROVABLE = ("leads_to", "eventually", "infinitely_often")
-_A_THEOREM = "name a method with @leads_to, @eventually, @infinitely_often or @progress"
+_A_THEOREM = "name a method with @leads_to, @eventually, @infinitely_often or @liveness"
 Binders = tuple[ir.Binder, ...]
 
 
@@ -52,7 +52,7 @@ def selected(spec: type[Protocol], names: Sequence[str] = ()) -> list[Theorem]:
     if not known:
         raise spec.ir.place.error(
             f"{spec.ir.name} has no theorem of progress; "
-            "add a method with @leads_to or @progress (docs/how-to/prove-liveness.md)"
+            "add a method with @leads_to or @liveness (docs/how-to/prove-liveness.md)"
         )
     for name in names:
         if name not in known:

@@ -24,7 +24,7 @@ from ionian.model_check.rule_removal.fewer_actions import with_actions, without_
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation
-from ionian.spec.language import IonianError, Protocol, Rung, Scope, State, ir
+from ionian.spec.language import IonianError, Protocol, Scope, State, ThoroughScope, ir
 from ionian.spec.language.declarations.switches import switches_for
 from ionian.spec.language.values import rule_id
 from ionian.spec.language.values.context import QuorumSystem
@@ -131,7 +131,7 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     ladder = Ladder.of(protocol)
     found = []
     for rule, name in protocol.ir.rules:
-        rung = ladder.showing([rule]) or Rung(
+        rung = ladder.showing([rule]) or ThoroughScope(
             scope.replace(**switches_for(protocol.ir, rule, scope))
         )
         cover = is_eager_by_default(protocol(rung.scope)) and not rung.unreduced

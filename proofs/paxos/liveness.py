@@ -5,7 +5,7 @@ from __future__ import annotations
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
-from ionian.spec.language import Quorum, Scope, lemma, progress, quorums, stage, steps_of
+from ionian.spec.language import Quorum, Scope, lemma, liveness, quorums, stage, steps_of
 from ionian.spec.paxos import Accept, Paxos, Prepare
 
 
@@ -37,7 +37,7 @@ class PaxosLiveness(Paxos):
         """A live acceptor votes for the ballot's proposal."""
         return a in live and m.ballot == ballot
 
-    @progress(never=higher_ballot, weakly_fair=(promising, proposing, accepting))
+    @liveness(never=higher_ballot, weakly_fair=(promising, proposing, accepting))
     def choice(self, ballot: Ballot, live: Quorum[Acceptor]) -> tuple[bool, bool]:
         """If a quorum is live, the highest ballot that has started chooses a value."""
         is_highest = all(m.ballot <= ballot for m in self.prepares)

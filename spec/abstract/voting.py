@@ -19,8 +19,8 @@ from ionian.spec.language import (
     Sort,
     action,
     action_property,
+    column,
     invariant,
-    lane,
     may_end,
     quorums,
     record,
@@ -115,7 +115,7 @@ class Voting(Protocol):
         """Whether a quorum has voted for v in ballot b."""
         return any(all(Vote(a, b, v) in self.votes for a in q) for q in quorums(Acceptor))
 
-    @lane
+    @column
     def summary(self, a: Acceptor) -> str:
         """p1 v2@0 = promised ballot 1, voted for v2 in ballot 0."""
         votes = sorted(f" {v.value}@{v.ballot}" for v in self.votes if v.acceptor == a)

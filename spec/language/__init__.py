@@ -69,12 +69,12 @@ from ionian.spec.language.declarations.configurations import configuration
 from ionian.spec.language.declarations.decorators import (
     action,
     action_property,
+    column,
     constraint,
     eventually,
     eventually_always,
     infinitely_often,
     invariant,
-    lane,
     leads_to,
     lemma,
     may_end,
@@ -82,13 +82,13 @@ from ionian.spec.language.declarations.decorators import (
     witness,
 )
 from ionian.spec.language.declarations.liveness_decorators import (
+    liveness,
     meanwhile,
-    progress,
     rises,
     stage,
     steps_of,
 )
-from ionian.spec.language.declarations.scope_lists import Rung
+from ionian.spec.language.declarations.scope_lists import ThoroughScope
 from ionian.spec.language.errors import IonianError, NotEnabled, ScopeError, SpecError
 from ionian.spec.language.execution.action_arguments import enabled
 from ionian.spec.language.execution.states import State, Step
@@ -139,7 +139,6 @@ __all__ = [
     "Protocol",
     "Quorum",
     "Reordering",
-    "Rung",
     "Scope",
     "ScopeError",
     "Seq",
@@ -149,10 +148,12 @@ __all__ = [
     "State",
     "Step",
     "Switch",
+    "ThoroughScope",
     "Volatile",
     "Window",
     "action",
     "action_property",
+    "column",
     "configuration",
     "constraint",
     "enabled",
@@ -164,14 +165,13 @@ __all__ = [
     "invariant",
     "is_majority",
     "is_quorum",
-    "lane",
     "leads_to",
     "lemma",
+    "liveness",
     "may_end",
     "meanwhile",
     "next_in_ring",
     "previous_in_ring",
-    "progress",
     "quorums",
     "record",
     "refines",

@@ -20,7 +20,7 @@ from ionian.spec.language.declarations.optional_parts import (
     sizes_of_parts,
 )
 from ionian.spec.language.declarations.plain_bases import avoid_clashes
-from ionian.spec.language.declarations.scope_lists import Rung
+from ionian.spec.language.declarations.scope_lists import ScopeListAlias, ThoroughScope
 from ionian.spec.language.declarations.scope_sizes import (
     add_quorum_kinds,
     check_quorum_sorts,
@@ -72,8 +72,9 @@ class Protocol:
     default_scope: ClassVar[Scope | None] = None
     optional_parts: ClassVar[tuple[Scope, ...]] = ()
     """Switches that a subclass has only if it lists them again, each with its default sizes."""
-    scope_ladder: ClassVar[tuple[Rung, ...]] = ()
+    thorough_scopes: ClassVar[tuple[ThoroughScope, ...]]
     """The scopes of `check --thorough`, each with the rules that it is the first to test."""
+    scope_ladder: ClassVar[Any] = ScopeListAlias()
     default_reductions: ClassVar[frozenset[str]] = frozenset()
     """The command line's default reductions: `symmetry`, `eager`, both or neither."""
     leaves_out: ClassVar[str] = ""

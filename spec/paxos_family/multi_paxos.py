@@ -29,16 +29,16 @@ from ionian.spec.language import (
     Ordered,
     Protocol,
     Quorum,
-    Rung,
     Scope,
     Set,
     Switch,
+    ThoroughScope,
     action,
     action_property,
+    column,
     in_force,
     invariant,
     is_quorum,
-    lane,
     quorums,
     record,
     refines,
@@ -111,8 +111,8 @@ class MultiPaxos(Protocol):
 
     default_scope = Scope(acceptor=3, ballot=2, slot=2, value=2)
     optional_parts = (Scope(leases=1, slot=1, value=1, time=2),)
-    scope_ladder = (
-        Rung(
+    thorough_scopes = (
+        ThoroughScope(
             Scope(slot=1),
             shows=(
                 "report the highest vote",
@@ -122,9 +122,9 @@ class MultiPaxos(Protocol):
                 "keep the promise",
             ),
         ),
-        Rung(Scope(slot=2)),
-        Rung(Scope(ballot=3, slot=1)),
-        Rung(
+        ThoroughScope(Scope(slot=2)),
+        ThoroughScope(Scope(ballot=3, slot=1)),
+        ThoroughScope(
             Scope(leases=1, slot=1, value=1, time=2),
             shows=(
                 "wait until the last lease vote has ended",
@@ -139,7 +139,7 @@ class MultiPaxos(Protocol):
                 "a read sees what its leader has committed",
             ),
         ),
-        Rung(Scope(leases=1, acceptor=2, slot=2, value=1, time=3)),
+        ThoroughScope(Scope(leases=1, acceptor=2, slot=2, value=1, time=3)),
     )
 
     max_bal: Map[Acceptor, Option[Ballot]]
@@ -275,7 +275,7 @@ class MultiPaxos(Protocol):
             all(Accepted(a, b, s, v) in self.accepteds for a in q) for q in quorums(Acceptor)
         )
 
-    @lane
+    @column
     def summary(self, a: Acceptor) -> str:
         """p1 v2@0 - = promised ballot 1; first slot: voted for v2 in ballot 0; second: no vote."""
         votes = [self.max_vote[a, s] for s in Slot]

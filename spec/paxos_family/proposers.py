@@ -23,9 +23,9 @@ from ionian.spec.language import (
     Scope,
     Sort,
     action,
+    column,
     eventually,
     is_quorum,
-    lane,
     leads_to,
     may_end,
     require,
@@ -125,7 +125,7 @@ class Proposers(Protocol):
         """One proposer is left alone."""
         return self.leader is not None
 
-    @lane
+    @column
     def summary(self, a: Acceptor) -> str:
         """p1 = promised to p1's ballot, p1! = accepted its value."""
         marks = {Answer.PROMISED: "", Answer.ACCEPTED: "!"}

@@ -19,10 +19,10 @@ from ionian.spec.language import (
     Set,
     Sort,
     action,
+    column,
     in_force,
     invariant,
     is_quorum,
-    lane,
     record,
     require,
     witness,
@@ -197,7 +197,7 @@ class Comparison(Protocol):
         hopeful = Set(Node) - self.rivals(n)
         return self.opposite(n) in self.confirmed or not is_quorum(hopeful, Node)
 
-    @lane
+    @column
     def summary(self, n: Node) -> str:
         """2 wrong = the node has applied two commands, and its state is wrong."""
         state = self.state[n]

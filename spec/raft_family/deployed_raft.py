@@ -18,10 +18,10 @@ from __future__ import annotations
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     Map,
-    Rung,
     Scope,
     Seq,
     Set,
+    ThoroughScope,
     Volatile,
     action,
     action_property,
@@ -38,8 +38,8 @@ class DeployedRaft(RaftWithReads):
 
     default_scope = Scope(node=3, term=2, index=1, value=1)
     leaves_out = ""
-    scope_ladder = (  # type: ignore[assignment]  # mypy expects as many rungs as Raft has
-        Rung(
+    thorough_scopes = (  # type: ignore[assignment]  # mypy expects as many rungs as Raft has
+        ThoroughScope(
             Scope(term=2),
             shows=(
                 "vote once per term",
@@ -54,8 +54,8 @@ class DeployedRaft(RaftWithReads):
                 "leader counts what it has written",
             ),
         ),
-        Rung(Scope(term=4), shows=("commit only entries of the current term",)),
-        Rung(
+        ThoroughScope(Scope(term=4), shows=("commit only entries of the current term",)),
+        ThoroughScope(
             Scope(index=2, reads=1),
             shows=(
                 "a read needs a majority",
@@ -64,7 +64,7 @@ class DeployedRaft(RaftWithReads):
                 "read at the commit index or later",
             ),
         ),
-        Rung(
+        ThoroughScope(
             Scope(index=2, leases=1),
             shows=(
                 "wait for old leases",
@@ -72,7 +72,7 @@ class DeployedRaft(RaftWithReads):
                 "a lease needs an entry of the term",
             ),
         ),
-        Rung(
+        ThoroughScope(
             Scope(node=2, index=2, members=1),
             shows=(
                 "one change at a time",
@@ -81,7 +81,7 @@ class DeployedRaft(RaftWithReads):
                 "a simple change concerns one voter",
             ),
         ),
-        Rung(Scope(term=3, members=1), shows=("commit before a change",)),
+        ThoroughScope(Scope(term=3, members=1), shows=("commit before a change",)),
     )
 
     snapshot_index: Map[Node, Index]

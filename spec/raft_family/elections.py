@@ -24,9 +24,9 @@ from ionian.spec.language import (
     Set,
     Sort,
     action,
+    column,
     eventually,
     is_quorum,
-    lane,
     leads_to,
     may_end,
     require,
@@ -154,7 +154,7 @@ class Elections(Protocol):
         """One node times out before all others."""
         return self.alone is not None
 
-    @lane
+    @column
     def summary(self, n: Node) -> str:
         """C = candidate, L = leader, F = follower in the newest term, x = has the entry."""
         letters = {Role.BEHIND: "", Role.FOLLOWER: "F", Role.CANDIDATE: "C", Role.LEADER: "L"}

@@ -58,7 +58,7 @@ READERS = {
     ),
     "a lane": (
         {},
-        method("cell", 'return f"<{self.old[n]}>"', "lane", ", n: Node", "str"),
+        method("cell", 'return f"<{self.old[n]}>"', "column", ", n: Node", "str"),
         "<False>",
     ),
     "an explanation": (

@@ -21,9 +21,9 @@ CASES = Path(__file__).parent / "cases"
     ],
 )
 def test_a_lane_that_fails(body, said, ionian, changed):
-    method = f"\n    @lane\n    def cell(self, n: Node) -> str:\n        {body}\n"
+    method = f"\n    @column\n    def cell(self, n: Node) -> str:\n        {body}\n"
     status, text = ionian(
-        f"check {changed('mixin_action.py', {'invariant, ': 'invariant, lane, '}, method)}"
+        f"check {changed('mixin_action.py', {'invariant, ': 'invariant, column, '}, method)}"
     )
     assert (status, "mixin_action.py:39:1: the lane `cell`" in text, said in text) == (
         2,

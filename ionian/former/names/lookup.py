@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Mapping, Sequence
 from functools import cache, partial
 from importlib import import_module
@@ -10,6 +11,8 @@ from types import ModuleType
 
 from ionian.folders import source_of
 from ionian.former.names.modules import CALLABLE, RENAMED, SPLIT, present_module, remains_of
+
+_NEWER_NAMES = ("ThoroughScope", "column", "liveness")
 
 
 def is_importable(name: str) -> bool:
@@ -30,8 +33,18 @@ def add_former_names(module: ModuleType) -> None:
     if hasattr(module, "__all__"):
         module.__all__.extend(renamed)
     vars(module)["__getattr__"] = partial(_former_value, module, renamed, SPLIT.get(name, ()))
+    if name == "ionian.spec.language":
+        vars(module)["__exported__"] = vars(module).pop("__all__")  # see `star_names`
     if name in CALLABLE:
         module.__class__ = _CallableModule
+
+
+def star_names(names: Sequence[str], importer: Mapping[str, object]) -> list[str]:
+    """The names that `import *` gives a module, whose globals are `importer`.
+
+    A spec for an earlier release may have bound one of the newer names already, and keeps it.
+    """
+    return [name for name in names if name not in _NEWER_NAMES or name not in importer]
 
 
 @cache
@@ -58,11 +71,15 @@ def _former_value(
         home, _, attribute = renamed[name].partition(":")
         owner = import_module(home) if home else module
         return getattr(owner, attribute) if attribute else owner
+    if name == "__all__" and "__exported__" in vars(module):
+        return star_names(module.__exported__, sys._getframe(1).f_globals)
     parts = (vars(import_module(part)) for part in homes)
     if name == "__all__":
         exported = [part.get("__all__", part) for part in parts]
         own = vars(module) if "__file__" in vars(module) else ()  # a stand-in has only submodules
-        return [key for names in (*exported, renamed, own) for key in names if key[0] != "_"]
+        public = [key for names in (*exported, renamed, own) for key in names if key[0] != "_"]
+        is_spec = module.__name__.startswith("ionian.spec.")
+        return star_names(public, sys._getframe(1).f_globals) if is_spec else public
     if name.isidentifier() and name[:2] != "__" and not is_importable(f"{module.__name__}.{name}"):
         for part in parts:
             if name in part:

@@ -14,13 +14,13 @@ from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.model_checking.check import BOX, CERTIFIED, print_result, reductions
 from ionian.report.shared.printing import print_judgement, put
-from ionian.spec.language import Rung
+from ionian.spec.language import ThoroughScope
 
 _WIDEST_SCOPE = 31
 """With wider headings, a row must be tighter to fit into 80 columns."""
 
 
-def print_rung(out: Console, climb: Climb, rung: Rung) -> None:
+def print_rung(out: Console, climb: Climb, rung: ThoroughScope) -> None:
     """Print the row of the rung that has just ended. The first row comes with the headings."""
     names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}

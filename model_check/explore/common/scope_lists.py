@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass, replace
 
-from ionian.spec.language import IonianError, Protocol, Rung, Scope, ScopeError
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
+from ionian.spec.language.declarations.scope_lists import scope_list_name
 
-EXAMPLE = 'scope_ladder = (Rung(Scope(node=3), shows=("a rule",)), Rung(Scope(node=5)))'
+EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)), ThoroughScope(Scope(node=5)))'
 
 
 @dataclass(frozen=True)
@@ -20,7 +21,7 @@ class Ladder:
     """The rungs of a spec, with whole scopes, and with rules in the command line's form."""
 
     spec: type[Protocol]
-    rungs: tuple[Rung, ...]
+    rungs: tuple[ThoroughScope, ...]
 
     @classmethod
     def of(cls, spec: type[Protocol]) -> Ladder:
@@ -28,9 +29,10 @@ class Ladder:
 
         A class with a `default_scope` of its own inherits none: its states grow differently.
         """
-        sized = (c for c in spec.__mro__ if {"scope_ladder", "default_scope"} & vars(c).keys())
+        sized = (c for c in spec.__mro__ if scope_list_name(c) or "default_scope" in vars(c))
         owner = next(sized)
-        declared = vars(owner).get("scope_ladder", ())
+        attribute = scope_list_name(owner)
+        declared = vars(owner).get(attribute, ())
         try:
             if not isinstance(declared, tuple | list) or not all(map(_is_rung, declared)):
                 raise IonianError(f"expected a tuple of rungs; write {EXAMPLE}")
@@ -40,7 +42,7 @@ class Ladder:
         except IonianError as error:
             if owner is not spec and isinstance(error, ScopeError):
                 return cls(spec, ())  # the class has more sorts than its base, or needs larger ones
-            raise spec.ir.place.error(f"`scope_ladder` of {spec.ir.name}: {error}") from None
+            raise spec.ir.place.error(f"`{attribute}` of {spec.ir.name}: {error}") from None
 
     def includes(self, scope: Scope, other: Scope) -> bool:
         """Whether a scope has no smaller sort than another scope, and the same constants."""
@@ -51,7 +53,7 @@ class Ladder:
                 return False
         return True
 
-    def showing(self, rules: Collection[str]) -> Rung | None:
+    def showing(self, rules: Collection[str]) -> ThoroughScope | None:
         """The first rung that shows one of some rules."""
         return next((rung for rung in self.rungs if set(rung.shows) & set(rules)), None)
 
@@ -92,12 +94,12 @@ class Ladder:
 
 
 def _is_rung(rung: object) -> bool:
-    if not isinstance(rung, Rung) or not isinstance(rung.shows, tuple | list):
+    if not isinstance(rung, ThoroughScope) or not isinstance(rung.shows, tuple | list):
         return False
     return isinstance(rung.scope, Scope) and all(isinstance(rule, str) for rule in rung.shows)
 
 
-def _completed(spec: type[Protocol], owner: type, rung: Rung) -> Rung:
+def _completed(spec: type[Protocol], owner: type, rung: ThoroughScope) -> ThoroughScope:
     scope = spec._complete((spec.default_scope or Scope()).replace(**rung.scope.sizes))
     # A variant may have lost a rule of the class that declares the ladder.
     author = owner if issubclass(owner, Protocol) else spec

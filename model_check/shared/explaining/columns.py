@@ -1,6 +1,6 @@
 """A behaviour in lanes: one row for each step, one lane for each node.
 
-The lanes are the elements of one sort: the sort of the spec's `@lane` method or, without one, the
+The lanes are the elements of one sort: the sort of the spec's `@column` method or, without one, the
 sort that keys most variables. A cell sums up the state of one element. A caption says what
 happened. Both come from the spec, or are derived from its variables and steps.
 """
@@ -165,7 +165,7 @@ class Lanes:
         return tuple(" ".join(self._parts(initial, state, element)) for element in self.elements)
 
     def _cell(self, frame: Protocol, element: Any) -> str:
-        """What the spec's `@lane` method says. Raises SpecError if it fails."""
+        """What the spec's `@column` method says. Raises SpecError if it fails."""
         method = getattr(frame, self.method)
         place = ir.Place(method.__code__.co_filename, method.__code__.co_firstlineno, 1)
         with _users_code(place, f"the lane `{self.method}` of {show(element)}"):

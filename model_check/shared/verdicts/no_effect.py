@@ -15,6 +15,7 @@ from types import FunctionType
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.declarations.liveness_decorators import StageMark
+from ionian.spec.language.declarations.scope_lists import has_thorough_scope
 from ionian.spec.language.introspection.functions import names_of
 from ionian.spec.language.introspection.marks import mark_of
 from ionian.spec.language.introspection.members import owners_of
@@ -177,6 +178,8 @@ def misspelled_settings(spec: type[Protocol]) -> Iterator[Caveat]:
         if name in used or callable(member) or isinstance(member, property):
             continue
         near = difflib.get_close_matches(name.lower(), _SETTINGS, n=1, cutoff=0.75)
+        if near in (["thorough_scopes"], ["scope_ladder"]):
+            near = ["thorough_scopes"] if has_thorough_scope(member) else []
         if not near and "fair" in name.lower():
             near = ["strongly_fair" if "strong" in name.lower() else "weakly_fair"]
         if near:

@@ -18,7 +18,7 @@ from ionian.spec.language.introspection.functions import Definition
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
 
-_NO_CLAIMS = ("init", "action", "lane", "lemma", "stage", "meanwhile", "witness", "constraint")
+_NO_CLAIMS = ("init", "action", "column", "lemma", "stage", "meanwhile", "witness", "constraint")
 
 
 @dataclass(frozen=True)
@@ -77,7 +77,7 @@ def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
         f"{name} of {hidden.owner.__name__}"
         for name, method in reading_of(spec).methods.items()
         for last, hidden in _replacement(method)
-        if hidden.kind not in ("", "lane", "lemma", "witness") and hidden.owner and last.owner
+        if hidden.kind not in ("", "column", "lemma", "witness") and hidden.owner and last.owner
         if not _protocol_of(last.owner, classes).is_variant
     ]
     return naming("replaced", "replaced by a method of the same name", names)

@@ -9,7 +9,7 @@ from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import Slot
 from ionian.spec.abstract.voting import Acceptor, Ballot
-from ionian.spec.language import Quorum, Scope, lemma, progress, quorums, rises, stage, steps_of
+from ionian.spec.language import Quorum, Scope, lemma, liveness, quorums, rises, stage, steps_of
 from ionian.spec.paxos import Prepare
 from ionian.spec.paxos_family.multi_paxos import Accept, MultiPaxos, Time
 
@@ -56,7 +56,7 @@ class MultiPaxosLiveness(MultiPaxos):
         """A live acceptor votes for that proposal."""
         return a in live and m.ballot == ballot and m.slot == slot
 
-    @progress(never=higher_ballot, weakly_fair=(promising, waiting, leasing, proposing, accepting))
+    @liveness(never=higher_ballot, weakly_fair=(promising, waiting, leasing, proposing, accepting))
     def choice(self, ballot: Ballot, slot: Slot, live: Quorum[Acceptor]) -> tuple[bool, bool]:
         """If a quorum is live, the highest ballot that has started chooses a value in each slot."""
         is_highest = all(m.ballot <= ballot for m in self.prepares)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ionian.proofs.raft.liveness.figure_2 import RaftFigure2
 from ionian.proofs.raft.liveness.lemmas import ABOUT_ENTRIES, Sending
 from ionian.spec.abstract.replicated_log import Index, Term
-from ionian.spec.language import Quorum, progress, rises, stage, steps_of
+from ionian.spec.language import Quorum, liveness, rises, stage, steps_of
 from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, RequestVote, Role, VoteReply
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
@@ -83,7 +83,7 @@ class RaftCommit(RaftFigure2):
         """A live node leads the term, and no live node is in a later one."""
         return leader in live and self.leads(leader, term) and self.is_highest(term, live)
 
-    @progress(never=(RaftFigure2.own_crash, *LATER_TERMS), weakly_fair=opening, uses=ABOUT_ENTRIES)
+    @liveness(never=(RaftFigure2.own_crash, *LATER_TERMS), weakly_fair=opening, uses=ABOUT_ENTRIES)
     def first_entry(self, leader: Node, term: Term, live: Quorum[Node]) -> tuple[bool, bool]:
         """With `pre_vote`, the leader of the highest live term gets an entry of that term."""
         is_in_charge = self.is_in_charge(leader, term, live)
@@ -107,7 +107,7 @@ class RaftCommit(RaftFigure2):
         """The leader has an entry of its term at this position."""
         return own > 0 and self.has(self.log[leader], own, term)
 
-    @progress(
+    @liveness(
         never=(RaftFigure2.own_crash, *LATER_TERMS),
         weakly_fair=(sending, storing, learning, committing),
         uses=ABOUT_ENTRIES,

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from ionian.proofs.raft.liveness.lemmas import ABOUT_VOTES, RaftLemmas
 from ionian.spec.abstract.replicated_log import Term
-from ionian.spec.language import Quorum, Set, meanwhile, progress, rises, stage, steps_of
+from ionian.spec.language import Quorum, Set, liveness, meanwhile, rises, stage, steps_of
 from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote, Role, VoteReply
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
@@ -52,7 +52,7 @@ class RaftFigure2(RaftLemmas):
         """This node leads once it has the votes."""
         return n == leader
 
-    @progress(
+    @liveness(
         never=(Raft.timeout, own_crash, old_command, old_opening, old_entries),
         weakly_fair=(own_request, own_vote, own_victory),
         uses=ABOUT_VOTES,
@@ -116,7 +116,7 @@ class RaftFigure2(RaftLemmas):
         """A live node follows some leader."""
         return n in live and self.current_term[n] <= m.term
 
-    @progress(
+    @liveness(
         never=(disturbance, own_crash, any_command, any_entries),
         weakly_fair=(retry, own_request, own_vote, own_victory),
         uses=ABOUT_VOTES,

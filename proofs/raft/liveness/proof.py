@@ -10,7 +10,7 @@ from __future__ import annotations
 from ionian.proofs.raft.liveness.assumptions import RaftAssumptions as Given
 from ionian.proofs.raft.liveness.lemmas import ABOUT_ENTRIES, ABOUT_VOTES
 from ionian.spec.abstract.replicated_log import Index, Term
-from ionian.spec.language import Quorum, Scope, meanwhile, progress, quorums, rises, stage
+from ionian.spec.language import Quorum, Scope, liveness, meanwhile, quorums, rises, stage
 from ionian.spec.raft import AppendEntries, AppendReply, Node, Role
 
 _NEVER = (*Given.FAULTS, *Given.BAD_TIMING)
@@ -46,7 +46,7 @@ class RaftLiveness(Given):
             return self.role[p] == Role.FOLLOWER and not self.prefers_other(p, leader)
         return self.current_term[p] < term and self.role[p] != Role.LEADER
 
-    @progress(
+    @liveness(
         never=_NEVER,
         weakly_fair=(*_TIMERS, *_ENTRIES),
         uses=(*ABOUT_VOTES, *ABOUT_ENTRIES),
@@ -151,7 +151,7 @@ class RaftLiveness(Given):
 
     # --- Election
 
-    @progress(never=_NEVER, weakly_fair=_VOTES, uses=ABOUT_VOTES)
+    @liveness(never=_NEVER, weakly_fair=_VOTES, uses=ABOUT_VOTES)
     def election(
         self, leader: Node, term: Term, voters: Quorum[Node], old: Term, live: Quorum[Node]
     ) -> tuple[bool, bool]:
@@ -180,7 +180,7 @@ class RaftLiveness(Given):
 
     # --- The whole
 
-    @progress(
+    @liveness(
         never=_NEVER,
         weakly_fair=(*_TIMERS, *_VOTES, Given.opening, *_ENTRIES, Given.committing),
         through=(recovery, election, Given.first_entry, Given.commit),

@@ -31,12 +31,12 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
     return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
 
 
-def lane(method: F) -> F:
+def column(method: F) -> F:
     """Mark a plain Python method that sums up one node's state in a few characters.
 
     A counterexample has a lane for each node, and shows this text in its cells.
     """
-    return Mark("lane")(method)
+    return Mark("column")(method)
 
 
 def invariant(method: F) -> F:

@@ -27,7 +27,7 @@ class Rises:
 
 @dataclass(frozen=True)
 class TheoremMark:
-    """The arguments of `@progress`."""
+    """The arguments of `@liveness`."""
 
     never: Methods = ()
     weakly_fair: Methods | None = None
@@ -61,11 +61,11 @@ class StageMark:
 
 
 @overload
-def progress(method: F, /) -> F: ...
+def liveness(method: F, /) -> F: ...
 
 
 @overload
-def progress(
+def liveness(
     *,
     never: Methods = (),
     weakly_fair: Methods | None = None,
@@ -75,7 +75,7 @@ def progress(
 ) -> Callable[[F], F]: ...
 
 
-def progress(
+def liveness(
     method: F | None = None,
     /,
     *,
@@ -96,7 +96,7 @@ def progress(
         through: Other theorems. The goal of each is the start of a later one, or this goal.
         uses: The lemmas that the prover tries first.
     """
-    mark = Mark("progress", TheoremMark(never, weakly_fair, strongly_fair, through), uses)
+    mark = Mark("liveness", TheoremMark(never, weakly_fair, strongly_fair, through), uses)
     return mark if method is None else mark(method)
 
 
@@ -119,7 +119,7 @@ def stage(
     """A condition that becomes true, and stays true until the goal of a theorem is reached.
 
     Args:
-        theorem: A method with `@leads_to`, `@eventually`, `@infinitely_often` or `@progress`.
+        theorem: A method with `@leads_to`, `@eventually`, `@infinitely_often` or `@liveness`.
         by: The fair steps that help. A mapping gives each a helper that says when it does.
         rank: Helpers whose values fall if a helpful step does not reach the stage. An earlier one
             weighs more.

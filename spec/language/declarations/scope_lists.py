@@ -1,20 +1,51 @@
-"""The ladder of a spec: a few scopes that together test each of its rules."""
+"""A spec's scope list, `thorough_scopes`: a few scopes that together test each of its rules."""
 
 from __future__ import annotations
 
 from dataclasses import KW_ONLY, dataclass
+from typing import Any
 
 from ionian.spec.language.values.context import Scope
 
 
 @dataclass(frozen=True)
-class Rung:
-    """One scope of a `scope_ladder`. `ionian check SPEC --thorough` explores the rungs in order."""
+class ThoroughScope:
+    """One entry of `thorough_scopes`. `ionian check SPEC --thorough` explores them in order."""
 
     scope: Scope
     """The sizes that differ from the spec's `default_scope`, or all sizes."""
     shows: tuple[str, ...] = ()
-    """The named rules whose removal violates a property here, and on no earlier rung."""
+    """The named rules whose removal violates a property in this scope, and in no earlier one."""
     _: KW_ONLY
     unreduced: bool = False
-    """Whether a search of this scope also ends without `--eager`."""
+    """Whether a search of this scope also finishes without `--eager`."""
+
+
+def scope_list_name(cls: type) -> str:
+    """The attribute in which a class itself sets a scope list. Empty if it sets none.
+
+    Specs for earlier releases call the list `scope_ladder`, and may use the name `thorough_scopes`
+    for something else.
+    """
+    members = vars(cls)
+    if "scope_ladder" in members and not isinstance(members["scope_ladder"], ScopeListAlias):
+        return "scope_ladder"
+    value = members.get("thorough_scopes")
+    is_empty = isinstance(value, tuple | list) and not value
+    return "thorough_scopes" if is_empty or has_thorough_scope(value) else ""
+
+
+def has_thorough_scope(value: object) -> bool:
+    """Whether a value is meant as a scope list, even if it is malformed."""
+    entries = value if isinstance(value, tuple | list) else [value]
+    return any(isinstance(entry, ThoroughScope) for entry in entries)
+
+
+class ScopeListAlias:
+    """Lets a program read a class's scope list as `scope_ladder`."""
+
+    def __get__(self, instance: object, cls: type) -> Any:
+        for owner in cls.__mro__:
+            if name := scope_list_name(owner):
+                return vars(owner)[name]
+        return ()

@@ -19,7 +19,7 @@ from ionian.spec.language.introspection.marks import is_generated
 def refuse_other_kind(method: Definition) -> None:
     """Raise SpecError if a method hides a marked one of another kind."""
     above = method.above
-    if above is None or not method.kind or above.kind in ("", "lane", method.kind):
+    if above is None or not method.kind or above.kind in ("", "column", method.kind):
         return
     found = f"`{method.tree.name}` is marked @{method.kind}, and would hide the @{above.kind}"
     raise method.place.error(f"{found} of the base class; choose another name")
@@ -33,7 +33,7 @@ def refuse_hiding(method: Definition, may_hide: Callable[[Definition, Definition
     if last is None or last.above is None:
         return
     for hidden in last.above.chain():
-        if hidden.kind in ("", "lane") or hidden.code is last.code or may_hide(last, hidden):
+        if hidden.kind in ("", "column") or hidden.code is last.code or may_hide(last, hidden):
             continue
         winner, loser = _name(last.owner), _name(hidden.owner)
         kind = "" if hidden.kind == "init" else f"the @{hidden.kind} "

@@ -16,7 +16,7 @@ from ionian.spec.language.introspection.bytecode import is_compiled_from, refuse
 from ionian.spec.language.introspection.conversions import written_code
 from ionian.spec.language.introspection.functions import ABSENT, Definition, place_of
 from ionian.spec.language.introspection.marks import (
-    PROGRESS_KINDS,
+    LIVENESS_KINDS,
     is_generated,
     mark_of,
     mark_within,
@@ -86,10 +86,10 @@ class _Witness:
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_refinements", ()), "refines")
-        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in PROGRESS_KINDS}
+        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in LIVENESS_KINDS}
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)
-            if mark and mark.kind != "lane" and name != "init" and kinds.get(name) != mark.kind:
+            if mark and mark.kind != "column" and name != "init" and kinds.get(name) != mark.kind:
                 found = f"`{name}` is marked @{mark.kind}, but would not be checked as such"
                 raise self.error(
                     name, f"{found}; write it in {self.cls.__name__}, with @{mark.kind}"
@@ -117,7 +117,7 @@ class _Witness:
                 raise self.error(name, f"`{name}` changes how Python uses the variables; remove it")
         for name, own in vars(self.base).items():
             if (
-                inspect.isroutine(own)
+                isinstance(own, FunctionType | classmethod | staticmethod)
                 and not name.startswith("__")
                 and self.live[name][0] is not own
             ):
@@ -140,7 +140,7 @@ class _Witness:
 
     def names(self, definition: Definition) -> None:
         """Each name of the module has the value that the parser saw."""
-        if definition.kind == "lane":
+        if definition.kind == "column":
             return
         for name, seen in definition.seen.items():
             live = definition.function.__globals__.get(name, ABSENT)
@@ -186,7 +186,7 @@ def _kinds(protocol: ir.ProtocolIR) -> dict[str, str]:
 
 def _compare_code(definition: Definition) -> None:
     code, name = written_code(definition.function), definition.tree.name
-    if definition.kind == "lane":
+    if definition.kind == "column":
         return
     if code.co_flags & inspect.CO_GENERATOR:
         raise definition.place.error(

@@ -22,10 +22,10 @@ PROPERTY_KINDS = (
     "constraint",
     "lemma",
 )
-KINDS = ("action", "refines", *PROPERTY_KINDS, "lane")
+KINDS = ("action", "refines", *PROPERTY_KINDS, "column")
 """The names of the decorators whose methods are in the IR."""
 MARKED_HELPERS = ("steps_of", "stage", "meanwhile")
-PROGRESS_KINDS = ("progress", *MARKED_HELPERS)
+LIVENESS_KINDS = ("liveness", *MARKED_HELPERS)
 """The names of the decorators in `declarations/liveness_decorators.py`."""
 
 

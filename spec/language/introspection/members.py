@@ -91,7 +91,7 @@ class Members:
         while waiting:
             name = waiting.pop()
             for member in (unwrapped(vars(owner).get(name)) for owner in self.owners):
-                if isinstance(member, FunctionType) and mark_of(member) != Mark("lane"):
+                if isinstance(member, FunctionType) and mark_of(member) != Mark("column"):
                     more = names_of(member.__code__) - used
                     used |= more
                     waiting += more

@@ -36,7 +36,7 @@ class Reading:
     helpers: dict[str, Helper] = field(default_factory=dict)
     """The methods that return a value, also those that only a proof of progress uses."""
     theorems: tuple[Property, ...] = ()
-    """The methods marked `@progress`."""
+    """The methods marked `@liveness`."""
 
     def definitions(self) -> Iterator[Definition]:
         """All functions that were read."""
@@ -47,7 +47,7 @@ class Reading:
     def install_conversions(self) -> None:
         """Make CPython convert plain values wherever the parser has."""
         for read in self.definitions():
-            if read.source.edits or (read.is_rewritten and read.kind != "lane"):
+            if read.source.edits or (read.is_rewritten and read.kind != "column"):
                 install(read.function, read.tree, read.source.edits)
 
     def is_outdated(self, cls: type) -> bool:

@@ -105,7 +105,7 @@ class Definitions:
         self.enabling: set[str] = set()
         """The names of the helpers that stand for `enabled`."""
         self.theorems: list[ir.Property] = []
-        """The methods marked `@progress`."""
+        """The methods marked `@liveness`."""
 
     @contextmanager
     def noting(self) -> Iterator[None]:
@@ -407,7 +407,7 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         tables=tuple(definitions.tables),
         quorum_kinds=tuple(definitions.quorums.kinds.values()),
         meetings=definitions.quorums.meetings,
-        lane=marked.lane,
+        lane=marked.column,
         place=source.place(tree),
     )
 
@@ -419,7 +419,7 @@ class _Marked:
     actions: list[ir.Action] = field(default_factory=list)
     properties: list[ir.Property] = field(default_factory=list)
     refinements: list[ir.Refinement] = field(default_factory=list)
-    lane: tuple[str, SortType] | None = None
+    column: tuple[str, SortType] | None = None
 
 
 def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
@@ -439,15 +439,15 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
                         )
                 case "action":
                     marked.actions.append(definitions.action(method))
-                case "lane":
-                    marked.lane = name, _lane_sort(method.source, method.tree)
+                case "column":
+                    marked.column = name, _column_sort(method.source, method.tree)
                 case "refines":
                     marked.refinements.append(parse_refinement(definitions, method))
                 case kind if kind in ir.TEMPORAL:
                     marked.properties.append(parse_temporal(definitions, method))
                 case kind if kind in PROPERTY_KINDS:
                     marked.properties.append(parse_property(definitions, method))
-                case "progress":
+                case "liveness":
                     theorem = parse_temporal(definitions, method)
                     definitions.theorems.append(theorem)
                 case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
@@ -553,7 +553,7 @@ def _check_init(definitions: Definitions, init: ir.Action) -> None:
             raise item.place.error("`init` has no state yet, so it cannot use `enabled`; remove it")
 
 
-def _lane_sort(source: Source, tree: ast.FunctionDef) -> SortType:
+def _column_sort(source: Source, tree: ast.FunctionDef) -> SortType:
     """The sort whose elements are the lanes: that of the only parameter."""
     types = [read_type(source, annotation_of(source, a)) for a in tree.args.args[1:]]
     if len(types) == 1 and isinstance(types[0], SortType):

@@ -81,12 +81,12 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
     parameters = []
     for argument in tree.args.args[1:]:
         type_, domain = parameter_type(source, annotation_of(source, argument), definitions.quorums)
-        is_quorum = kind == "progress" and isinstance(domain, ir.QuorumDomain)
+        is_quorum = kind == "liveness" and isinstance(domain, ir.QuorumDomain)
         if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
             source.error(
                 argument,
                 f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
-                f"use a sort, {'a quorum, ' * (kind == 'progress')}an enumeration or bool",
+                f"use a sort, {'a quorum, ' * (kind == 'liveness')}an enumeration or bool",
             )
         parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
 

@@ -15,7 +15,7 @@ from ionian.spec.language.introspection.functions import Definition, name_after_
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import Type
 
-PAIRS = ("leads_to", "progress")
+PAIRS = ("leads_to", "liveness")
 
 
 def side_of(method: Definition, side: int) -> list[ast.stmt]:

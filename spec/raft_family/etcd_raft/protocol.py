@@ -5,7 +5,7 @@ They say what must hold, what must be possible, and what bounds a search.
 
 from __future__ import annotations
 
-from ionian.spec.language import Scope, Set, action_property, constraint, invariant, lane, witness
+from ionian.spec.language import Scope, Set, action_property, column, constraint, invariant, witness
 from ionian.spec.raft_family.etcd_raft.members import EtcdMembers
 from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Role
 
@@ -260,7 +260,7 @@ class EtcdRaft(EtcdMembers):
 
     # --- In a counterexample
 
-    @lane
+    @column
     def summary(self, n: Node) -> str:
         """L3 12 c10 = leader in term 3, last log index 12, 10 entries committed.
 

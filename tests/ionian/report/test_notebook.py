@@ -14,8 +14,8 @@ from ionian import (
     action,
     assert_holds,
     check,
+    column,
     invariant,
-    lane,
     lemma,
     prove,
     refine,
@@ -54,7 +54,7 @@ class Lock(Protocol):
     def release(self, c: Client) -> None:
         self.holders -= {c}
 
-    @lane
+    @column
     def shown(self, c: Client) -> str:
         """<u>legend</u>"""
         return '"><u>' if c in self.holders else "-"

@@ -52,7 +52,7 @@ _PARTS = (
     "@witness\ndef extra_seen(self) -> bool: return self.extra and self.used",
     "@eventually\ndef extra_done(self) -> bool: return not self.extra or self.used",
     "@leads_to\ndef extra_next(self) -> tuple[bool, bool]: return self.extra and self.used, False",
-    "@lane\ndef extra_cell(self, q: Node) -> str: return str(self.used)",
+    "@column\ndef extra_cell(self, q: Node) -> str: return str(self.used)",
 )
 _GUARDS = ("self.extra", "self.extra and not self.used", "self.has_extra()")
 _IN_ACTIONS = ("if self.extra: self.used = True", "require(not self.extra or self.used)")

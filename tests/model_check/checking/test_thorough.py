@@ -24,10 +24,10 @@ class Node(Sort): pass
 
 class Room(Protocol):
     default_scope = Scope(node=2)
-    scope_ladder = (
-        Rung(Scope(node=1), shows=("knock first",)),
-        Rung(Scope(node=2)),
-        Rung(Scope(node=4), shows=("three at most",)),
+    thorough_scopes = (
+        ThoroughScope(Scope(node=1), shows=("knock first",)),
+        ThoroughScope(Scope(node=2)),
+        ThoroughScope(Scope(node=4), shows=("three at most",)),
     )
     knocked: Set[Node]
     inside: Set[Node]
@@ -183,9 +183,14 @@ def test_break_tests_the_ladder_of_a_user(ionian):
         (', shows=("knock first",)', "", 0, 'but no rung tests: "knock first"'),
         ('("knock first",)', '("knok first",)', 2, "did you mean `knock-first`?"),
         ('("knock first",)', '("knock first")', 2, "expected a tuple of rungs"),
-        ("Rung(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of rungs"),
-        ("node=4", "nodes=4", 2, "`scope_ladder` of Room: Room has no sort `nodes`"),
-        (ROOM[ROOM.index("    scope_ladder") : ROOM.index("    knocked")], "", 2, "has no ladder"),
+        ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of rungs"),
+        ("node=4", "nodes=4", 2, "`thorough_scopes` of Room: Room has no sort `nodes`"),
+        (
+            ROOM[ROOM.index("    thorough_scopes") : ROOM.index("    knocked")],
+            "",
+            2,
+            "has no ladder",
+        ),
     ],
 )
 def test_a_ladder_that_does_not_fit(ionian, old, new, status, text):

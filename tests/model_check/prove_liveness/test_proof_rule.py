@@ -70,7 +70,7 @@ def step(name, *lines, parameters=""):
 
 def theorem(assumed, goal, start="True", name="t", parameters=""):
     return method(
-        f"@progress({assumed})", name, f"{start}, {goal}", parameters, "tuple[bool, bool]"
+        f"@liveness({assumed})", name, f"{start}, {goal}", parameters, "tuple[bool, bool]"
     )
 
 
@@ -120,7 +120,7 @@ OPEN = {
     "wish is false at the start": FINISH + method("@meanwhile(t)", "wish", "False"),
     # One constant for this maximum would make all nodes alike.
     "no fair step helps z": theorem("", "self.done", "self.x < self.top").replace(
-        "@progress()", "@progress(never=Base.up)"
+        "@liveness()", "@liveness(never=Base.up)"
     )
     + method("", "own", "self.x if n in self.todo else self.top", "n: Node", "Count")
     + method("", "most", "max(self.own(m) for m in Node if m == n)", "n: Node", "Count")

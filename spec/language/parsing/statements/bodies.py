@@ -260,10 +260,10 @@ class BodyParser(Stores):
         if method.kind in ("action", "init"):
             instead = "call it on a line of its own, in an action"
             self.source.error(node, f"`{func.attr}` returns no value", instead)
-        if method.kind in (*PAIRS, "refines", "lane"):
+        if method.kind in (*PAIRS, "refines", "column"):
             found = f"`{func.attr}` is marked @{method.kind}, so its result is not a condition"
             fixes = {
-                "lane": "move the shared part to a method without a decorator",
+                "column": "move the shared part to a method without a decorator",
                 "refines": f"name one of its variables, as in {ast.unparse(node)}.x",
             }
             pair = f"take {ast.unparse(node)}[0] for its start, or [1] for its goal"

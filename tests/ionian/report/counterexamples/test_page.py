@@ -24,7 +24,7 @@ from tests.spec_files import load
 SMALL_PAXOS = Scope(acceptor=2, ballot=2, value=2)
 BREAK_VOTING = ["break", "voting", "--rule", "one value per ballot"]
 
-# A user's own spec: no captions, no @lane, and a property whose sentence would end a script.
+# A user's own spec: no captions, no @column, and a property whose sentence would end a script.
 JOBS = '''
 from enum import Enum
 

@@ -261,7 +261,7 @@ MEMBERS = [
     ),
     (
         "@action\n@«invariant\ndef other(self) -> bool:\n    return True",
-        "`@invariant` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @lane",
+        "`@invariant` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @column",
         INVARIANT,
     ),
     (
@@ -446,7 +446,7 @@ MEMBERS = [
         {"x = self.go": "self.go"},
     ),
     (
-        '@lane\n«def summary(self) -> str:\n    return ""',
+        '@column\n«def summary(self) -> str:\n    return ""',
         "`summary` does not sum up an element of a sort; write `def summary(self, n: Node) -> str`",
         {"summary(self)": "summary(self, n: Node)"},
     ),
