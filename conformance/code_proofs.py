@@ -14,8 +14,8 @@ from ionian.model_check.symbolic.proving.obligations import (
     ANY_SIZE,
     SIZES,
     Obligation,
+    ProofTarget,
     Settings,
-    Subject,
 )
 from ionian.model_check.symbolic.proving.prover import unfit
 from ionian.model_check.symbolic.proving.replays import replay
@@ -31,7 +31,7 @@ DEFAULT_NODES: Final = ANY_SIZE
 _WIDTH: Final = 76
 
 
-def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
+def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
     """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError.
 
     That of Raft for ANY_SIZE includes membership changes. A given size has them with `members`.
@@ -46,7 +46,7 @@ def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
             changing = import_module("ionian.proofs.code.raft.membership.obligations")
-            found: Subject = changing.subject(nodes) if members else changing.whole()
+            found: ProofTarget = changing.subject(nodes) if members else changing.whole()
         else:
             found = import_module(f"ionian.proofs.code.{name}.obligations").subject(nodes)
     except (ImportError, AttributeError, NameError, TypeError) as error:
@@ -54,13 +54,13 @@ def subject_of(name: str, nodes: int, members: bool = False) -> Subject:
     return found
 
 
-def _unreadable(name: str, nodes: int, doubt: Undecided) -> Subject:
+def _unreadable(name: str, nodes: int, doubt: Undecided) -> ProofTarget:
     """A proof that no longer fits the names in the code. Its only obligation stays open."""
 
     def prepare() -> NoReturn:
         raise doubt
 
-    return Subject(name, f"ionian.impl.{name}", nodes, [Obligation("the import", 1, prepare)])
+    return ProofTarget(name, f"ionian.impl.{name}", nodes, [Obligation("the import", 1, prepare)])
 
 
 def prove_code(

@@ -10,7 +10,7 @@ from ionian.conformance.multi_paxos.checker import Checker
 from ionian.conformance.oracles.liveness_adapter import RunSubject
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
-from ionian.impl.liveness_oracle.guarantee import Promise
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
 from ionian.impl.multi_paxos import ProposalRefused
 
 _ROOM = 1_000
@@ -18,8 +18,8 @@ _ROOM = 1_000
 
 
 class _Subject(RunSubject):
-    def _promise(self) -> Promise:
-        return Promise(
+    def _promise(self) -> LivenessGuarantee:
+        return LivenessGuarantee(
             self.config.election_ticks,
             self.cluster.patience,
             bears_cuts=self.config.check_quorum,

@@ -17,9 +17,9 @@ from typing import Protocol
 from ionian.conformance.oracles.cluster_interface import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunSubject, leader_of, leadership
 from ionian.conformance.oracles.permanent_faults import World
-from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_promise
+from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee
 from ionian.impl.liveness_oracle.membership_changes import Operator
-from ionian.impl.liveness_oracle.oracle import Judge, Stuck
+from ionian.impl.liveness_oracle.oracle import LivenessOracle, Stuck
 from ionian.impl.paxos import Phase
 
 __all__ = [
@@ -55,7 +55,7 @@ def draw_strain(random: Random, cluster: JudgedCluster) -> World:
     """A random world whose faults never end, often with steady writes."""
     s = cluster.subject()
     outage = draw_outage(random, s.nodes, leader_of(cluster), s.is_quorum)
-    outage = within_promise(outage, s.promise, s.nodes, s.is_quorum)
+    outage = within_guarantee(outage, s.promise, s.nodes, s.is_quorum)
     return World(
         down=tuple(sorted(outage.down)),
         cuts=tuple(sorted(outage.cuts)),
@@ -113,7 +113,7 @@ class Clients:
     def __init__(self, cluster: JudgedCluster, seed: int = 0) -> None:
         self._cluster = cluster
         self._subject = cluster.subject()
-        self._judge = Judge(self._subject)
+        self._judge = LivenessOracle(self._subject)
         self._random = Random(f"operator of {seed}")
         self._operator = Operator(self._judge, self._random)
 

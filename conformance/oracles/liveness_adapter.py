@@ -10,7 +10,7 @@ from ionian.conformance.oracles.cluster_interface import DrivenCluster
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.oracles.views import describe_node
 from ionian.impl.liveness_oracle.adapter import Leadership, Request
-from ionian.impl.liveness_oracle.guarantee import Link, Outage, Promise, decides
+from ionian.impl.liveness_oracle.guarantee import Link, LivenessGuarantee, Outage, decides
 from ionian.impl.raft import Members
 
 _ROUNDS = 16
@@ -42,9 +42,9 @@ class RunSubject:
         self._repeated: set[int] = set()
         """The messages on the bad link that have arrived once."""
 
-    def _promise(self) -> Promise:
+    def _promise(self) -> LivenessGuarantee:
         """What the protocol and its options promise."""
-        return Promise(10, self.cluster.patience, bears_cuts=False)
+        return LivenessGuarantee(10, self.cluster.patience, bears_cuts=False)
 
     def _has_room(self) -> bool:
         """Whether the limits of the Config leave room for a request beside steady writes."""

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, fields, replace
 
 from ionian.impl.liveness_oracle.guarantee import Link, Outage
-from ionian.impl.liveness_oracle.oracle import describe_cuts, saying
+from ionian.impl.liveness_oracle.oracle import describe_cuts, names_with_verb
 from ionian.model_check.shared.words.wording import listed
 
 
@@ -54,7 +54,7 @@ class World:
 
     def __str__(self) -> str:
         """The faults in words."""
-        found = [f"{saying(self.down, 'is', 'are')} down"] if self.down else []
+        found = [f"{names_with_verb(self.down, 'is', 'are')} down"] if self.down else []
         found += ["the messages in flight are lost"] if self.in_flight_lost else []
         found += [describe_cuts(self.outage.cuts)] if self.outage.cuts else []
         found += (

@@ -11,7 +11,7 @@ from ionian.conformance.oracles.cluster_interface import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunSubject
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.own_raft.host import Host
-from ionian.impl.liveness_oracle.guarantee import Outage, Promise
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
 
 _ELECTION_TICKS = 20
 """The manual asks for election timeouts of at most about so many ticks."""
@@ -43,9 +43,9 @@ class OwnSubject(RunSubject):
         self._last_event = len(cluster.moves) + most_events
         super().__init__(cluster)
 
-    def _promise(self) -> Promise:
+    def _promise(self) -> LivenessGuarantee:
         defended = all(host.has_defences for host in self.cluster.hosts.values())
-        return Promise(
+        return LivenessGuarantee(
             _ELECTION_TICKS, self._patience, bears_cuts=defended, forwards=False, reads=False
         )
 

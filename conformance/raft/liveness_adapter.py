@@ -9,7 +9,7 @@ from ionian.conformance.oracles.cluster_interface import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunSubject
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.impl.host import RaftHost
-from ionian.impl.liveness_oracle.guarantee import Promise
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
 from ionian.impl.liveness_oracle.quorums import ChangingQuorums
 from ionian.impl.raft import Config, Members
 
@@ -47,9 +47,9 @@ class RaftSubject(RunSubject):
         self._quorums = ChangingQuorums(self.config.voters)
         self._looked_at = -1
 
-    def _promise(self) -> Promise:
+    def _promise(self) -> LivenessGuarantee:
         config = self.config
-        return Promise(
+        return LivenessGuarantee(
             config.election_ticks,
             self.cluster.patience,
             bears_cuts=config.pre_vote and config.check_quorum,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol
 
-from ionian.impl.liveness_oracle.guarantee import Outage, Promise
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
 from ionian.impl.raft import Members
 
 
@@ -26,12 +26,12 @@ class Request(Protocol):
         """Whether a node has applied the commands, or has answered the read."""
 
 
-class Subject(Protocol):
+class ClusterAdapter(Protocol):
     """A cluster. The judge asks only for the operations that are in its promise."""
 
     nodes: Sequence[int]
     """Members or not."""
-    promise: Promise
+    promise: LivenessGuarantee
 
     async def tick(self) -> None:
         """Let a tick pass."""

@@ -16,7 +16,7 @@ IsQuorum: TypeAlias = Callable[[frozenset[int]], bool]
 
 
 @dataclass(frozen=True)
-class Promise:
+class LivenessGuarantee:
     """What follows from a cluster's protocol and options. Times are in ticks."""
 
     election_ticks: int
@@ -74,8 +74,8 @@ class Outage:
         return not any(self.carries(a, b) or self.carries(b, a) for a in quorum for b in others)
 
 
-def is_promised(
-    outage: Outage, promise: Promise, nodes: Sequence[int], is_quorum: IsQuorum
+def is_guaranteed(
+    outage: Outage, promise: LivenessGuarantee, nodes: Sequence[int], is_quorum: IsQuorum
 ) -> bool:
     """Whether clients must be served during an outage."""
     quorum = outage.connected_quorum(nodes, is_quorum)
@@ -89,11 +89,11 @@ def is_promised(
     return len(outage.cuts) == 1 and has_quorums and not promise.changes
 
 
-def within_promise(
-    outage: Outage, promise: Promise, nodes: Sequence[int], is_quorum: IsQuorum
+def within_guarantee(
+    outage: Outage, promise: LivenessGuarantee, nodes: Sequence[int], is_quorum: IsQuorum
 ) -> Outage:
     """The outage, with just so many repairs that clients must be served."""
-    while outage != Outage() and not is_promised(outage, promise, nodes, is_quorum):
+    while outage != Outage() and not is_guaranteed(outage, promise, nodes, is_quorum):
         if outage.cuts:
             outage = replace(outage, cuts=outage.cuts - {max(outage.cuts)})
         else:

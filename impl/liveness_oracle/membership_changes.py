@@ -7,7 +7,7 @@ from dataclasses import replace
 from random import Random
 
 from ionian.impl.liveness_oracle.guarantee import decides
-from ionian.impl.liveness_oracle.oracle import Judge, names, saying
+from ionian.impl.liveness_oracle.oracle import LivenessOracle, names, names_with_verb
 from ionian.impl.raft import Members
 
 _DRAWS = 20
@@ -25,7 +25,7 @@ def draw_members(random: Random, nodes: Sequence[int], present: Members) -> Memb
 class Operator:
     """Changes the members during the outage of a judge. Each demand may raise Stuck."""
 
-    def __init__(self, judge: Judge, random: Random) -> None:
+    def __init__(self, judge: LivenessOracle, random: Random) -> None:
         self._judge = judge
         self._subject = judge.subject
         self._random = random
@@ -85,7 +85,11 @@ class Operator:
                 for n in removed
                 if s.is_member(n) and served & judge.outage.partners(n, s.members(n).nodes)
             ]
-            return f"{saying(unaware, 'has', 'have')} not learned of the removal" if unaware else ""
+            return (
+                f"{names_with_verb(unaware, 'has', 'have')} not learned of the removal"
+                if unaware
+                else ""
+            )
 
         await judge.until(missing)
 

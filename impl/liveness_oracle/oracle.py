@@ -9,8 +9,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 
-from ionian.impl.liveness_oracle.adapter import Leadership, Subject
-from ionian.impl.liveness_oracle.guarantee import Outage, within_promise
+from ionian.impl.liveness_oracle.adapter import ClusterAdapter, Leadership
+from ionian.impl.liveness_oracle.guarantee import Outage, within_guarantee
 
 _AGAIN = 30
 """A follower may pass a request to a former leader, and a transfer may fail.
@@ -40,10 +40,10 @@ class Stuck(Exception):
         """After many failed elections: the last timeouts of each node, in words."""
 
 
-class Judge:
+class LivenessOracle:
     """Sends one request after the other. Each demand raises Stuck if it is not met."""
 
-    def __init__(self, subject: Subject) -> None:
+    def __init__(self, subject: ClusterAdapter) -> None:
         self.subject = subject
         self.outage = Outage()
         self.since: list[str] = []
@@ -59,12 +59,12 @@ class Judge:
     async def impose(self, outage: Outage) -> None:
         """Let faults last, as far as the cluster promises to bear them."""
         s, before = self.subject, self.outage
-        self.outage = outage = within_promise(outage, s.promise, s.nodes, s.is_quorum)
+        self.outage = outage = within_guarantee(outage, s.promise, s.nodes, s.is_quorum)
         self.inherits_change = s.promise.changes
         if back := before.down - outage.down:
-            self.since.append(saying(back, "restarts", "restart"))
+            self.since.append(names_with_verb(back, "restarts", "restart"))
         if gone := outage.down - before.down:
-            self.since.append(saying(gone, "crashes", "crash"))
+            self.since.append(names_with_verb(gone, "crashes", "crash"))
         if outage.cuts != before.cuts:
             self.since.append(describe_cuts(outage.cuts) or "all links work")
         await s.suffer(outage)
@@ -119,7 +119,7 @@ class Judge:
 
         def missing(served: list[int]) -> str:
             late = [n for n in served if at in (None, n) and not request.has_ended(n)]
-            return f"{saying(late, 'has', 'have')} still not applied it" if late else ""
+            return f"{names_with_verb(late, 'has', 'have')} still not applied it" if late else ""
 
         await self.insist("command", at, request.ask, missing)
 
@@ -280,7 +280,7 @@ def names(nodes: Iterable[int]) -> str:
     return f"{', '.join(first)} and {last}" if first else last
 
 
-def saying(nodes: Iterable[int], singular: str, plural: str) -> str:
+def names_with_verb(nodes: Iterable[int], singular: str, plural: str) -> str:
     """One or more nodes with their verb."""
     nodes = [*nodes]
     return f"{names(nodes)} {plural if nodes[1:] else singular}"

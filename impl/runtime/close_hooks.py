@@ -6,17 +6,17 @@ import asyncio
 from collections.abc import Callable
 from typing import TypeAlias
 
-Farewell: TypeAlias = Callable[[], "asyncio.Future[None] | None"]
+CloseHook: TypeAlias = Callable[[], "asyncio.Future[None] | None"]
 """Is told of the closing. It returns what is worth waiting for."""
 _SECONDS = 1.0
 
 
-class Farewells:
+class CloseHooks:
     """Those of one replica or client."""
 
     def __init__(self) -> None:
         self.have_begun = False
-        self.due: dict[Farewell, None] = {}
+        self.due: dict[CloseHook, None] = {}
 
     async def say(self) -> None:
         """Tell all, and give them a moment."""

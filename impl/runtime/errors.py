@@ -71,7 +71,7 @@ class Unreadable(Exception):
 
 
 REPLACE_IT = "replace this member by one with a new id and an empty folder"
-MEND_IT = f"start it with the same code as the others, or {REPLACE_IT}"
+FIX_IT = f"start it with the same code as the others, or {REPLACE_IT}"
 
 
 def described(error: BaseException) -> str:

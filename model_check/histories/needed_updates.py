@@ -32,7 +32,7 @@ _MOST_TEXT = 20_000_000
 _NONE = -1
 
 
-class Needs:
+class NeededUpdates:
     """For each value, the chain of updates that creates it, as far as the search needs it.
 
     Attributes:

@@ -35,7 +35,7 @@ from typing import NamedTuple
 
 from ionian.model_check.histories.history import Operation, Value
 from ionian.model_check.histories.models import REFUSED, Model
-from ionian.model_check.histories.needed_updates import Needs, update_of
+from ionian.model_check.histories.needed_updates import NeededUpdates, update_of
 
 _DEAD_ENDS = 8
 _STEPS_BETWEEN_LOOKS_AT_THE_CLOCK = 256
@@ -130,7 +130,11 @@ class Search:
             self._bit[i] -= len(finished)
         self._calls = _Links(range(count), count)
         self._returns = _Links(self._by_return, count)
-        self._needs = Needs(self.operations, self._bit, model) if ahead else Needs((), (), model)
+        self._needs = (
+            NeededUpdates(self.operations, self._bit, model)
+            if ahead
+            else NeededUpdates((), (), model)
+        )
         self._is_idle = [
             o.outcome == "ok" and update_of(o) in self._needs.idle and not model.required(o)
             for o in self.operations

@@ -31,7 +31,7 @@ LEADER_IS_COMPLETE = (
     "A leader has every entry that was committed in an earlier term (Raft, section 5.4)."
 )
 STARTS_AS_FOLLOWER = "A node starts as follower (Raft, section 5.2)."
-LEADERS_DO_NOT_STAND = "Only followers and candidates start an election (Raft, Figure 4)."
+LEADERS_START_NO_ELECTION = "Only followers and candidates start an election (Raft, Figure 4)."
 BEGINS_AS_CANDIDATE = "A node starts a new term by becoming candidate (Raft, section 5.2)."
 CANDIDATE_YIELDS = (
     "A candidate becomes follower when the leader of its term sends AppendEntries (Raft, "

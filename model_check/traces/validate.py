@@ -20,9 +20,9 @@ from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, objection
-from ionian.model_check.traces import log_shortening as short_logs
+from ionian.model_check.traces import log_shortening
 from ionian.model_check.traces.etcd import logger_output as etcd_logged
-from ionian.model_check.traces.etcd.fast_decoder import UsualLines
+from ionian.model_check.traces.etcd.fast_decoder import FastDecoder
 from ionian.model_check.traces.etcd.lines import Event, decode, read_etcd_events
 from ionian.model_check.traces.ionian.initial_disks import begins_empty, given_disks
 from ionian.model_check.traces.ionian.lines import NO_HEADER, Line
@@ -41,7 +41,7 @@ _NO_TRACE = (
 
 
 def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
-    real = read_etcd_events(file, UsualLines().event)
+    real = read_etcd_events(file, FastDecoder().event)
     if not real:
         raise BadLine(1, _NO_TRACE)
     from ionian.model_check.traces.etcd import checker as etcd  # noqa: PLC0415  # reading a spec takes longer than a short trace
@@ -65,16 +65,16 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         )
 
     spans = (
-        [*set(short_logs.spans_of_events(real))]
-        if any(event.log > short_logs.LONGEST_KEPT for event in real)
+        [*set(log_shortening.spans_of_events(real))]
+        if any(event.log > log_shortening.LONGEST_KEPT for event in real)
         else []
     )
-    events = short_logs.short_events(real, Shortening(spans))
+    events = log_shortening.short_events(real, Shortening(spans))
     first = validate(events)
     # Further passes only describe the invalid line. They need not search for a way around it.
     invalid = first.valid_events if first.verdict == "invalid" else None
     own = _with_real_indexes(
-        first, spans, lambda short: validate(short_logs.short_events(real, short), invalid)
+        first, spans, lambda short: validate(log_shortening.short_events(real, short), invalid)
     )
     result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
     if most_steps:
@@ -97,7 +97,7 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
     # From empty disks, a valid log is no longer than its file. Such a trace is checked while it is
     # read.
     real = [] if begins_empty(header, trace) else list(monitor.watching(trace))
-    spans = [*set(short_logs.spans_of_lines(real))]
+    spans = [*set(log_shortening.spans_of_lines(real))]
 
     def validate(
         short: Shortening,
@@ -106,7 +106,9 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         count: int | None = None,
         read: Iterable[Line] = trace,
     ) -> Result:
-        lines = [short_logs.short_line(line, short) for line in real] if short.left_out else real
+        lines = (
+            [log_shortening.short_line(line, short) for line in real] if short.left_out else real
+        )
         checker = TraceChecker(header, given_disks(header, lines), goes_on)
         decided = partial(verdict_is_known, "invalid", str(file.path))
         events, (verdict, valid, at) = checker.check(islice(lines or read, count), decided)

@@ -14,7 +14,7 @@ from typing import Any, Self
 
 from ionian.impl.runtime.checks import check_number, check_seconds
 from ionian.impl.runtime.client.link import Link
-from ionian.impl.runtime.close_hooks import Farewells
+from ionian.impl.runtime.close_hooks import CloseHooks
 from ionian.impl.runtime.errors import (
     CommandFailed,
     NotApplied,
@@ -102,7 +102,7 @@ class Client:
         self._connecting: asyncio.Task[None] | None = None
         self._process = 0
         self._is_closed = False
-        self._farewells = Farewells()
+        self._farewells = CloseHooks()
         self._calls: dict[_Call, None] = {}
         self._session: _Session | None = None
         self._registering = asyncio.Lock()

@@ -12,7 +12,7 @@ from msgspec import Struct, msgpack
 from msgspec.structs import replace
 
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import time_zones as zones
+from ionian.impl.runtime.machine import time_zones
 from ionian.impl.runtime.machine.declared_types import Bits, Declared
 from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
@@ -41,7 +41,7 @@ def _shape(kind: type, declared: Declared) -> Shape:
         return Shape("record", fields, fields.difference(record.defaults))
     if issubclass(kind, Enum):
         return Shape("flag" if issubclass(kind, Flag) else "enum", frozenset(kind.__members__))
-    return Shape("moment", zones.available()) if kind in (datetime, time) else Shape("other")
+    return Shape("moment", time_zones.available()) if kind in (datetime, time) else Shape("other")
 
 
 def announce(declared: Declared) -> bytes:

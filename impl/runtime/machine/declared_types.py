@@ -17,7 +17,7 @@ from typing import Any, NamedTuple, NewType, get_args
 from uuid import UUID
 
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import time_zones as zones
+from ionian.impl.runtime.machine import time_zones
 from ionian.impl.runtime.machine.records import Record
 
 _KINDS = "dataclasses, enums, UUID, datetime, date, time, timedelta and Decimal"
@@ -82,7 +82,7 @@ class Declared:
         self.records: dict[type, Record] = {}
         """The dataclasses. Their form is a dict, which may be large."""
         self._by_name: dict[str, type] = {}
-        self._stand_ins: dict[str, zones.MissingZone] | None = {} if is_for_log else None
+        self._stand_ins: dict[str, time_zones.MissingZone] | None = {} if is_for_log else None
         self._aliases: list[object] = []
         for annotation in types:
             self._add(annotation, is_given=True)
@@ -115,7 +115,7 @@ class Declared:
             record = self.records.setdefault(kind, Record(kind))
             return _Form(record.plain, record.make)
         if kind is datetime or kind is time:
-            return _Form(zones.as_plain, partial(zones.from_plain, kind, self._stand_ins))
+            return _Form(time_zones.as_plain, partial(time_zones.from_plain, kind, self._stand_ins))
         return _STANDARD.get(kind)
 
     def _add_class(self, kind: type, form: _Form) -> None:

@@ -10,10 +10,10 @@ from hashlib import blake2b
 from typing import Any
 
 from ionian.impl.runtime.machine.declared_types import bits_of
-from ionian.impl.runtime.machine.log_format import Reading
+from ionian.impl.runtime.machine.log_format import LogFormat
 
 
-def fingerprint(value: Any, reading: Reading) -> bytes:
+def fingerprint(value: Any, reading: LogFormat) -> bytes:
     """That of a snapshot's state. Raises an exception if no snapshot could hold it."""
     kind = type(value)
     if record := reading.codec.declared.records.get(kind):

@@ -16,7 +16,7 @@ from ionian.impl.runtime.machine.outcomes import Forms
 from ionian.impl.runtime.machine.values import Codec, codec_of
 
 
-class Reading:
+class LogFormat:
     """The format and the baseline follow from the log alone, so they are equal on all nodes."""
 
     def __init__(self, machine: object) -> None:
@@ -77,5 +77,5 @@ class Reading:
         self.named_forms = NamedForms(self.codec.declared, baseline or {})
 
 
-READING = ContextVar[Reading | None]("ionian.reading", default=None)
+READING = ContextVar[LogFormat | None]("ionian.reading", default=None)
 """That of the node which calls `apply`. The ready objects depend on the format."""

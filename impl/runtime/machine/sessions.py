@@ -21,13 +21,12 @@ from typing import Any, Protocol
 
 from ionian.impl.runtime.errors import CommandFailed, Outdated, ReplicaError, ResultLost, Unreadable
 from ionian.impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
-from ionian.impl.runtime.machine import chunking as parts
-from ionian.impl.runtime.machine import clients, entries, outcomes, values
+from ionian.impl.runtime.machine import chunking, clients, entries, outcomes, values
 from ionian.impl.runtime.machine.clients import Clients, Ticket
 from ionian.impl.runtime.machine.default_overrides import Overrides
 from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
-from ionian.impl.runtime.machine.log_format import Reading
+from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.named_outcomes import Baseline
 
@@ -144,7 +143,7 @@ class Sessions:
         skip: Collection[str] = (),
     ) -> None:
         self.machine = machine
-        self.reading = Reading(machine)
+        self.reading = LogFormat(machine)
         self.codec = self.reading.codec
         self.digests = Digests(0, 0, [0])
         """Its last index is that of the last applied entry."""
@@ -358,7 +357,7 @@ class Sessions:
             whole += [self.version_in_use, of_clients.snapshot()]
         if head:
             whole.append(self.reading.named_forms.baseline)
-        return Parts(chain(head, parts.split(whole, self.codec)), type(snapshot) is Copy)
+        return Parts(chain(head, chunking.split(whole, self.codec)), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
         """Take the state and the sessions from the parts of the snapshot at an index."""
@@ -368,7 +367,7 @@ class Sessions:
         if (head := next(body)) != SECOND_SNAPSHOT:
             body, codec = chain([head], body), self.reading.earlier_codec
         try:
-            sessions, state, *rest = parts.join(body, codec)
+            sessions, state, *rest = chunking.join(body, codec)
         except Unreadable as error:
             raise self._outdated(place, error) from None
         self._clients = Clients()
@@ -402,7 +401,7 @@ class Sessions:
         if next(body) != SECOND_SNAPSHOT:
             return {}
         try:
-            return dict(parts.join(body, self.reading.defaults.for_copies)[-1])
+            return dict(chunking.join(body, self.reading.defaults.for_copies)[-1])
         except Unreadable as error:
             raise self._outdated(f"the snapshot at index {index}", error) from None
 
@@ -448,6 +447,6 @@ def _described(error: Exception) -> str:
 
 def _kept(result: object, codec: values.Codec) -> bytes:
     try:
-        return codec.encode(result) if parts.is_small(result, MAX_KEPT_RESULT, codec) else b""
+        return codec.encode(result) if chunking.is_small(result, MAX_KEPT_RESULT, codec) else b""
     except (TypeError, ValueError, AttributeError):
         return b""

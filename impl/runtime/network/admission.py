@@ -8,8 +8,8 @@ from msgspec.structs import replace
 
 from ionian.impl.raft import Raft
 from ionian.impl.runtime.errors import REPLACE_IT, WrongFolder
-from ionian.impl.runtime.network.connection import MAX_GREETING, BadPeer
-from ionian.impl.runtime.network.frames import Greeting
+from ionian.impl.runtime.network.connection import MAX_HANDSHAKE, BadPeer
+from ionian.impl.runtime.network.frames import Handshake
 from ionian.impl.runtime.roster import Roster
 
 
@@ -36,15 +36,15 @@ class Admission:
         self._met = met
         self._refusing: set[int] = set()
 
-    def greeting(self, receiver: int, for_snapshot: bool = False) -> Greeting:
+    def greeting(self, receiver: int, for_snapshot: bool = False) -> Handshake:
         """What this node says first."""
-        return Greeting(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
+        return Handshake(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
 
     def _shortened(self) -> Roster:
         """The roster with as many readers as fit: this node, then the members, then the rest."""
         known = self.roster.readers
         readers = {}
-        room = MAX_GREETING // 2
+        room = MAX_HANDSHAKE // 2
         for node in dict.fromkeys([self.roster.node, *self._node.members.nodes, *known]):
             if reader := known.get(node):
                 room -= len(reader.shapes) + len(reader.previous)
@@ -58,7 +58,7 @@ class Admission:
             self.roster = roster
             self._changed()
 
-    def admit(self, greeting: Greeting) -> None:
+    def admit(self, greeting: Handshake) -> None:
         """Learn from a peer's greeting, or raise BadPeer."""
         own = self.roster.node
         if greeting.receiver != own or greeting.roster.node == own:
@@ -72,7 +72,7 @@ class Admission:
             self.met[theirs.node] = theirs
         self._met(theirs)
 
-    def admit_answer(self, peer: int, greeting: Greeting) -> None:
+    def admit_answer(self, peer: int, greeting: Handshake) -> None:
         """The same for a peer that this node has dialed. Only such peers can make it stop.
 
         Raises:

@@ -23,7 +23,7 @@ from ionian.impl.runtime.system.current import system
 F = TypeVar("F", bound=Frame)
 
 VERSION = 1
-MAX_GREETING = 256 << 10
+MAX_HANDSHAKE = 256 << 10
 MAX_FRAME = 8 << 20
 MAX_QUEUE = 32 << 20
 """Unsent bytes for one peer. Beyond that, all frames are dropped until the queue is empty.
@@ -58,7 +58,7 @@ class Connection(asyncio.BufferedProtocol):
         """When that was."""
         self.trouble = ""
         """That of the other end, from its last Pong."""
-        self._limit = MAX_GREETING
+        self._limit = MAX_HANDSHAKE
         self._own_trouble: Callable[[], str] | None = None
         self._now = system().monotonic
         self._next_pong_at = 0.0
@@ -83,7 +83,7 @@ class Connection(asyncio.BufferedProtocol):
         if self._error is not None or self._transport.is_closing():
             return
         if self.is_full:
-            if type(frame) is frames.Greeting:  # nobody would repeat it, but a new connection does
+            if type(frame) is frames.Handshake:  # nobody would repeat it, but a new connection does
                 self.close()
             return
         data = frames.encode(frame)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ionian.impl.runtime.errors import NotApplied
 from ionian.impl.runtime.network.certificates import TLS
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.network.frames import Description, Greeting
+from ionian.impl.runtime.network.frames import Description, Handshake
 from ionian.impl.runtime.roster import LEVEL, Roster
 
 _STRANGER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
@@ -42,8 +42,8 @@ async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
     endpoints.parse(address)
     try:
         with closing(await endpoints.dial(address, timeout)) as connection:
-            connection.send(Greeting(_STRANGER, _STRANGER.node, has_log=False))
-            roster = (await connection.receive(Greeting, timeout)).roster
+            connection.send(Handshake(_STRANGER, _STRANGER.node, has_log=False))
+            roster = (await connection.receive(Handshake, timeout)).roster
             if roster.is_earlier_release:
                 return Visit(roster, None)
             return Visit(roster, (await connection.receive(Description, timeout)).status)

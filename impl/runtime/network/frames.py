@@ -25,7 +25,7 @@ class _Frame(Struct, array_like=True):
     pass
 
 
-class Greeting(_Frame, tag=1):
+class Handshake(_Frame, tag=1):
     """The first frame of both ends. The dialer sends it again when its roster has changed."""
 
     roster: Roster
@@ -63,7 +63,7 @@ class Change(_Frame, tag=5):
     learners: tuple[NodeId, ...]
 
 
-class HandOver(_Frame, tag=6):
+class TransferLeadership(_Frame, tag=6):
     """Asks the leader of a term to hand over."""
 
     term: int
@@ -255,9 +255,9 @@ class _TimeoutNow(_Frame, tag=23):
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
 _Comparing: TypeAlias = Report | Appeal | AskState | State
-_Operation: TypeAlias = Change | HandOver | LogLost | _Comparing | Inquiry | Receipt
+_Operation: TypeAlias = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
 _Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
-_Connecting: TypeAlias = Greeting | Description | Ping | Pong
+_Connecting: TypeAlias = Handshake | Description | Ping | Pong
 _Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer
 Frame: TypeAlias = _Connecting | _Snapshots | _Operation | _Replication | _Election | _Clients
 

@@ -11,7 +11,7 @@ from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.system.sockets import Accepted, Server
 from ionian.impl.runtime.tasks import Tasks, logger
 
-MAX_STRANGERS = 64
+MAX_UNIDENTIFIED = 64
 """Connections that wait for their handshake or their greeting. One more closes the oldest."""
 
 
@@ -64,7 +64,7 @@ class Listener:
 
         self._strangers[accepted] = self._tasks.spawn(self._serve(accepted))
         self._strangers[accepted].add_done_callback(end)
-        if len(self._strangers) > MAX_STRANGERS:
+        if len(self._strangers) > MAX_UNIDENTIFIED:
             self._strangers.pop(next(iter(self._strangers))).cancel()
 
 

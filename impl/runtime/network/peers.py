@@ -12,7 +12,7 @@ from functools import partial
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.network.frames import Description, Frame, Greeting
+from ionian.impl.runtime.network.frames import Description, Frame, Handshake
 from ionian.impl.runtime.network.listener import Listener
 from ionian.impl.runtime.roster import DISPUTED, Roster
 from ionian.impl.runtime.system.current import system
@@ -175,7 +175,7 @@ class Peers:
         connection = await dialing.endpoints.dial(link.address, dialing.patience)
         try:
             connection.send(self._admission.greeting(peer, for_snapshot))
-            answer = await connection.receive(Greeting, dialing.patience)
+            answer = await connection.receive(Handshake, dialing.patience)
             self._admission.admit_answer(peer, answer)
         except BaseException:
             connection.close()
@@ -211,7 +211,7 @@ class Peers:
         del self._links[peer]
 
     def _handle_answer(self, frame: Frame) -> None:
-        if type(frame) is not Greeting:
+        if type(frame) is not Handshake:
             raise BadPeer(f"unexpected frame {type(frame).__name__}")
         self._admission.admit(frame)
 
@@ -251,7 +251,7 @@ class Peers:
 
     async def _serve(self, connection: Connection, accepted: Accepted) -> None:
         try:
-            greeting = await connection.receive(Greeting, self._dialing.patience)
+            greeting = await connection.receive(Handshake, self._dialing.patience)
             peer = greeting.roster.node
             connection.send(self._admission.greeting(peer))
             if not greeting.roster.founders:  # a stranger or a new node, which only asks
@@ -272,7 +272,7 @@ class Peers:
                 text = "node %d: closed a connection from %s: %s"
                 logger.warning(text, self._id, connection.remote, error)
 
-    def _welcome(self, connection: Connection, greeting: Greeting) -> None:
+    def _welcome(self, connection: Connection, greeting: Handshake) -> None:
         roster = greeting.roster
         connection.trust(None if roster.is_earlier_release else self._handlers.trouble)
         earlier = self._accepted.get((roster.node, greeting.for_snapshot))
@@ -285,7 +285,7 @@ class Peers:
         link.retry.set()
 
     def _handle(self, peer: int, connection: Connection, frame: Frame) -> None:
-        if type(frame) is not Greeting:
+        if type(frame) is not Handshake:
             self._handlers.receive(peer, frame, connection.has_more)
             return
         self._admission.admit(frame)

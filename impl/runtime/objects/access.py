@@ -11,7 +11,7 @@ from weakref import WeakKeyDictionary
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.machine import values
 from ionian.impl.runtime.objects.store import Objects
-from ionian.impl.runtime.replica.operations import submit as calls
+from ionian.impl.runtime.replica.operations import submit
 from ionian.impl.runtime.replica.replica import Replica
 
 T = TypeVar("T")
@@ -57,7 +57,7 @@ class Access:
         """Submit a command that needs format 2, which the entries of plain commands avoid."""
         if isinstance(self._home, Client):
             return await self._home.submit(command, timeout=timeout)
-        return await calls.submit(self._home._running(), values.encode(command), timeout, 1)
+        return await submit.submit(self._home._running(), values.encode(command), timeout, 1)
 
     async def ask(self, *question: object, timeout: float | None = None) -> Any:
         """Read."""

@@ -23,7 +23,7 @@ from ionian.impl.runtime.checks import check_seconds
 from ionian.impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
 from ionian.impl.runtime.objects.access import Access
 from ionian.impl.runtime.objects.claim_guard import OWN_SHARE, Guard
-from ionian.impl.runtime.objects.store import LOCK, Chance, Ending
+from ionian.impl.runtime.objects.store import LOCK, Availability, Ending
 from ionian.impl.runtime.objects.wait_queues import NOBODY, Turn
 from ionian.impl.runtime.system.current import system
 
@@ -156,7 +156,7 @@ class Claim:
         return 0
 
     async def _try_unowned(self) -> int:
-        chance = Chance(*await self._ask("chance"))
+        chance = Availability(*await self._ask("chance"))
         command: tuple[object, ...] = ("claim", *self._place, self._seconds)
         if chance.seconds_left <= 0:
             command = ("replace", *self._place, self._seconds, chance.token, chance.renewals)

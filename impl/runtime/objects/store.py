@@ -14,7 +14,7 @@ from typing import Any, Literal, TypeAlias
 
 from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.long_work import Copy
-from ionian.impl.runtime.objects.wait_queues import Held, Line, Turn
+from ionian.impl.runtime.objects.wait_queues import Held, Turn, WaitQueue
 from ionian.impl.runtime.system.current import system
 
 Ending: TypeAlias = Literal["done", "failed", "unused"]
@@ -24,7 +24,7 @@ QUEUE = "queue"
 
 
 @dataclass(frozen=True)
-class Chance:
+class Availability:
     """What a waiter of release 0.3.0 needs to know of a lock or a queue."""
 
     is_free: bool
@@ -50,7 +50,7 @@ class Objects:
     def __init__(self) -> None:
         self._dicts: dict[str, dict[str, bytes]] = {}
         self._queues: dict[str, deque[bytes]] = {}
-        self._lines: dict[tuple[str, str], Line] = {}
+        self._lines: dict[tuple[str, str], WaitQueue] = {}
         """Those with a claim or a waiter, by kind and name."""
         self._last_token = 0
 
@@ -90,7 +90,7 @@ class Objects:
         self._queues = {name: deque(items) for name, items in queues.items()}
         self._lines = {}
         for place, held in claims.items():
-            line = self._lines[place] = Line()
+            line = self._lines[place] = WaitQueue()
             line.waiters = waiters.get(place, {})
             for token, fields in held.items():
                 line.hold(token, Held(*fields))
@@ -206,8 +206,8 @@ class Objects:
             self._lines.pop((kind, name), None)
         return was_held
 
-    def _line(self, kind: str, name: str) -> Line:
-        return self._lines.get((kind, name)) or Line()
+    def _line(self, kind: str, name: str) -> WaitQueue:
+        return self._lines.get((kind, name)) or WaitQueue()
 
     def _free(self, kind: str, name: str) -> int:
         return self._ask_size(name) if kind == QUEUE else int(not self._line(kind, name).claims)
@@ -220,7 +220,7 @@ class Objects:
             del self._queues[name]
         return item
 
-    def _new_claim(self, line: Line, claim: Held) -> int:
+    def _new_claim(self, line: WaitQueue, claim: Held) -> int:
         self._last_token += 1
         line.hold(self._last_token, claim)
         return self._last_token
@@ -228,7 +228,7 @@ class Objects:
     # --- As release 0.3.0 takes claims
 
     def _ask_chance(self, kind: str, name: str) -> list[object]:
-        """The fields of a `Chance`."""
+        """The fields of a `Availability`."""
         line = self._line(kind, name)
         token = line.first_to_end()
         first = [line.seconds_left(token), token, line.claims[token].renewals if token else 0]

@@ -62,7 +62,7 @@ class _Notes:
         return self.now()
 
 
-class Line:
+class WaitQueue:
     """Each waiter asks after each command, so no question walks through claims or waiters."""
 
     def __init__(self) -> None:

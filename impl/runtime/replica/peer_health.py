@@ -19,7 +19,7 @@ _SILENT = 2 * ELECTION_TICKS // HEARTBEAT_TICKS
 """After so many heartbeats in vain, a leader counts a follower as unreachable."""
 
 
-class Hearing:
+class PeerHealth:
     """`beat` must be called at the pace of heartbeats."""
 
     def __init__(self, node: Raft, peers: Peers, deliver: Callable[[Message], None]) -> None:

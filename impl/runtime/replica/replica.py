@@ -13,7 +13,7 @@ from msgspec import json
 from msgspec.structs import replace
 
 from ionian.impl.runtime.checks import check_number, check_seconds
-from ionian.impl.runtime.close_hooks import Farewells
+from ionian.impl.runtime.close_hooks import CloseHooks
 from ionian.impl.runtime.errors import (
     NoDescriptor,
     NoSpace,
@@ -22,22 +22,18 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.machine import chunking as parts
-from ionian.impl.runtime.machine import class_schemas as shapes
-from ionian.impl.runtime.machine import entries, values
-from ionian.impl.runtime.machine import single_use as claims
+from ionian.impl.runtime.machine import chunking, class_schemas, entries, single_use, values
 from ionian.impl.runtime.machine.long_work import LongWork, state_of
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
 from ionian.impl.runtime.replica import settings
 from ionian.impl.runtime.replica.client_requests.reads import Kind
-from ionian.impl.runtime.replica.divergence.marker_file import standing_verdict
+from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.startup import open_log
-from ionian.impl.runtime.replica.operations import membership as changes
-from ionian.impl.runtime.replica.operations import submit as calls
+from ionian.impl.runtime.replica.operations import membership, submit
 from ionian.impl.runtime.replica.operations.backups import back_up, backup_path
 from ionian.impl.runtime.replica.operations.client_port import ClientPort
-from ionian.impl.runtime.replica.operations.membership import Wish
+from ionian.impl.runtime.replica.operations.membership import RequestedChange
 from ionian.impl.runtime.replica.settings import AnyPath, Options, Settings
 from ionian.impl.runtime.replica.status import Status, status_of
 from ionian.impl.runtime.system.current import system
@@ -81,7 +77,7 @@ class Replica(Generic[M]):
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
-        self._farewells = Farewells()
+        self._farewells = CloseHooks()
 
     async def __aenter__(self) -> Self:
         await self.start()
@@ -101,13 +97,13 @@ class Replica(Generic[M]):
         if self._thread is not None:
             raise RuntimeError("a replica starts only once; make a new one, with a new object")
         self._thread = get_ident()
-        claims.claim(self._machine)
+        single_use.claim(self._machine)
         try:
             await self._open()
         except BaseException:
             driver = self._driver
             if driver is None or not (driver.applier.applied_bytes or driver.applier.queued_bytes):
-                claims.release(self._machine)
+                single_use.release(self._machine)
             raise
 
     async def _open(self) -> None:
@@ -115,7 +111,7 @@ class Replica(Generic[M]):
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
-            verdict = await in_thread(partial(standing_verdict, log))
+            verdict = await in_thread(partial(pending_verdict, log))
             driver = Driver(self._machine, self._settings, log, verdict, opened, self._describe)
             self._driver = driver
         except BaseException:
@@ -141,11 +137,11 @@ class Replica(Generic[M]):
     def _examine(self) -> bytes:
         """The shapes of the object's classes."""
         try:  # a state that cannot be stored should fail now, and not after days
-            for _ in parts.split(state_of(self._machine.snapshot()), self._codec):
+            for _ in chunking.split(state_of(self._machine.snapshot()), self._codec):
                 pass
         except TypeError as error:
             raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
-        return shapes.announce(self._codec.declared)
+        return class_schemas.announce(self._codec.declared)
 
     async def close(self) -> None:
         """Let waiting calls end, hand leadership over, and release the folder and the port."""
@@ -156,7 +152,7 @@ class Replica(Generic[M]):
         try:
             await self._farewells.say()
             self._is_closing = True
-            await changes.leave(driver)
+            await membership.leave(driver)
         finally:
             driver.stop()
             await driver.ended.wait()
@@ -199,7 +195,7 @@ class Replica(Generic[M]):
                 driver.wake()
                 return await result
         check_number("version", version)
-        return await calls.submit(driver, entries.check_size(data), seconds, version)
+        return await submit.submit(driver, entries.check_size(data), seconds, version)
 
     async def read(
         self,
@@ -278,7 +274,7 @@ class Replica(Generic[M]):
         snapshots.demand(index)
         driver.wake()
         try:
-            await changes.until(driver, has_ended, deadline)
+            await membership.until(driver, has_ended, deadline)
         except NotApplied as error:
             raise OutcomeUnknown(f"the snapshot may still be taken; {error}") from error.__cause__
         if driver.log.snapshot_index < index:
@@ -297,7 +293,7 @@ class Replica(Generic[M]):
     async def wait_for_leader(self, *, timeout: float | None = None) -> int:
         """The id of the leader, as soon as this node is a member and reaches one."""
         driver = self._running()
-        await changes.until(driver, driver.reaches_leader, driver.now() + self._seconds(timeout))
+        await membership.until(driver, driver.reaches_leader, driver.now() + self._seconds(timeout))
         assert driver.node.leader is not None, "it was just reached"
         return driver.node.leader
 
@@ -306,7 +302,7 @@ class Replica(Generic[M]):
         driver, deadline = await self._catch_up(timeout, node)
         if node not in driver.node.members.voters:
             raise ValueError(f"node {node} is not among the voters {driver.node.members.voters}")
-        await changes.transfer_leadership(driver, node, deadline)
+        await membership.transfer_leadership(driver, node, deadline)
 
     async def add_member(
         self, node: int, address: str, *, learner: bool = False, timeout: float | None = None
@@ -319,21 +315,21 @@ class Replica(Generic[M]):
         if learner and node in driver.host.applied_members.voters:
             raise ValueError(f"node {node} is a voter already")
         self._introduce(driver, node, address)
-        wish = Wish(learner=node) if learner else Wish(voter=node)
-        await changes.change_members(driver, wish, deadline)
+        wish = RequestedChange(learner=node) if learner else RequestedChange(voter=node)
+        await membership.change_members(driver, wish, deadline)
 
     async def promote_member(self, node: int, *, timeout: float | None = None) -> None:
         """Make a learner a voter, once it has caught up."""
         driver, deadline = await self._catch_up(timeout, node)
         if node not in driver.host.applied_members.nodes:
             raise ValueError(f"node {node} is not a member; call add_member")
-        await changes.change_members(driver, Wish(voter=node), deadline)
+        await membership.change_members(driver, RequestedChange(voter=node), deadline)
 
     async def remove_member(self, node: int, *, timeout: float | None = None) -> None:
         """Remove a node, running or not. For a voter that still catches up, call its change off."""
         driver, deadline = await self._catch_up(timeout, node)
         self._check_known(driver, node)
-        await changes.change_members(driver, Wish(gone=node), deadline)
+        await membership.change_members(driver, RequestedChange(gone=node), deadline)
 
     async def replace_member(
         self, old: int, new: int, address: str, *, timeout: float | None = None
@@ -347,7 +343,7 @@ class Replica(Generic[M]):
             fix = f"name a new node, or call remove_member({old})"
             raise ValueError(f"node {new} is a voter already; {fix}")
         self._introduce(driver, new, address, leaving=old)
-        await changes.change_members(driver, Wish(voter=new, gone=old), deadline)
+        await membership.change_members(driver, RequestedChange(voter=new, gone=old), deadline)
 
     async def move_member(self, node: int, address: str, *, timeout: float | None = None) -> None:
         """Tell all nodes a member's new address. This needs no leader: a majority may have moved.
@@ -360,7 +356,7 @@ class Replica(Generic[M]):
         # Nodes that do not answer may have moved too, as when two swap their addresses.
         silent = filter(driver.hearing.problem, driver.node.members.nodes)
         self._check_address(driver, node, address, *silent)
-        await changes.move_member(driver, node, address, driver.now() + self._seconds(timeout))
+        await membership.move_member(driver, node, address, driver.now() + self._seconds(timeout))
 
     # --- Checks
 

@@ -12,8 +12,7 @@ import os
 from contextlib import suppress
 from pathlib import Path
 
-from ionian.impl.runtime.system import deleted_files as links
-from ionian.impl.runtime.system import forks
+from ionian.impl.runtime.system import deleted_files, forks
 
 try:
     import fcntl
@@ -125,7 +124,7 @@ class Files:
     def sync(self, descriptor: int) -> None:
         """Make the content durable. That of a deleted file never is."""
         _sync(descriptor, data_only=True)
-        if links.is_deleted(descriptor):
+        if deleted_files.is_deleted(descriptor):
             raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")
 
 

@@ -15,8 +15,7 @@ from itertools import cycle
 from random import Random
 
 from ionian.impl.runtime.checks import check_number
-from ionian.impl.runtime.machine import chunking as parts
-from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine import chunking, values
 from ionian.impl.runtime.machine.sessions import StateMachine
 from ionian.impl.runtime.replica.settings import check_function, check_methods
 from ionian.impl.runtime.testing import other_process
@@ -175,14 +174,14 @@ class _Reference:
 
 def _snapshot(machine: StateMachine) -> list[bytes]:
     try:
-        return list(parts.split(snapshot_of(machine), values.codec_of(machine)))
+        return list(chunking.split(snapshot_of(machine), values.codec_of(machine)))
     except Exception as error:
         raise _Finding(f"snapshot() fails: {error!r}") from error
 
 
 def _restore(machine: StateMachine, snapshot: list[bytes]) -> None:
     try:
-        machine.restore(parts.join(snapshot, values.codec_of(machine)))
+        machine.restore(chunking.join(snapshot, values.codec_of(machine)))
     except Exception as error:
         raise _Finding(f"restore() fails: {error!r}") from error
 

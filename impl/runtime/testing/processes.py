@@ -18,11 +18,11 @@ from msgspec import DecodeError, json, msgpack
 from ionian.folders import PACKAGE
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.tasks import Tasks
-from ionian.impl.runtime.testing import node_process as member
+from ionian.impl.runtime.testing import node_process
 from ionian.impl.runtime.testing.node_process import Answer, Call
 from ionian.impl.runtime.testing.ports import LOOPBACK, reserve_address
 
-PROGRAM: Sequence[str] = (sys.executable, "-P", "-m", member.__name__)
+PROGRAM: Sequence[str] = (sys.executable, "-P", "-m", node_process.__name__)
 ELECTION_TIMEOUT = 0.4
 PATIENCE = 60.0
 """Seconds after which a cluster without faults counts as stuck."""
@@ -153,7 +153,7 @@ class Processes:
         with suppress(OSError, EOFError, DecodeError):
             head = await reader.readexactly(16)  # the preamble, the length and the checksum
             greeting = await reader.readexactly(int.from_bytes(head[8:12], "little"))
-            ends = (msgpack.decode(greeting, type=frames.Greeting).roster.node, node)
+            ends = (msgpack.decode(greeting, type=frames.Handshake).roster.node, node)
             back, onward = await asyncio.open_connection(*self._behind_relay[node].split(":"))
             self._tasks.spawn(self._copy(ends, back, writer, b""))
             await self._copy(ends, reader, onward, head + greeting)

@@ -58,10 +58,34 @@ LOST_NAMES: dict[str, dict[str, str]] = {
             "print_heading print_study shipped to_json"
         )
     },
+    "impl.liveness_oracle.adapter": {"": "Subject=ClusterAdapter"},
+    "impl.liveness_oracle.guarantee": {
+        "": "Promise=LivenessGuarantee is_promised=is_guaranteed within_promise=within_guarantee"
+    },
+    "impl.liveness_oracle.oracle": {"": "Judge=LivenessOracle saying=names_with_verb"},
+    "impl.runtime.close_hooks": {"": "Farewell=CloseHook Farewells=CloseHooks"},
+    "impl.runtime.errors": {"": "MEND_IT=FIX_IT"},
+    "impl.runtime.machine.log_format": {"": "Reading=LogFormat"},
+    "impl.runtime.network.connection": {"": "MAX_GREETING=MAX_HANDSHAKE"},
+    "impl.runtime.network.frames": {"": "Greeting=Handshake HandOver=TransferLeadership"},
+    "impl.runtime.network.listener": {"": "MAX_STRANGERS=MAX_UNIDENTIFIED"},
+    "impl.runtime.objects.store": {"": "Chance=Availability"},
+    "impl.runtime.objects.wait_queues": {"": "Line=WaitQueue"},
     "impl.runtime.replica.client_requests.commands": {
         "impl.runtime.machine.entries": "MAX_COMMAND"
     },
+    "impl.runtime.replica.client_requests.lost_proposals": {"": "Losses=LostProposals"},
+    "impl.runtime.replica.divergence.marker_file": {"": "standing_verdict=pending_verdict"},
+    "impl.runtime.replica.node.leader_requests": {"": "would_strand=would_lose_quorum"},
+    "impl.runtime.replica.node.unavailability": {"": "obstacles=explain_unavailability"},
+    "impl.runtime.replica.operations.membership": {"": "Wish=RequestedChange"},
+    "impl.runtime.replica.peer_health": {"": "Hearing=PeerHealth"},
     "impl.runtime.replica.snapshots.compaction": {"": "Compaction=SnapshotMachine"},
+    "impl.runtime.testing.virtual.availability": {"": "Service=AvailabilityChecks"},
+    "impl.runtime.testing.virtual.objects.oracle": {"": "Judge=ClaimOracle"},
+    "impl.runtime.testing.virtual.objects.sample_application": {"": "Shop=SampleApplication"},
+    "impl.runtime.testing.virtual.process": {"": "Life=VirtualProcess"},
+    "impl.runtime.testing.virtual.store": {"": "Passenger=AttachedObject"},
     "impl.simulation.cluster": {"": "Cluster=SimulatedCluster", "impl.paxos": "RandomSource"},
     "model_check.bounded.values": {"model_check.bounded.algebra": "Algebra"},
     "model_check.checking.check": {
@@ -115,6 +139,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.explore.search.program_source": "*",
     },
     "model_check.explore.search.storing.saved": {"model_check.explore.common.saved_options": "*"},
+    "model_check.histories.needed_updates": {"": "Needs=NeededUpdates"},
     "model_check.infer_lemmas.candidates.filtering": {
         "": "Sifting=Filtered sift=filter_candidates"
     },
@@ -140,15 +165,35 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.prove_liveness.semantics": {"": "Duty=FairnessCondition"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
+    "model_check.symbolic.code.hooks": {"": "is_crowd=is_per_node"},
+    "model_check.symbolic.code.joined_values": {"": "Blend=ValueJoiner"},
+    "model_check.symbolic.code.per_node_calls": {
+        "": "is_crowd=is_per_node with_crowds=with_per_node_containers"
+    },
     "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
     "model_check.symbolic.paths.path": {
         "model_check.symbolic.paths.decisions": "Decision MOST_DECISIONS"
     },
+    "model_check.symbolic.proving.obligations": {"": "Subject=ProofTarget"},
     "model_check.symbolic.shapes": {
         "model_check.symbolic.shapes.objects": "*",
         "model_check.symbolic.shapes.kinds": "*",
     },
+    "model_check.symbolic.shapes.ids": {"": "any_stranger=any_non_member"},
+    "model_check.symbolic.values.per_node_containers": {
+        "": (
+            "Crowd=PerNodeContainer CrowdTuple=PerNodeTuple CrowdList=PerNodeList "
+            "CrowdFrozenSet=PerNodeFrozenSet CrowdSet=PerNodeSet CrowdDict=PerNodeDict "
+            "CrowdView=PerNodeView CrowdKeys=PerNodeKeys"
+        )
+    },
+    "model_check.symbolic.values.ratios": {"": "Share=Ratio"},
     "model_check.tla.expressions": {"model_check.tla.layout": "comprehension=set_of set_of"},
+    "model_check.traces.etcd.elections": {"": "stand=become_pre_candidate"},
+    "model_check.traces.etcd.fast_decoder": {"": "UsualLines=FastDecoder"},
+    "model_check.traces.etcd.search_budget": {"": "Effort=SearchBudget"},
+    "model_check.traces.ionian.commit_propagation": {"": "CommitNews=CommitPropagation"},
+    "model_check.traces.raft_rules": {"": "LEADERS_DO_NOT_STAND=LEADERS_START_NO_ELECTION"},
     "model_check.traces.typed_fields": {
         "model_check.shared.inputs.file": (
             "LONGEST_FILE STANDARD_INPUT readable TraceFile=InputFile"
@@ -179,8 +224,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "report.model_checking.search_progress": "*",
     },
     "serve.ports.listening": {"serve.ports.certificates": "ClientTLS"},
+    "serve.ports.quotas": {"": "Room=Quotas"},
     "serve.ports.rpc": {"serve.ports.quotas": "OVERHEAD_BYTES=_OVERHEAD_BYTES"},
     "serve.services.cluster": {"": "Cluster=ClusterService"},
+    "serve.services.events": {"": "News=ChangeBatch"},
+    "serve.services.response_header": {"": "Signature=HeaderFields"},
     "serve.start.identity": {"serve.start.flags": "FILE=IDENTITY_FILE"},
     "shipped_proofs": {"shipped_proofs.liveness": "SHIPPED find_progress"},
     "spec.abstract.voting": {"": "lane=column"},

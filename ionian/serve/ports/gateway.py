@@ -23,7 +23,7 @@ from ionian.serve.api.errors import CallError, Code, Error, EtcdError, invalid, 
 from ionian.serve.ports import monitoring
 from ionian.serve.ports.deadlines import DeadlineExceeded, seconds_of
 from ionian.serve.ports.metrics import Meter, Metrics
-from ionian.serve.ports.quotas import Body, Room, client_left, until_client_leaves
+from ionian.serve.ports.quotas import Body, Quotas, client_left, until_client_leaves
 from ionian.serve.services import methods
 from ionian.serve.services.member import Member
 from ionian.serve.services.methods import Method, Streaming, Unary
@@ -50,7 +50,7 @@ _HTTP_STATUS = {
 
 
 def application(
-    member: Member, served: Sequence[Unary | Streaming], metrics: Metrics, room: Room
+    member: Member, served: Sequence[Unary | Streaming], metrics: Metrics, room: Quotas
 ) -> ASGIApp:
     """The pages for monitoring, and a path for each of the given methods."""
 
@@ -84,7 +84,7 @@ async def _deadline(scope: Scope) -> AsyncIterator[None]:
 
 
 async def _answer(
-    member: Member, room: Room, method: Unary | Streaming, meter: Meter, request: Request
+    member: Member, room: Quotas, method: Unary | Streaming, meter: Meter, request: Request
 ) -> Response:
     began = monotonic()
     needs_leader = request.headers.get("grpc-metadata-hasleader") == "true"
@@ -107,7 +107,7 @@ async def _answer(
     return Response(text, media_type="application/json")
 
 
-async def _body(room: Room, request: Request) -> bytes:
+async def _body(room: Quotas, request: Request) -> bytes:
     limit = 2 * room.largest_message  # JSON is longer than protobuf
     body = Body(room, request.receive)
     await body.fill(limit + 1)
@@ -182,7 +182,7 @@ class _Stream(Response):
     def __init__(
         self,
         member: Member,
-        room: Room,
+        room: Quotas,
         method: Streaming,
         meter: Meter,
         requests: list[bytes],

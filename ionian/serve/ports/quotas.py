@@ -18,7 +18,7 @@ def client_left() -> CallError:
     return CallError(Code.CANCELLED, "ionian: the client has left")
 
 
-class Room:
+class Quotas:
     """All ports share one. Use it in `with` around each call."""
 
     def __init__(self, limits: Limits) -> None:
@@ -41,7 +41,7 @@ class Body:
 
     __slots__ = ("_receive", "_room", "data", "has_ended")
 
-    def __init__(self, room: Room, receive: Receive) -> None:
+    def __init__(self, room: Quotas, receive: Receive) -> None:
         self.data = bytearray()
         self.has_ended = False
         self._room = room

@@ -19,7 +19,7 @@ _KEPT_COST = 200
 
 
 @dataclass
-class News:
+class ChangeBatch:
     """All changes up to a revision since some earlier one, as far as they were not compacted."""
 
     changes: Changes
@@ -76,10 +76,10 @@ class Events:
 
     watch_id: int
     request: pb.WatchCreateRequest
-    parts: list[tuple[News, list[int]]] = field(default_factory=list)
+    parts: list[tuple[ChangeBatch, list[int]]] = field(default_factory=list)
     size: int = 0
 
-    def add(self, news: News, positions: list[int]) -> int:
+    def add(self, news: ChangeBatch, positions: list[int]) -> int:
         """Add the changes at some positions. Returns about how many bytes that is."""
         changes = news.changes
         size = _EVENT_COST * len(positions)

@@ -18,7 +18,7 @@ _SHORT_BYTES = 4 << 20
 """So much is copied in one step. A longer step would hold Python's lock, and delay heartbeats."""
 
 
-class Signature:
+class HeaderFields:
     """The fields that one member adds to each header, during one term."""
 
     def __init__(self, cluster_id: int, member_id: int, term: int) -> None:

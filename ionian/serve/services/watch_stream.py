@@ -19,7 +19,7 @@ from functools import partial
 from ionian.serve.api import messages as pb
 from ionian.serve.api.checks import check_enum
 from ionian.serve.api.errors import invalid
-from ionian.serve.services.events import Events, News
+from ionian.serve.services.events import ChangeBatch, Events
 from ionian.serve.services.member import Member
 from ionian.serve.services.range_index import Span
 from ionian.serve.services.task_helpers import Turn, forever, race
@@ -41,7 +41,7 @@ _NO_WATCHER = -1
 class _Step:
     """A part of the history, and its readers. A watcher that comes later may need more."""
 
-    news: News
+    news: ChangeBatch
     watchers: list[Watcher]
 
 
@@ -159,7 +159,7 @@ class WatchStream:
         is_last = len(history) - first <= AT_ONCE
         revision = keyspace.revision if is_last else history.revisions[first + AT_ONCE - 1]
         changes = history[first : history.position(revision + 1)]
-        step = _Step(News(changes, revision, keyspace.compacted), watchers)
+        step = _Step(ChangeBatch(changes, revision, keyspace.compacted), watchers)
         if not is_last:
             return step
         # Within this query, no write can slip between the history and the present.
@@ -218,7 +218,7 @@ class WatchStream:
 
     # --- The queue
 
-    def deliver(self, watcher: Watcher, news: News, positions: list[int]) -> None:
+    def deliver(self, watcher: Watcher, news: ChangeBatch, positions: list[int]) -> None:
         """Queue new events, or leave them in the history if too many wait."""
         if self._queued_bytes > _LAG_BYTES:
             watcher.start = news.changes.revisions[positions[0]]
@@ -239,7 +239,7 @@ class WatchStream:
         response.canceled = True
         self._push(response)
 
-    def _push_events(self, watcher: Watcher, news: News, positions: list[int]) -> None:
+    def _push_events(self, watcher: Watcher, news: ChangeBatch, positions: list[int]) -> None:
         watcher.is_idle = False
         if watcher.id not in self._open:
             self._open[watcher.id] = Events(watcher.id, watcher.request)

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Protocol
 
 from ionian.serve.api import messages as pb
-from ionian.serve.services.events import Encoder, News
+from ionian.serve.services.events import ChangeBatch, Encoder
 from ionian.serve.services.range_index import Span, Spans
 from ionian.serve.services.task_helpers import Turn
 from ionian.serve.store.keyspace import Changes, Keyspace
@@ -27,7 +27,7 @@ _FEW = 128
 class Receiver(Protocol):
     """The stream of a watcher. Neither method waits."""
 
-    def deliver(self, watcher: Watcher, news: News, positions: list[int]) -> None:
+    def deliver(self, watcher: Watcher, news: ChangeBatch, positions: list[int]) -> None:
         """Queue the changes at these positions as events."""
 
     def end_compacted(self, watcher: Watcher, compacted: int) -> None:
@@ -136,7 +136,7 @@ class Watchers(Group):
         self.lagging: set[Group] = set()
         """For the metrics: the other watchers of each stream."""
         self._noticed = 1
-        self._backlog: deque[News] = deque()
+        self._backlog: deque[ChangeBatch] = deque()
         self._has_backlog = asyncio.Event()
 
     def notice(self, store: Store) -> None:
@@ -155,7 +155,7 @@ class Watchers(Group):
             last.changes.extend(changes)  # so the work for each watcher is done once for many
             last.revision = keyspace.revision
         else:
-            self._backlog.append(News(changes, keyspace.revision, keyspace.compacted))
+            self._backlog.append(ChangeBatch(changes, keyspace.revision, keyspace.compacted))
         self._has_backlog.set()
 
     def _concerns(self, keyspace: Keyspace, start: int) -> bool:
@@ -181,7 +181,7 @@ class Watchers(Group):
                 await self._dispatch(self._backlog.popleft(), turn)
             self._has_backlog.clear()
 
-    async def _dispatch(self, news: News, turn: Turn) -> None:
+    async def _dispatch(self, news: ChangeBatch, turn: Turn) -> None:
         if news.compacted > self.dispatched + 1:  # a snapshot has skipped some changes
             self.end_compacted(news.compacted)
         matches = await self.match(news.changes, turn)

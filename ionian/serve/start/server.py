@@ -15,7 +15,7 @@ from ionian import Replica, Stopped
 from ionian.serve.ports import gateway, port
 from ionian.serve.ports.listening import StartError, bound
 from ionian.serve.ports.metrics import Metrics
-from ionian.serve.ports.quotas import Room
+from ionian.serve.ports.quotas import Quotas
 from ionian.serve.ports.rpc import Rpc
 from ionian.serve.services import backups, cluster, expiry, retention
 from ionian.serve.services.member import Member, logger
@@ -113,7 +113,7 @@ class _Server:
     def _applications(self) -> list[tuple[Url, ASGIApp]]:
         config = self._config
         member = self._member
-        room = Room(config.limits)
+        room = Quotas(config.limits)
         metrics = Metrics(member, self._watchers, room)
         members = partial(cluster.ClusterService, member, config.peers.tls is not None)
         served = methods(member, self._watchers, self._backups, members())

@@ -11,21 +11,21 @@ from ionian.model_check.symbolic.values.choices import Choice, resolve
 from ionian.model_check.symbolic.values.counts import Counts
 from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
 from ionian.model_check.symbolic.values.per_node_containers import (
-    CrowdDict,
-    CrowdKeys,
-    CrowdList,
-    CrowdSet,
+    PerNodeDict,
+    PerNodeKeys,
+    PerNodeList,
+    PerNodeSet,
     Union,
 )
-from ionian.model_check.symbolic.values.ratios import Share
+from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Stream
 from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View
 from ionian.model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
-_MODELS = (Choice, Counts, Deque, Outbox, Range, Share, Stream, Keys, OpenDict, Set, View)
-_CROWDS = (CrowdDict, CrowdKeys, CrowdList, CrowdSet, Union)
+_MODELS = (Choice, Counts, Deque, Outbox, Range, Ratio, Stream, Keys, OpenDict, Set, View)
+_CROWDS = (PerNodeDict, PerNodeKeys, PerNodeList, PerNodeSet, Union)
 _OTHERS = (Bool, Bytes, Int, Text, logging.getLogger())
 GUARDED = {"args", *[name for each in (*_MODELS, *_CROWDS, *_OTHERS) for name in dir(each)]}
 GUARDED -= LOGGING.keys()

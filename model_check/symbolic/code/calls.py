@@ -20,9 +20,9 @@ from typing import Any, cast, get_args
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from ionian.model_check.symbolic.code.per_node_calls import (
     from_keys,
-    is_crowd,
+    is_per_node,
     rows_of,
-    with_crowds,
+    with_per_node_containers,
 )
 from ionian.model_check.symbolic.code.strings import (
     LOGGING,
@@ -331,7 +331,7 @@ def _dict(source: Any = (), /, **named: Any) -> Dict:
 
 
 def _from_keys(keys: Any, value: object = None, /) -> object:
-    if is_crowd(keys):
+    if is_per_node(keys):
         return from_keys(rows_of(keys), value)
     return _dict((key, value) for key in keys)
 
@@ -538,7 +538,10 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
         (bisect.bisect_right, with_key(_bisect(bisect.bisect_right))),
     ]
     found = [
-        (plain, with_keywords(with_crowds(plain, model, callee), _KEYWORDS.get(plain, ())))
+        (
+            plain,
+            with_keywords(with_per_node_containers(plain, model, callee), _KEYWORDS.get(plain, ())),
+        )
         for plain, model in found
     ]
     found = [
@@ -546,7 +549,7 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     ]
     found += [
         (super, super),
-        (dict, with_crowds(dict, _dict, callee)),
+        (dict, with_per_node_containers(dict, _dict, callee)),
         (dataclasses.replace, replace),
     ]
     found += [(vars(logging)[name], LOGGING[name]) for name in LOGGING.keys() & vars(logging)]

@@ -43,7 +43,7 @@ def _is_immutable(thing: object) -> bool:
     return thing is None or isinstance(thing, enum.Enum) or bool(options and options.frozen)
 
 
-class Blend:
+class ValueJoiner:
     """Gives `a if is_a else b`. It changes no object. Each method raises Unlike."""
 
     def __init__(self, is_a: bool, began: int) -> None:

@@ -25,8 +25,7 @@ from types import (
 from typing import Any, TypeGuard, get_args, get_origin
 
 from ionian.folders import path_of
-from ionian.model_check.symbolic.code import allowed_classes as admission
-from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.code import allowed_classes, hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
 from ionian.model_check.symbolic.code.assignments import assignments_to
 from ionian.model_check.symbolic.code.blocks import Marked
@@ -162,17 +161,17 @@ class Program(hooks.Program):
             return [(name, part) for part in parts]
         if isinstance(thing, Iterator):
             self._refuse(f"the global `{name}` is an iterator")
-        if not admission.may_be_constant(thing):
+        if not allowed_classes.may_be_constant(thing):
             self._refuse(f"`{name}` holds a {kind.__name__}, which has no model")
-        self.is_transparent &= kind.__name__ in admission.WITHOUT_CONTENT
+        self.is_transparent &= kind.__name__ in allowed_classes.WITHOUT_CONTENT
         return [(name, getattr(thing, "func", None))]
 
     def _class(self, cls: type, name: str) -> list[tuple[str, object]]:
         self._classes.add(cls)
-        if fault := admission.fault_of_class(cls):
+        if fault := allowed_classes.fault_of_class(cls):
             file = getattr(sys.modules.get(cls.__module__), "__file__", "")
             self._refuse(f"{fault} of {cls.__name__} has no model", short_path(file))
-        others = [(name, part) for part in (*cls.__bases__, *admission.factories_of(cls))]
+        others = [(name, part) for part in (*cls.__bases__, *allowed_classes.factories_of(cls))]
         types = name, repr(inspect.get_annotations(cls))  # shapes and claims come from them
         return [*self._members(name, vars(cls)), *others, types]
 
@@ -210,7 +209,7 @@ class Program(hooks.Program):
         self._mentions[name] |= used
         for module in map(function.__globals__.get, sorted(used)):
             if type(module) is ModuleType and is_python(module.__name__):
-                for part in sorted(n for n in used if admission.varies(module, n)):
+                for part in sorted(n for n in used if allowed_classes.varies(module, n)):
                     place = f"{short_path(code.co_filename)}:{code.co_firstlineno}"
                     self._refuse(f"`{module.__name__}.{part}` has no model", place)
         return name

@@ -18,12 +18,12 @@ from ionian.model_check.symbolic.values.choices import (
 )
 from ionian.model_check.symbolic.values.lists import List
 from ionian.model_check.symbolic.values.per_node_containers import (
-    Crowd,
-    CrowdDict,
-    CrowdFrozenSet,
-    CrowdList,
-    CrowdSet,
-    CrowdTuple,
+    PerNodeContainer,
+    PerNodeDict,
+    PerNodeFrozenSet,
+    PerNodeList,
+    PerNodeSet,
+    PerNodeTuple,
 )
 from ionian.model_check.symbolic.values.rows import Rows, as_set, demand, refuse
 from ionian.model_check.symbolic.values.run import now
@@ -34,12 +34,14 @@ from ionian.model_check.symbolic.values.terms import Opaque, all_of, implies, no
 _HOLDER = "node with the extreme"
 
 
-def is_crowd(values: object) -> bool:
+def is_per_node(values: object) -> bool:
     """Whether this is such a container, or an iterator over one."""
-    return values.has_all_nodes() if type(values) is Stream else isinstance(values, Crowd)
+    return (
+        values.has_all_nodes() if type(values) is Stream else isinstance(values, PerNodeContainer)
+    )
 
 
-def rows_of(values: Crowd | Stream, reads_all: bool = False) -> Rows:
+def rows_of(values: PerNodeContainer | Stream, reads_all: bool = False) -> Rows:
     """All items. This uses an iterator up."""
     return values.of_all_nodes(reads_all) if isinstance(values, Stream) else values.yielded()
 
@@ -51,8 +53,8 @@ def _sum(rows: Rows, start: int = 0) -> int:
     return start + rows.each(None, truth).count()
 
 
-def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> CrowdList:
-    found = CrowdList(rows)
+def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> PerNodeList:
+    found = PerNodeList(rows)
     found.sort(key, reverse)
     return found
 
@@ -63,21 +65,21 @@ def _pair(item: object) -> tuple[object, object]:
     return item
 
 
-def _dict(rows: Rows) -> CrowdDict:
+def _dict(rows: Rows) -> PerNodeDict:
     if rows.extra:
         refuse("this dict")
     rows.by_node(lambda _, item: _pair(item)[0]).of_ids()
-    return CrowdDict(rows.by_node(lambda _, item: _pair(item)[1]))
+    return PerNodeDict(rows.by_node(lambda _, item: _pair(item)[1]))
 
 
-def from_keys(rows: Rows, value: object) -> CrowdDict:
+def from_keys(rows: Rows, value: object) -> PerNodeDict:
     """`dict.fromkeys`."""
     found = replace(rows, extra=(), repeats=0).of_ids()
     for present, key in rows.extra:
         found = replace(
             found, extra=(*found.extra, (all_of(present, not_(found.has_id(key))), key))
         )
-    return CrowdDict(found.by_node(lambda *_: value))
+    return PerNodeDict(found.by_node(lambda *_: value))
 
 
 def _extreme(is_max: bool, rows: Rows, *, key: Any = None, **default: object) -> object:
@@ -111,10 +113,10 @@ def _ordered(value: Any) -> object:
 
 
 MODELS: dict[object, Callable[..., Any]] = {
-    tuple: CrowdTuple,
-    list: CrowdList,
-    set: lambda rows: CrowdSet(as_set(rows)),
-    frozenset: lambda rows: CrowdFrozenSet(as_set(rows)),
+    tuple: PerNodeTuple,
+    list: PerNodeList,
+    set: lambda rows: PerNodeSet(as_set(rows)),
+    frozenset: lambda rows: PerNodeFrozenSet(as_set(rows)),
     dict: _dict,
     max: partial(_extreme, True),
     min: partial(_extreme, False),
@@ -125,7 +127,7 @@ MODELS: dict[object, Callable[..., Any]] = {
 }
 
 
-def with_crowds(
+def with_per_node_containers(
     plain: object, model: Callable[..., Any], callee: Callable[[Any], Any]
 ) -> Callable[..., Any]:
     """The model of a built-in function, also for a crowd as its first argument."""
@@ -135,7 +137,7 @@ def with_crowds(
     def call(*arguments: Any, **named: object) -> Any:
         if len(arguments) == 1:
             arguments = (resolve(arguments[0]),)
-        if not arguments or not is_crowd(arguments[0]):
+        if not arguments or not is_per_node(arguments[0]):
             return model(*arguments, **named)
         if named.get("key") is not None:
             named["key"] = callee(named["key"])
@@ -148,12 +150,15 @@ def with_crowds(
 def fills(into: object, source: object, kind: str) -> bool:
     """Whether `collected` is for this loop."""
     is_that_kind = type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
-    return is_that_kind and is_crowd(resolve(source))
+    return is_that_kind and is_per_node(resolve(source))
 
 
 def collected(
-    into: List | Set | Dict, source: Crowd | Stream, round_for: Callable[[Any], Any], may_skip: bool
-) -> Crowd:
+    into: List | Set | Dict,
+    source: PerNodeContainer | Stream,
+    round_for: Callable[[Any], Any],
+    may_skip: bool,
+) -> PerNodeContainer:
     """The container after a loop whose rounds each add an item (`node_loops.py`).
 
     The result takes the place of the old container, which refuses each further use.
@@ -164,9 +169,9 @@ def collected(
     rows = rows_of(resolve(source), reads_all=True)
     rows = rows.each(lambda x: round_for(x)[0], round_for if may_skip else None)
     if isinstance(before, Set):
-        return CrowdSet(as_set(rows)).union(before)
+        return PerNodeSet(as_set(rows)).union(before)
     if not isinstance(before, Dict):
-        return CrowdList(rows) + before
+        return PerNodeList(rows) + before
     found = _dict(rows)
     for present, item in before.items().cases():
         key, value = _pair(item)

@@ -15,8 +15,8 @@ from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of,
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import Counts
 from ionian.model_check.symbolic.values.lists import List, content_of
-from ionian.model_check.symbolic.values.per_node_containers import Crowd
-from ionian.model_check.symbolic.values.ratios import Share
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
+from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
 from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
@@ -68,14 +68,14 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
 def _shown_in(value: Any) -> Iterable[object]:
     """The values whose texts are part of its own."""
     kind: Any = type(value)
-    if isinstance(value, Term | Share | Counts) or kind.__repr__ is object.__repr__:
+    if isinstance(value, Term | Ratio | Counts) or kind.__repr__ is object.__repr__:
         return []
     if isinstance(value, List):
         content = content_of(value)
         return content if isinstance(content, list) else _only_terms([content.read(INDEX)])
     if isinstance(value, Dict | dict):
         return _only_terms([item for _, (_, item) in entries_of(cast("Any", value))])
-    if isinstance(value, Crowd):
+    if isinstance(value, PerNodeContainer):
         return _only_terms([item for _, item in value.rows.cases()])
     if isinstance(value, Table):
         return _only_terms([item for _, item in value.cases()])

@@ -8,8 +8,7 @@ from typing import Any
 
 from ionian.model_check.symbolic.paths.solver import Facts
 from ionian.model_check.symbolic.paths.universals import Universal
-from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values import z3_c_api as direct
+from ionian.model_check.symbolic.values import terms, z3_c_api
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import Bool, Int, all_of, implies, key_of
@@ -65,7 +64,7 @@ class _Pairs(Fact):
 
 
 def _placed(formula: Any, position: Any) -> Any:
-    return direct.substituted(formula, terms.lift(_POSITION), position)
+    return z3_c_api.substituted(formula, terms.lift(_POSITION), position)
 
 
 @dataclass(eq=False)

@@ -23,7 +23,7 @@ from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.symbolic.code.blocks import Block, Marked
 from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.proving.obligations import Obligation, Subject
+from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.spec.language import IonianError
 
@@ -60,7 +60,7 @@ class Cache:
     """The proved obligations of one subject. A file that is damaged or unwritable is left out."""
 
     def __init__(
-        self, program: Program, subject: Subject, seed: int, sources: Sequence[Marked] = ()
+        self, program: Program, subject: ProofTarget, seed: int, sources: Sequence[Marked] = ()
     ) -> None:
         self._program = program
         # The compiler drops some dead code, so equal bytecode may have other blocks.

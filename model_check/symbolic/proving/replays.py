@@ -21,11 +21,11 @@ from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of
 from ionian.model_check.symbolic.values.counts import Counts
 from ionian.model_check.symbolic.values.per_node_containers import (
-    CrowdDict,
-    CrowdFrozenSet,
-    CrowdTuple,
+    PerNodeDict,
+    PerNodeFrozenSet,
+    PerNodeTuple,
 )
-from ionian.model_check.symbolic.values.ratios import Share, with_rank
+from ionian.model_check.symbolic.values.ratios import Ratio, with_rank
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
 from ionian.model_check.symbolic.values.terms import Term, Text
@@ -162,25 +162,25 @@ def plain_form(value: Any, evaluate: Callable[[Any], Any] = lambda plain: plain)
 
     if isinstance(value, Term):
         return evaluate(value)
-    if type(value) is Share:
+    if type(value) is Ratio:
         return with_rank(evaluate(value.rank))
     if isinstance(value, Text | Counts):
         return _AnyOf(str if isinstance(value, Text) else dict)
     if type(value) is Choice:
         return next(form(option) for when, option in cases_of(value) if evaluate(when))
-    if isinstance(value, CrowdTuple):
+    if isinstance(value, PerNodeTuple):
         return _InAnyOrder([form(item) for when, item in value.watched_items() if evaluate(when)])
     if type(value) in (list, lists.Outbox):
         return [form(item) for item in lists.added_to(value)]
     if isinstance(value, lists.List | tuple | deque):
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
-    if isinstance(value, dict | tables.Dict | CrowdDict):
+    if isinstance(value, dict | tables.Dict | PerNodeDict):
         entries = tables.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
     if isinstance(value, set | frozenset):
         return {repr(form(key)) for key in value}
-    if isinstance(value, tables.SetLike | CrowdFrozenSet):
+    if isinstance(value, tables.SetLike | PerNodeFrozenSet):
         members = tables.elements_of(cast("set[object]", value))
         return {repr(form(key)) for when, key in members if evaluate(when)}
     if value is None or isinstance(value, int | float | str | bytes | enum.Enum | type):

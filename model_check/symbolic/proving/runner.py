@@ -14,14 +14,14 @@ from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.coverage.exclusions import Unreached, unreached_in
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving.cache import Cache, digest_of_sources
-from ionian.model_check.symbolic.proving.obligations import Coverage, Settings, Subject
+from ionian.model_check.symbolic.proving.obligations import Coverage, ProofTarget, Settings
 from ionian.model_check.symbolic.proving.prover import prove
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import short_path
 
-Load = Callable[[], Subject]
+Load = Callable[[], ProofTarget]
 """Makes the subject, also in another process."""
 
 
@@ -79,7 +79,7 @@ def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
 
 
 def _prover(
-    program: Program, subject: Subject, settings: Settings, reached: set[Block]
+    program: Program, subject: ProofTarget, settings: Settings, reached: set[Block]
 ) -> Callable[[int], Outcome]:
     def prove_one(number: int) -> Outcome:
         outcome = prove(program, subject, subject.obligations[number], settings, reached)
@@ -106,7 +106,7 @@ def _outcomes(
     return share(due, partial(Worker, begin, lost), settings.jobs)
 
 
-def _identity(program: Program, subject: Subject) -> object:
+def _identity(program: Program, subject: ProofTarget) -> object:
     return program.outline, program.digests, digest_of_sources(subject.sources)
 
 

@@ -25,8 +25,8 @@ from ionian.model_check.symbolic.proving.obligations import (
     SIZES,
     Coverage,
     Obligation,
+    ProofTarget,
     Refused,
-    Subject,
     call,
 )
 from ionian.model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, TupleOf
@@ -103,7 +103,7 @@ class Scope:
     assumptions: tuple[Limit, ...]
     exclusions: tuple[Limit, ...]
 
-    def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> Subject:
+    def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> ProofTarget:
         """The proof. `bodies_of` gives the obligations of a kind, by their names."""
         bodies: dict[str, Body] = {"interface": lambda _: self.check_interface()}
         for kind in self.proved:
@@ -112,7 +112,7 @@ class Scope:
             bodies |= bodies_of(kind)
         excluded = {x.words: x.code for x in (*self.assumptions, *self.exclusions) if x.code}
         is_large = nodes == ANY_SIZE or nodes >= WATCHED  # some code needs a third node
-        return Subject(
+        return ProofTarget(
             self.package.rpartition(".")[2],
             self.package,
             nodes,

@@ -15,7 +15,11 @@ from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
-from ionian.model_check.symbolic.values.per_node_containers import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.per_node_containers import (
+    PerNodeContainer,
+    PerNodeDict,
+    PerNodeList,
+)
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
 from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies
@@ -81,7 +85,7 @@ def _parts_of(thing: Any) -> Iterable[object]:
         return [option for _, option in cases_of(thing)]
     if kind is FunctionType:
         return _closed_in(thing)
-    if kind is CrowdDict:
+    if kind is PerNodeDict:
         return [thing.rows]
     if kind is MethodType:
         return [thing.__self__]
@@ -108,9 +112,9 @@ def alike(a: Any, b: Any) -> bool:
         return False
     if type(a) is Text and type(b) is Text:  # no path knows more of either
         return a._is_filled == b._is_filled
-    if isinstance(a, Crowd) and isinstance(b, Crowd):
+    if isinstance(a, PerNodeContainer) and isinstance(b, PerNodeContainer):
         return _alike_for_each_node(a, b)
-    if isinstance(a, Crowd) or isinstance(b, Crowd):
+    if isinstance(a, PerNodeContainer) or isinstance(b, PerNodeContainer):
         return False
     if kind is dict:
         return alike(tables.entries_of(a), tables.entries_of(b))
@@ -126,10 +130,10 @@ def alike(a: Any, b: Any) -> bool:
     return alike(fields_of(a), fields_of(b))
 
 
-def _alike_for_each_node(a: Crowd, b: Crowd) -> bool:
+def _alike_for_each_node(a: PerNodeContainer, b: PerNodeContainer) -> bool:
     if a.rows.cluster.role != b.rows.cluster.role or len(a.rows.extra) != len(b.rows.extra):
         return False
-    if isinstance(a, CrowdList) and isinstance(b, CrowdList) and a.falls is not b.falls:
+    if isinstance(a, PerNodeList) and isinstance(b, PerNodeList) and a.falls is not b.falls:
         return False
     rows = zip(a.rows.watched + a.rows.extra, b.rows.watched + b.rows.extra, strict=True)
     return all_of(*[all_of(c == d, implies(c, alike(x, y))) for (c, x), (d, y) in rows])

@@ -70,7 +70,7 @@ def any_sender(cluster: Sequence[int], ids: Sequence[int], name: str) -> int | N
     return as_items(list(ids)).read(place)
 
 
-def any_stranger(ids: Sequence[int]) -> int:
+def any_non_member(ids: Sequence[int]) -> int:
     """Any number that is no member's id."""
     found = now.run.new("stranger", int, _STRANGER)
     now.run.define(not_(is_member(ids, found)))

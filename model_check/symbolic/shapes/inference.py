@@ -37,7 +37,7 @@ from ionian.model_check.symbolic.shapes.kinds import (
 from ionian.model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Counters
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.lists import Deque
-from ionian.model_check.symbolic.values.ratios import Share
+from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import Symbolic
@@ -90,7 +90,7 @@ def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
     written = assignments_to(name, module.__package__ or module.__name__)
     if now.is_symbolic:
         now.path.search.dependencies.add(f"={name}")  # all obligations must use the same shape
-    kind = float if type(first) is Share else type_of(first)
+    kind = float if type(first) is Ratio else type_of(first)
     if kind in (Counter, defaultdict):
         return AnyCounts(kind)
     if _is_a_record_of_zeros(first):

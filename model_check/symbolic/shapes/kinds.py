@@ -23,8 +23,8 @@ from ionian.model_check.symbolic.values.clusters import (
     is_unseen,
 )
 from ionian.model_check.symbolic.values.lists import Items
-from ionian.model_check.symbolic.values.per_node_containers import CrowdDict, CrowdSet
-from ionian.model_check.symbolic.values.ratios import Share, share
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeDict, PerNodeSet
+from ionian.model_check.symbolic.values.ratios import Ratio, share
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -93,7 +93,7 @@ class _AnyShare(Shape):
         return share(name)
 
     def has(self, value: Any) -> bool:
-        return type(value) is Share or (type(value) in (int, float) and 0 <= value < 1)
+        return type(value) is Ratio or (type(value) in (int, float) and 0 <= value < 1)
 
 
 SHARE = _AnyShare()
@@ -279,7 +279,7 @@ class SetOf(Shape):
         members = enumerate(self._members, 1)
         cases = [(flag(f"{place} in {name}"), key) for place, key in members]
         if isinstance(self._members, Cluster):
-            return CrowdSet(_rows(self._members, cases, name))
+            return PerNodeSet(_rows(self._members, cases, name))
         return tables.set_of(cases)
 
     def has(self, value: Any) -> bool:
@@ -302,7 +302,7 @@ class DictOf(Shape):
             for place, key in enumerate(self._keys, 1)
         ]
         if isinstance(self._keys, Cluster):
-            return CrowdDict(_rows(self._keys, [case for _, case in entries], name))
+            return PerNodeDict(_rows(self._keys, [case for _, case in entries], name))
         return tables.dict_of(entries)
 
     def has(self, value: Any) -> bool:

@@ -15,10 +15,10 @@ from typing import cast
 from ionian.model_check.symbolic.values.choices import cases_of, one_of
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset
 from ionian.model_check.symbolic.values.per_node_containers import (
-    CrowdFrozenSet,
-    CrowdList,
-    CrowdSet,
-    CrowdTuple,
+    PerNodeFrozenSet,
+    PerNodeList,
+    PerNodeSet,
+    PerNodeTuple,
 )
 from ionian.model_check.symbolic.values.rows import Rows, as_set
 from ionian.model_check.symbolic.values.run import now
@@ -52,7 +52,7 @@ class Listed:
         now.run.define(any_of(repeats == 0, self.nodes.unseen > 0, *self.twice))
         rows = Rows.of_subset(self.ids, self.nodes)
         return cast(
-            "list[int]", CrowdList(replace(rows, extra=seconds, repeats=repeats, among=None))
+            "list[int]", PerNodeList(replace(rows, extra=seconds, repeats=repeats, among=None))
         )
 
     def as_any_iterable(self) -> Iterable[int]:
@@ -60,9 +60,9 @@ class Listed:
         label, items = f"class of {self.name}", self.as_list()
         if not now.is_symbolic:
             return one_of(label, iter(items), tuple(items), items, set(items), frozenset(items))
-        rows = cast("CrowdList", items).rows
-        sets = CrowdSet(as_set(rows)), CrowdFrozenSet(as_set(rows))
-        collections = CrowdTuple(rows), CrowdList(rows), *sets
+        rows = cast("PerNodeList", items).rows
+        sets = PerNodeSet(as_set(rows)), PerNodeFrozenSet(as_set(rows))
+        collections = PerNodeTuple(rows), PerNodeList(rows), *sets
         for each in collections:
             each.is_constant = True
         found: object = one_of(label, Stream(items), *collections)

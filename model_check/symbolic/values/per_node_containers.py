@@ -46,7 +46,7 @@ T = TypeVar("T")
 _MISSING = object()
 
 
-class Crowd(OfAllNodes):
+class PerNodeContainer(OfAllNodes):
     """What all these containers share."""
 
     __slots__ = ("rows",)
@@ -117,7 +117,7 @@ class Crowd(OfAllNodes):
 
     def _rows_of(self, given: object) -> Rows:
         other, cluster = resolve(given), self.rows.cluster
-        if not isinstance(other, Crowd):
+        if not isinstance(other, PerNodeContainer):
             items = elements_of(cast("Iterable[object]", other))
             return Rows(cluster, ((False, None),) * len(cluster), 0, tuple(items))
         if other.rows.cluster.role != cluster.role:
@@ -133,7 +133,7 @@ class Crowd(OfAllNodes):
         self._become(Rows(self.rows.cluster, tuple((False, x) for _, x in self.rows.watched), 0))
 
 
-class CrowdTuple(Crowd):
+class PerNodeTuple(PerNodeContainer):
     """A tuple."""
 
     __slots__ = ()
@@ -143,7 +143,7 @@ class CrowdTuple(Crowd):
         if type_of(other) is not self.stands_for:
             refuse("this `+`")
         other = resolve(other)
-        if isinstance(other, Crowd):
+        if isinstance(other, PerNodeContainer):
             return type(self)(concatenated(self.rows, self._rows_of(other)))
         extra = (*self.rows.extra, *[(True, item) for item in iterated(other)])
         return type(self)(replace(self.rows, extra=extra))
@@ -181,10 +181,10 @@ class CrowdTuple(Crowd):
         now.run.wish(lambda _: [have_one_order])
         return all_of(are_as_long, nodes.equals(others), have_one_order)
 
-    __hash__ = Crowd.__hash__
+    __hash__ = PerNodeContainer.__hash__
 
 
-class CrowdList(CrowdTuple):
+class PerNodeList(PerNodeTuple):
     """A list. Once it is sorted, its positions have a model."""
 
     __slots__ = ("falls",)
@@ -201,11 +201,13 @@ class CrowdList(CrowdTuple):
         self.falls = None
         return self
 
-    def copy(self) -> CrowdList:
-        return CrowdList(self.rows)
+    def copy(self) -> PerNodeList:
+        return PerNodeList(self.rows)
 
     def extend(self, items: object) -> None:
-        self.__iadd__(CrowdList(items.yielded()) if isinstance(items, Crowd) else items)
+        self.__iadd__(
+            PerNodeList(items.yielded()) if isinstance(items, PerNodeContainer) else items
+        )
 
     def append(self, item: object) -> None:
         self.__iadd__([item])
@@ -241,35 +243,37 @@ class CrowdList(CrowdTuple):
         return sorted_list(self._present_items(), reverse=self.falls)
 
 
-class CrowdFrozenSet(Crowd):
+class PerNodeFrozenSet(PerNodeContainer):
     """A frozenset of ids."""
 
     __slots__ = ()
     stands_for: ClassVar[type] = frozenset
 
     def _other(self, given: object) -> Rows:
-        if not isinstance(resolve(given), CrowdFrozenSet | SetLike):
+        if not isinstance(resolve(given), PerNodeFrozenSet | SetLike):
             refuse("this operation on sets")
         return as_set(self._rows_of(given))
 
-    def _set_of(self, items: object) -> CrowdSet:
-        return CrowdSet(as_set(self._rows_of(items)))
+    def _set_of(self, items: object) -> PerNodeSet:
+        return PerNodeSet(as_set(self._rows_of(items)))
 
-    def _made(self, left: object, right: object, connect: Callable[[bool, bool], bool]) -> Crowd:
+    def _made(
+        self, left: object, right: object, connect: Callable[[bool, bool], bool]
+    ) -> PerNodeContainer:
         is_frozen = type_of(left) is frozenset and type_of(right) in (set, frozenset)
-        kind = CrowdFrozenSet if is_frozen else CrowdSet
+        kind = PerNodeFrozenSet if is_frozen else PerNodeSet
         return kind(combined(connect, self._other(left), self._other(right)))
 
-    def __and__(self, other: object) -> Crowd:
+    def __and__(self, other: object) -> PerNodeContainer:
         return self._made(self, other, all_of)
 
-    def __rand__(self, other: object) -> Crowd:
+    def __rand__(self, other: object) -> PerNodeContainer:
         return self._made(other, self, all_of)
 
-    def __sub__(self, other: object) -> Crowd:
+    def __sub__(self, other: object) -> PerNodeContainer:
         return self._made(self, other, lambda a, b: all_of(a, not_(b)))
 
-    def __rsub__(self, other: object) -> Crowd:
+    def __rsub__(self, other: object) -> PerNodeContainer:
         return self._made(other, self, lambda a, b: all_of(a, not_(b)))
 
     def __le__(self, other: object) -> bool:
@@ -281,7 +285,7 @@ class CrowdFrozenSet(Crowd):
     def __eq__(self, other: object) -> bool:
         return self.yielded().subset().equals(self._other(other).subset())
 
-    __hash__ = Crowd.__hash__
+    __hash__ = PerNodeContainer.__hash__
 
     def __lt__(self, other: object) -> bool:
         return all_of(self <= other, self != other)
@@ -289,34 +293,34 @@ class CrowdFrozenSet(Crowd):
     def __gt__(self, other: object) -> bool:
         return all_of(self >= other, self != other)
 
-    def copy(self) -> Crowd:
+    def copy(self) -> PerNodeContainer:
         return self.union()
 
-    def union(self, *others: object) -> Crowd:
+    def union(self, *others: object) -> PerNodeContainer:
         found = self._made(self, Set({}), any_of)
         for other in others:
             found = self._made(found, self._set_of(other), any_of)
         return found
 
-    def intersection(self, other: object) -> Crowd:
+    def intersection(self, other: object) -> PerNodeContainer:
         return self & self._set_of(other)
 
-    def difference(self, other: object) -> Crowd:
+    def difference(self, other: object) -> PerNodeContainer:
         return self - self._set_of(other)
 
     def issubset(self, other: object) -> bool:
         return self <= self._set_of(other)
 
     def __or__(self, other: object) -> OfAllNodes:
-        if isinstance(other, CrowdSet) and other.rows.cluster.role != self.rows.cluster.role:
+        if isinstance(other, PerNodeSet) and other.rows.cluster.role != self.rows.cluster.role:
             return Union(self.yielded(), other.yielded())
         return self._made(self, other, any_of)
 
-    def __ror__(self, other: object) -> Crowd:
+    def __ror__(self, other: object) -> PerNodeContainer:
         return self._made(other, self, any_of)
 
 
-class CrowdSet(CrowdFrozenSet):
+class PerNodeSet(PerNodeFrozenSet):
     """A set of ids."""
 
     __slots__ = ()
@@ -324,7 +328,7 @@ class CrowdSet(CrowdFrozenSet):
 
     def _in_place(self, result: object, operand: object) -> Self:
         # With the keys of a dict, Python would make a new set.
-        if type(result) is not CrowdSet or type_of(operand) not in (set, frozenset):
+        if type(result) is not PerNodeSet or type_of(operand) not in (set, frozenset):
             refuse("this change of a set")
         self._become(result.rows)
         return self
@@ -364,7 +368,7 @@ class Union(OfAllNodes):
         self.groups = groups
 
     def __or__(self, other: object) -> Union:
-        if not isinstance(other, CrowdSet):
+        if not isinstance(other, PerNodeSet):
             refuse("this operation on sets")
         return Union(*self.groups, other.rows)
 
@@ -376,7 +380,7 @@ class Union(OfAllNodes):
         return any_of(*[rows.has_id(item) for rows in self.groups])
 
 
-class CrowdDict(Crowd):
+class PerNodeDict(PerNodeContainer):
     """A dict from ids. The rows have its values; an extra row is a key whose value is unknown."""
 
     __slots__ = ("of_unseen",)
@@ -430,23 +434,23 @@ class CrowdDict(Crowd):
         watched[place] = True, value
         self._become(replace(self.rows, watched=tuple(watched)))
 
-    def keys(self) -> CrowdKeys:
-        return CrowdKeys(self, lambda node, _: node)
+    def keys(self) -> PerNodeKeys:
+        return PerNodeKeys(self, lambda node, _: node)
 
-    def values(self) -> CrowdView:
-        return CrowdView(self, lambda _, value: value)
+    def values(self) -> PerNodeView:
+        return PerNodeView(self, lambda _, value: value)
 
-    def items(self) -> CrowdView:
-        return CrowdView(self, lambda node, value: (node, value))
+    def items(self) -> PerNodeView:
+        return PerNodeView(self, lambda node, value: (node, value))
 
 
-class CrowdView(Crowd):
+class PerNodeView(PerNodeContainer):
     """A view of a dict. As in Python, it shows later changes."""
 
     __slots__ = ("of", "pick")
     stands_for: ClassVar[type] = Collection
 
-    def __init__(self, of: CrowdDict, pick: Callable[[int, object], object]) -> None:
+    def __init__(self, of: PerNodeDict, pick: Callable[[int, object], object]) -> None:
         OfAllNodes.__init__(self)
         self.of = of
         self.pick = pick
@@ -461,7 +465,7 @@ class CrowdView(Crowd):
         return self.of.rows
 
 
-class CrowdKeys(CrowdView, CrowdFrozenSet):
+class PerNodeKeys(PerNodeView, PerNodeFrozenSet):
     """`dict.keys()`."""
 
     __slots__ = ()
@@ -471,7 +475,7 @@ class CrowdKeys(CrowdView, CrowdFrozenSet):
 def watched_in(values: Iterable[T]) -> list[T]:
     """All items, or those of the watched nodes. A claim must speak of one of them at a time."""
     found: object = values
-    if not isinstance(found, Crowd):
+    if not isinstance(found, PerNodeContainer):
         return list(values)
     return [cast("T", item) for present, item in found.watched_items() if present]
 
@@ -479,18 +483,18 @@ def watched_in(values: Iterable[T]) -> list[T]:
 def size_of(values: Collection[object]) -> int:
     """`len(values)`, for a claim. It counts as no quorum."""
     found: object = values
-    return found.rows.size() if isinstance(found, Crowd) else length(values)
+    return found.rows.size() if isinstance(found, PerNodeContainer) else length(values)
 
 
 def all_members(ids: tuple[int, ...]) -> tuple[int, ...]:
     """The ids as the code gets them."""
     if not isinstance(ids, Cluster):
         return ids
-    return cast("tuple[int, ...]", CrowdTuple(Rows.of_members(ids)))
+    return cast("tuple[int, ...]", PerNodeTuple(Rows.of_members(ids)))
 
 
 def ids_in(ids: tuple[int, ...], nodes: Subset) -> tuple[int, ...]:
     """The ids of some nodes, as the code gets them."""
     if not isinstance(ids, Cluster):
         return tuple(compress(ids, nodes.flags))
-    return cast("tuple[int, ...]", CrowdTuple(Rows.of_subset(ids, nodes)))
+    return cast("tuple[int, ...]", PerNodeTuple(Rows.of_subset(ids, nodes)))

@@ -31,12 +31,12 @@ def _comparison(compare: Callable[[float, float], bool]) -> Callable[[object, ob
             raise Undecided("a symbolic float can be compared only with a plain number")
         if not 0 <= other < 1:
             return compare(0, other)
-        return compare(cast("Share", self).rank, rank_of(other))
+        return compare(cast("Ratio", self).rank, rank_of(other))
 
     return method
 
 
-class Share(Symbolic):
+class Ratio(Symbolic):
     """It is known only by its rank. It may be a float, or the integer 0."""
 
     __slots__ = ("rank",)
@@ -56,4 +56,4 @@ class Share(Symbolic):
 def share(name: str) -> float:
     """An arbitrary one."""
     rank = number(f"rank of {name}")
-    return cast("float", Share(rank)) if now.is_symbolic else with_rank(rank)
+    return cast("float", Ratio(rank)) if now.is_symbolic else with_rank(rank)

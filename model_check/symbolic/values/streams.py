@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.values.lists import (
     items_in,
     items_of,
 )
-from ionian.model_check.symbolic.values.per_node_containers import Crowd
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -69,14 +69,16 @@ class Stream(Lazy):
         self.keep = keep
         self._iterator: Iterator[object] | None = None
         self._version = self._present_version()
-        if not isinstance(self.source, Table | Crowd | List | Range | Derived | list | tuple):
+        if not isinstance(
+            self.source, Table | PerNodeContainer | List | Range | Derived | list | tuple
+        ):
             self._iterator = iterated(self.source)  # as in Python, this runs or raises at once
 
     def _present_version(self) -> object:
         source = self.source
         if type(source) is Deque:
             return id(source.content), source.content
-        return source.version() if isinstance(source, Table | Crowd) else None
+        return source.version() if isinstance(source, Table | PerNodeContainer) else None
 
     def _begin(self) -> None:
         if self._present_version() != self._version:
@@ -181,14 +183,14 @@ class Stream(Lazy):
         """Whether it reads a crowd, perhaps through other iterators, and has not begun."""
         if type(self.source) is Stream:
             return self.source.has_all_nodes()
-        return isinstance(self.source, Crowd) and self._iterator is None
+        return isinstance(self.source, PerNodeContainer) and self._iterator is None
 
     def of_all_nodes(self, reads_all: bool = False) -> Rows:
         """All items, if the source is a crowd. Unless Python reads all, the rest has no model."""
         self._begin()
         self.changes()
         source = self.source
-        assert isinstance(source, Crowd | Stream), "the caller has asked for that"
+        assert isinstance(source, PerNodeContainer | Stream), "the caller has asked for that"
         self.source = Opaque()  # its functions must not read it
         rows = source.of_all_nodes(reads_all) if isinstance(source, Stream) else source.yielded()
         found = rows.each(self.make, self.keep)

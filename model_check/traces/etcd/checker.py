@@ -27,7 +27,7 @@ from ionian.model_check.traces.etcd.after_mismatch import take_as_given
 from ionian.model_check.traces.etcd.explanations import ways
 from ionian.model_check.traces.etcd.initial_state import initial_state
 from ionian.model_check.traces.etcd.lines import Event, WireMessage
-from ionian.model_check.traces.etcd.search_budget import Effort, concerns_members
+from ionian.model_check.traces.etcd.search_budget import SearchBudget, concerns_members
 from ionian.model_check.traces.etcd.state import Phase, Replay, Way
 from ionian.model_check.traces.verdict import Findings, InvalidLine, TraceMismatch
 from ionian.spec.abstract.replicated_log import Index
@@ -149,13 +149,13 @@ class TraceChecker:
         self,
         events: list[Event],
         uses_heuristic: bool = True,
-        effort: Effort | None = None,
+        effort: SearchBudget | None = None,
         reached: int = -1,
     ) -> None:
         self.events = events
         self.replay = Replay(events)
         self.uses_heuristic = uses_heuristic
-        self.effort = effort or Effort.for_trace(events)
+        self.effort = effort or SearchBudget.for_trace(events)
         self._reached = reached
         """The position of the farthest line that any search has begun to explain."""
         self.farthest = -1

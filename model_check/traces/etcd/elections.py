@@ -43,7 +43,7 @@ def _unannounced(replay: Replay, event: Event, n: Node) -> tuple[Any, ...]:
                 "and it never asked for pre-votes"
             )
             raise TraceMismatch("lose_pre_vote", "role == StatePreCandidate", why)
-        stand(replay, n)
+        become_pre_candidate(replay, n)
     return ("lose_pre_vote", n)
 
 
@@ -68,7 +68,7 @@ def _heard(replay: Replay, term: Term, n: Node) -> Reached:
     return heard or next(iter(said), Reached(term, n))
 
 
-def stand(replay: Replay, n: Node) -> None:
+def become_pre_candidate(replay: Replay, n: Node) -> None:
     """A node becomes pre-candidate. This has no line of its own."""
     replay.settle(n)
     pass_over(replay, n, "stand", n)

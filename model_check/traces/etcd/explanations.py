@@ -60,5 +60,5 @@ def _of_running(replay: Replay, event: Event, n: Node) -> list[Way]:
 
 def _after_standing(replay: Replay, n: Node, explain: Callable[..., None], *arguments: Any) -> None:
     """Explain a line after the node has become pre-candidate, which has no line of its own."""
-    elections.stand(replay, n)
+    elections.become_pre_candidate(replay, n)
     explain(*arguments)

@@ -67,7 +67,7 @@ class _Messages(dict[str, WireMessage]):
         return self.setdefault(text, message)
 
 
-class UsualLines:
+class FastDecoder:
     """The quick reader of one file."""
 
     def __init__(self) -> None:

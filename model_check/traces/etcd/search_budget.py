@@ -29,20 +29,20 @@ _STEPS_OF_MEMBERS = ("apply_change", "reject_change", "restore")
 
 
 @dataclass
-class Effort:
+class SearchBudget:
     """The lines that may still be explained again before the search must get farther."""
 
     allowed: int
     repeated: int = 0
 
     @staticmethod
-    def for_trace(events: Sequence[Event]) -> Effort:
+    def for_trace(events: Sequence[Event]) -> SearchBudget:
         """The effort that a whole trace is worth."""
-        return Effort(max(len(events), LEAST_LINES))
+        return SearchBudget(max(len(events), LEAST_LINES))
 
-    def for_members(self) -> Effort:
+    def for_members(self) -> SearchBudget:
         """A new and greater effort, for a second search about members."""
-        return Effort(self.allowed * _FOR_MEMBERS)
+        return SearchBudget(self.allowed * _FOR_MEMBERS)
 
     @property
     def is_spent(self) -> bool:

@@ -35,7 +35,7 @@ class Commit:
     index: int
 
 
-class CommitNews:
+class CommitPropagation:
     """What the nodes of a trace could tell each other about commits."""
 
     def __init__(self, given: Mapping[int, GivenDisk]) -> None:

@@ -78,7 +78,7 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
         case "timeout":
             return Reason(
                 f"{name} must not start an election: it is the leader of term {term}",
-                raft_rules.LEADERS_DO_NOT_STAND,
+                raft_rules.LEADERS_START_NO_ELECTION,
             )
         case "become_leader" if role != "candidate":
             return Reason(

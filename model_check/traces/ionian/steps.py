@@ -14,7 +14,7 @@ from typing import Any
 
 from ionian.model_check.shared.explaining.refusal import false_helpers
 from ionian.model_check.shared.given_steps.run import Run
-from ionian.model_check.traces.ionian.commit_propagation import Commit, CommitNews
+from ionian.model_check.traces.ionian.commit_propagation import Commit, CommitPropagation
 from ionian.model_check.traces.ionian.initial_disks import GivenDisk, common_length
 from ionian.model_check.traces.ionian.late_messages import Leadership
 from ionian.model_check.traces.ionian.lines import (
@@ -84,7 +84,7 @@ class Steps:
         To handle one again adds nothing.
         """
         self.members = Members(header)
-        self.news = CommitNews(given)
+        self.news = CommitPropagation(given)
         self._acting = self.nodes[0]
         """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}

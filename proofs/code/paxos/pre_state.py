@@ -38,8 +38,8 @@ from ionian.model_check.symbolic.shapes.constants import constant
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
     any_ids,
+    any_non_member,
     any_sender,
-    any_stranger,
     one_and_the_others,
 )
 from ionian.model_check.symbolic.values.choices import (
@@ -147,7 +147,7 @@ class PreState(Frame):
             sender = None if flag("is a stranger") else any_member(senders, "m.sender")
         self._is_from_a_member = sender is not None
         if sender is None:
-            sender = any_stranger(senders)
+            sender = any_non_member(senders)
             now.run.assume(all_of(sender >= 0, sender < LIMIT))
         given = {"proposer": sender} if is_request else {}
         values = {"ballot": ballot or shapes.ballot.any("m.ballot", **given)}

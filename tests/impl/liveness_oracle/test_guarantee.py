@@ -6,18 +6,18 @@ from random import Random
 import pytest
 
 from ionian.impl.liveness_oracle.guarantee import (
+    LivenessGuarantee,
     Outage,
-    Promise,
     decides,
     draw_outage,
-    is_promised,
-    within_promise,
+    is_guaranteed,
+    within_guarantee,
 )
 from ionian.impl.raft import Members
 
 NODES = (1, 2, 3)
 MAJORITY = partial(decides, Members(NODES))
-WHOLE, SMALLER = Promise(10, 100), Promise(10, 100, bears_cuts=False)
+WHOLE, SMALLER = LivenessGuarantee(10, 100), LivenessGuarantee(10, 100, bears_cuts=False)
 
 
 @pytest.mark.parametrize(
@@ -36,14 +36,14 @@ WHOLE, SMALLER = Promise(10, 100), Promise(10, 100, bears_cuts=False)
 def test_the_options_decide_which_cuts_are_borne(down, cuts, whole, smaller):
     outage = Outage(frozenset(down), frozenset(cuts))
     for promise, expected in ((WHOLE, whole), (SMALLER, smaller)):
-        assert is_promised(outage, promise, NODES, MAJORITY) is expected
-        repaired = within_promise(outage, promise, NODES, MAJORITY)
+        assert is_guaranteed(outage, promise, NODES, MAJORITY) is expected
+        repaired = within_guarantee(outage, promise, NODES, MAJORITY)
         assert (repaired == outage) is expected
-        assert is_promised(repaired, promise, NODES, MAJORITY)
+        assert is_guaranteed(repaired, promise, NODES, MAJORITY)
 
 
 def test_each_way_to_break_a_leader_is_drawn_and_leaves_a_quorum():
     drawn = {draw_outage(Random(seed), NODES, 1, MAJORITY) for seed in range(3000)}
-    assert all(is_promised(outage, WHOLE, NODES, MAJORITY) for outage in drawn)
+    assert all(is_guaranteed(outage, WHOLE, NODES, MAJORITY) for outage in drawn)
     assert len({o.cuts for o in drawn if all(1 in link for link in o.cuts)}) == 2**4
     assert Outage(frozenset({1})) in drawn

@@ -24,7 +24,7 @@ from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.replica.operations import client_port as serving
+from ionian.impl.runtime.replica.operations import client_port
 from tests.impl.runtime.clusters import PATIENCE, Journal, items, with_cluster
 from tests.impl.runtime.machine.test_declared_types import JOB, Job
 from tests.impl.runtime.network.test_network import certified
@@ -40,7 +40,7 @@ class Asked(Journal):
 
 def lose_answers(patch, how_many=1):
     """The member applies the next commands, but its connection ends before their answers."""
-    left, send = [how_many], serving._Guest._send
+    left, send = [how_many], client_port._Guest._send
 
     def losing(guest, answer):
         if left[0]:
@@ -48,7 +48,7 @@ def lose_answers(patch, how_many=1):
             guest._connection.close()
         send(guest, answer)
 
-    patch.setattr(serving._Guest, "_send", losing)
+    patch.setattr(client_port._Guest, "_send", losing)
 
 
 @in_virtual_time
@@ -77,7 +77,7 @@ async def test_commands_reads_and_errors(virtual):
 
 @in_virtual_time
 async def test_many_large_answers_arrive_at_the_pace_of_the_link(virtual, monkeypatch):
-    monkeypatch.setattr(serving, "MAX_BACKLOG", 300_000)
+    monkeypatch.setattr(client_port, "MAX_BACKLOG", 300_000)
     await virtual.found(1, machine=Asked)
     client = virtual.client()
     await client.submit(bytes(100_000))
@@ -155,7 +155,7 @@ async def test_sessions_outlive_a_restart_from_snapshots(virtual, monkeypatch):
     await virtual.found(1, machine=Asked)
     client = virtual.client()
     await client.submit("first")
-    monkeypatch.setattr(serving._Guest, "_send", lambda *_: None)
+    monkeypatch.setattr(client_port._Guest, "_send", lambda *_: None)
     call = client.submit("once")
     await asyncio.sleep(0.1)
     await virtual[1].snapshot()
@@ -278,8 +278,8 @@ async def test_the_port_for_clients_takes_nothing_but_calls(cluster):
 
 @in_virtual_time
 async def test_clients_and_their_calls_are_limited_and_dead_ones_are_dropped(virtual, monkeypatch):
-    monkeypatch.setattr(serving, "MAX_CLIENTS", 1)
-    monkeypatch.setattr(serving, "MAX_CALLS", 2)
+    monkeypatch.setattr(client_port, "MAX_CLIENTS", 1)
+    monkeypatch.setattr(client_port, "MAX_CALLS", 2)
     await virtual.found(1, machine=Asked)
     first, second = virtual.client(), virtual.client()
     waits = [first.wait_for(0) for _ in range(2)]

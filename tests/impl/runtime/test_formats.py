@@ -20,14 +20,14 @@ from tests.impl.runtime.power import fill
 SAMPLES = Path(__file__).with_name("version-1.json")
 COMMANDS = [None, True, -(2**70), 1.5, "é" * 40, b"\xff", (1, [2]), {(3,): {4}}, frozenset({5})]
 FRAMES = [
-    frames.Greeting(
+    frames.Handshake(
         Roster("name", (1, 2), "origin", 1, 7, {1: "a"}, {2: "127.0.0.1:1"}), 2, True, False
     ),
     frames.Offer(term=3, last_index=4, last_term=2, data=b"x", read_round=5),
     frames.Part(number=1, data=b"x"),
     frames.Stored(),
     frames.Change(seen_index=3, voters=(1,), learners=(2,)),
-    frames.HandOver(term=3, target=2),
+    frames.TransferLeadership(term=3, target=2),
     frames.LogLost(),
     messages.AppendEntries(9, 1, 2, 3, 4, Entries(4, [5], [b"x"]), 6, 7),
     messages.AppendReply(9, 1, 2, False, 3, 4, 5, 6, 7),

@@ -6,7 +6,7 @@ import inspect
 
 from ionian import Client, Replica
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Nodes
-from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.process import Computer, VirtualProcess, World
 from tests.impl.runtime.clusters import Journal
 
 
@@ -70,7 +70,7 @@ class Virtual:
         }
 
     def client(self, *ids, **options):
-        life = Life(self.world, Computer(f"client-{len(self._clients)}"))
+        life = VirtualProcess(self.world, Computer(f"client-{len(self._clients)}"))
         addresses = [
             f"node-{n}:{CLIENT_PORT}" for n in ids or range(1, len(self.nodes.members) + 1)
         ]

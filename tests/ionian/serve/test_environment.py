@@ -17,8 +17,8 @@ from ionian.cli.main import run
 from ionian.cli.operations.serve import serve
 from ionian.serve.ports.certificates import ClientTLS, Handshakes
 from ionian.serve.ports.listening import StartError
-from ionian.serve.start import environment as variables
 from ionian.serve.start import identity
+from ionian.serve.start.environment import check
 from tests.impl.runtime.network.test_renewals import cut_off, install
 from tests.ionian.serve.clients import Client, needs_etcd, refusal
 
@@ -104,7 +104,7 @@ def test_each_flag_of_etcd_is_supported_or_its_variable_is_refused():
     assert len(others) > 40
     for name in others:
         with pytest.raises(StartError, match=name):
-            variables.check({name: "1"}, supported)
+            check({name: "1"}, supported)
 
 
 def test_the_parent_of_the_data_folder_need_not_be_readable(tmp_path, monkeypatch):

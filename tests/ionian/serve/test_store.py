@@ -8,10 +8,9 @@ import pytest
 from msgspec import msgpack
 
 from ionian import LongWork, assert_replicates
-from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import chunking
 from ionian.serve.api import messages as pb
-from ionian.serve.store import commands, ranges
-from ionian.serve.store import incremental as piecemeal
+from ionian.serve.store import commands, incremental, ranges
 from ionian.serve.store import keyspace as keyspaces
 from ionian.serve.store.keyspace import Keyspace
 from ionian.serve.store.store import Store
@@ -95,7 +94,7 @@ def test_every_old_revision_is_what_it_was():
         keyspace = store.keyspace
         states[keyspace.revision] = list(keyspace.records(b"a", b"d"))
         restored = Store()
-        restored.restore(parts.join(parts.split(store.snapshot().state)))
+        restored.restore(chunking.join(chunking.split(store.snapshot().state)))
         assert view(restored) == view(store)
     assert 1 < keyspace.compacted < keyspace.revision - 20
     for revision in range(keyspace.compacted, keyspace.revision + 1):
@@ -174,9 +173,9 @@ def test_no_later_command_changes_a_snapshot():
     store = Store()
     for _ in range(200):
         state = store.snapshot().state
-        before = list(parts.split(state))
+        before = list(chunking.split(state))
         store.apply(draw(random))
-        assert list(parts.split(state)) == before
+        assert list(chunking.split(state)) == before
 
 
 @pytest.mark.parametrize("value", [b"", bytes(1000)], ids=["small", "large"])
@@ -238,16 +237,16 @@ def test_work_on_many_keys_goes_to_a_thread():
 
 
 def test_sorting_in_runs_is_stable(monkeypatch):
-    monkeypatch.setattr(piecemeal, "_RUN", 7)
+    monkeypatch.setattr(incremental, "_RUN", 7)
     items = list(zip(Random(1).choices(range(5), k=50), count()))
     for reverse in (False, True):
-        assert piecemeal.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(
+        assert incremental.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(
             items, key=lambda item: item[0], reverse=reverse
         )
 
 
 def test_encoding_in_runs_gives_the_same_bytes(monkeypatch):
-    monkeypatch.setattr(piecemeal, "_RUN", 7)
+    monkeypatch.setattr(incremental, "_RUN", 7)
     kvs = [{"key": bytes(number)} for number in range(300)]
     inner = [
         {"response_delete_range": {"prev_kvs": kvs, "deleted": 3}},
@@ -259,7 +258,7 @@ def test_encoding_in_runs_gives_the_same_bytes(monkeypatch):
         {"response_txn": {"responses": inner}},
     ]
     response = pb.TxnResponse(header={"revision": 5}, succeeded=True, responses=outer)
-    assert piecemeal.encoded_in_runs(response) == response.SerializeToString()
+    assert incremental.encoded_in_runs(response) == response.SerializeToString()
 
 
 STORED_COMMANDS = {

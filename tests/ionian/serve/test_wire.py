@@ -4,7 +4,7 @@ import asyncio
 
 import pytest
 
-from ionian.serve.services.response_header import Signature
+from ionian.serve.services.response_header import HeaderFields
 from tests.ionian.serve import wire
 from tests.ionian.serve.clients import EVERYTHING, Watch, pb
 
@@ -77,7 +77,7 @@ def test_signing_gives_the_bytes_of_protobuf(revision, size):
     largest = 2**64 - 1
     value = (bytes(range(251)) * (size // 251 + 1))[:size]  # no two steps of a copy are equal
     response = pb.RangeResponse(header={"revision": revision}, kvs=[{"value": value}], count=1)
-    signing = Signature(largest, largest - 1, largest - 2).sign(response.SerializeToString())
+    signing = HeaderFields(largest, largest - 1, largest - 2).sign(response.SerializeToString())
     response.header.cluster_id = largest
     response.header.member_id = largest - 1
     response.header.raft_term = largest - 2

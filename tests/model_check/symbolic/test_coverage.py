@@ -11,8 +11,7 @@ from ionian.conformance.refactor_check.proof import Status, summary_of
 from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
 from ionian.model_check.symbolic.coverage.names import Names
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving import runner as campaign
+from ionian.model_check.symbolic.proving import prover, runner
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
 from ionian.report.implementations.code_proof import CodeProofResult
 from tests.model_check.symbolic.test_verdicts import subject, tally
@@ -40,7 +39,7 @@ def prove(tmp_path, monkeypatch):
     def prove(add="pass", more="", clear="pass", required=("add", "clear"), fresh=False):
         whole = replace(subject(), coverage=Coverage(frozenset(required), EXCLUSIONS, "scope.py"))
         with tally(tmp_path, add=add, more=more, clear=clear):
-            return campaign.prove_all(lambda: whole, Settings(fresh=fresh))
+            return runner.prove_all(lambda: whole, Settings(fresh=fresh))
 
     return prove
 
@@ -194,8 +193,8 @@ def test_blocks_that_obligations_leave_to_each_other_are_those_of_the_plain_sear
         for add in ("sign(item)", "sign(0)", "sign(1)", "pass"):
             found = prove(add, sign, clear)
             with monkeypatch.context() as patch:
-                patch.setattr(campaign, "prove", lambda *given: prover.prove(*given[:4]))
-                patch.setattr(campaign.Cache, "keep", lambda *_: None)
+                patch.setattr(runner, "prove", lambda *given: prover.prove(*given[:4]))
+                patch.setattr(runner.Cache, "keep", lambda *_: None)
                 plain = prove(add, sign, clear, fresh=True)
             assert named_lines(found) == named_lines(plain)
             assert found.verdict == plain.verdict

@@ -16,8 +16,8 @@ from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.obligations import (
     Invariant,
     Obligation,
+    ProofTarget,
     Settings,
-    Subject,
     call,
 )
 from ionian.model_check.symbolic.proving.runner import prove_all
@@ -77,7 +77,9 @@ def _prepare(method, assume):
 
 def subject(assume=lambda tally: None):
     obligations = [Obligation(m, 1, partial(_prepare, m, assume)) for m in ("add", "clear")]
-    return Subject("tally", "tally", 1, obligations, "a spec", [], "", (), (), "add a shape", ())
+    return ProofTarget(
+        "tally", "tally", 1, obligations, "a spec", [], "", (), (), "add a shape", ()
+    )
 
 
 @pytest.fixture(autouse=True)

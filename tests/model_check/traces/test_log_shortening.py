@@ -7,7 +7,7 @@ import re
 import pytest
 
 from ionian.model_check.shared.inputs.input_lines import InputError
-from ionian.model_check.traces import log_shortening as short_logs
+from ionian.model_check.traces import log_shortening
 from ionian.model_check.traces.validate import check_trace
 from tests.model_check.traces.etcd.etcd_by_hand import ByHand
 from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines
@@ -77,7 +77,7 @@ def test_a_trace_at_index_ten_to_the_twelve(tmp_path):
 
 def test_changed_traces_get_the_reasons_of_their_whole_logs(tmp_path, monkeypatch):
     def findings(path, kept):
-        monkeypatch.setattr(short_logs, "LONGEST_KEPT", kept)
+        monkeypatch.setattr(log_shortening, "LONGEST_KEPT", kept)
         result = check_trace(path, goes_on=True)
         assert bool(result.left_out) == (kept == 10)
         return [

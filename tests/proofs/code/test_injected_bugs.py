@@ -7,7 +7,7 @@ from dataclasses import dataclass
 import pytest
 
 from ionian.conformance.code_proofs import repeat, reproduction
-from ionian.model_check.symbolic.proving.obligations import Subject
+from ionian.model_check.symbolic.proving.obligations import ProofTarget
 from ionian.model_check.symbolic.proving.results import CodeProof, Counterexample, Outcome
 from ionian.report.implementations.code_proof import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls
@@ -389,7 +389,7 @@ def test_the_python_of_a_counterexample_fits_a_terminal(entries):
     """Z3 chooses the values, so a mistake may give a long table on one day only."""
     inputs = {"term": 1, "commands()": dict.fromkeys(range(entries), bytes(6)), "is a batch": True}
     outcome = Outcome("propose, leading", 0, counterexample=Counterexample(None, inputs, []))
-    python = reproduction(CodeProof(Subject("raft", "ionian.impl.raft", 3, []), [outcome]))
+    python = reproduction(CodeProof(ProofTarget("raft", "ionian.impl.raft", 3, []), [outcome]))
     assert max(map(len, python.splitlines())) <= 80, python
     assert eval(python.partition("\n")[2], {"repeat": lambda *given: given[-1]}) == inputs
 

@@ -34,7 +34,7 @@ class _Doubt:
     """None until the leader has answered."""
 
 
-class Losses:
+class LostProposals:
     """Sets `repeat_from` of the commands. `ask` returns False if the leader cannot be asked."""
 
     def __init__(

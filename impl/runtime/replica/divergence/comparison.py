@@ -16,11 +16,11 @@ from collections.abc import Callable
 from dataclasses import dataclass
 
 from ionian.impl.raft import Raft
-from ionian.impl.runtime.errors import MEND_IT, Diverged
+from ionian.impl.runtime.errors import FIX_IT, Diverged
 from ionian.impl.runtime.machine.digests import Mark
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network.frames import Appeal, Report
-from ionian.impl.runtime.replica.divergence import marker_file as verdicts
+from ionian.impl.runtime.replica.divergence import marker_file
 from ionian.impl.runtime.replica.divergence.audit import Audit
 from ionian.impl.runtime.replica.divergence.tally import Difference, Tally
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
@@ -194,7 +194,7 @@ class Comparison:
         if verdict and self.tally.appeal and not self.tally.can_hear_appeal(self._node.voters):
             self._unheard_ticks += 1
             if self._unheard_ticks > _APPEAL_TICKS:
-                raise verdicts.repeated(self._node.id, verdict)
+                raise marker_file.repeated(self._node.id, verdict)
 
     def _beat(self) -> None:
         """Count, and tell the members what is new. Now and then, repeat what may be lost."""
@@ -231,7 +231,7 @@ class Comparison:
             tally.dispute = difference
             if self._is_audited(difference):
                 return
-            undecided = Mark(verdicts.UNDECIDED, difference.index, 0)
+            undecided = Mark(marker_file.UNDECIDED, difference.index, 0)
             self.verdict = difference.majority or earlier or undecided
             self.audit.turn_to(None)
             self._report_anew()  # without a majority, the peers need this to notice the split
@@ -317,7 +317,7 @@ class Comparison:
     def _final(self, difference: Difference) -> str:
         node = f"node {self._node.id}"
         if difference.majority is not None:
-            fix = MEND_IT + (_TAKE_THEIRS if self._sessions.differs_again else "")
+            fix = FIX_IT + (_TAKE_THEIRS if self._sessions.differs_again else "")
             return f"{node} differs from the majority {self._where(difference)}; {fix}"
         split = f"{node} differs from {_named(difference.peers)} {self._where(difference)}"
         fix = "make apply deterministic, and start all nodes with the same code"

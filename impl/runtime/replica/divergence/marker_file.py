@@ -24,7 +24,7 @@ UNDECIDED = -1
 """In place of an origin: the node has stopped, but no majority had one digest."""
 
 
-def standing_verdict(log: Log) -> Mark | None:
+def pending_verdict(log: Log) -> Mark | None:
     """The verdict that a start must face. Only a confirmed state gets into a snapshot."""
     verdict = read_verdict(log.folder)
     return verdict if verdict is not None and verdict.index > log.snapshot_index else None

@@ -38,7 +38,7 @@ from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.network.connection import BadPeer
 from ionian.impl.runtime.network.peers import Handlers, Peers
 from ionian.impl.runtime.replica.client_requests.commands import Commands
-from ionian.impl.runtime.replica.client_requests.lost_proposals import Losses
+from ionian.impl.runtime.replica.client_requests.lost_proposals import LostProposals
 from ionian.impl.runtime.replica.client_requests.reads import Reads
 from ionian.impl.runtime.replica.divergence.audit import Audit
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
@@ -47,8 +47,8 @@ from ionian.impl.runtime.replica.node.inbox import Inbox
 from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.node.outbox import Outbox
 from ionian.impl.runtime.replica.node.tracing import Recording
-from ionian.impl.runtime.replica.node.unavailability import obstacles
-from ionian.impl.runtime.replica.peer_health import Hearing
+from ionian.impl.runtime.replica.node.unavailability import explain_unavailability
+from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.replica.rolling_upgrades.versions import Versions
@@ -157,7 +157,7 @@ class Driver:
         receive_snapshot = self._transfers.receive
         handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, describe)
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
-        self.hearing = Hearing(self.node, self.peers, self._deliver_again)
+        self.hearing = PeerHealth(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
 
     def _prepare_calls(self, roster: Roster) -> None:
@@ -192,7 +192,9 @@ class Driver:
             self.comparison, self.versions, readers, self.id, roster.life, *limits
         )
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
-        self._losses = Losses(node, roster.life, self.commands, self.applier, self._ask_leader)
+        self._losses = LostProposals(
+            node, roster.life, self.commands, self.applier, self._ask_leader
+        )
         self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
         self._inbox = Inbox(
             node=node,
@@ -276,7 +278,9 @@ class Driver:
 
     def obstacle(self) -> str:
         """Why calls may get no answer."""
-        return obstacles(self.node, self.hearing, self.peers, self.trouble(), self.comparison)
+        return explain_unavailability(
+            self.node, self.hearing, self.peers, self.trouble(), self.comparison
+        )
 
     # --- Events
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ionian.impl.raft import Raft, Role
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.connection import BadPeer
-from ionian.impl.runtime.replica.client_requests.lost_proposals import Losses
+from ionian.impl.runtime.replica.client_requests.lost_proposals import LostProposals
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.snapshots.staggering import Turn, Turns
@@ -21,7 +21,7 @@ class Inbox:
     node: Raft
     comparison: Comparison
     requests: Requests
-    losses: Losses
+    losses: LostProposals
     turn: Turn
     turns: Turns
     reply: Callable[[int, frames.Frame], None]
@@ -33,7 +33,7 @@ class Inbox:
             self.comparison.receive(peer, frame)
         elif isinstance(frame, frames.AskState | frames.State):
             self.comparison.audit.receive(peer, frame)
-        elif isinstance(frame, frames.Change | frames.HandOver):
+        elif isinstance(frame, frames.Change | frames.TransferLeadership):
             self.requests.receive(frame)
         elif isinstance(frame, frames.Inquiry):
             if node.role is Role.LEADER:

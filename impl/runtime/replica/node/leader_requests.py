@@ -14,14 +14,14 @@ from dataclasses import dataclass
 from ionian.impl.host import events
 from ionian.impl.raft import Members, ProposalRefused, Raft, Role, UsageError
 from ionian.impl.runtime.machine import entries
-from ionian.impl.runtime.network.frames import Change, HandOver
+from ionian.impl.runtime.network.frames import Change, TransferLeadership
 from ionian.impl.runtime.system.current import system
 
 _REST = 5
 """Election timeouts from one hand-over to a node to the next. Each refuses commands for one."""
 
 
-def would_strand(members: Members, voters: Collection[int], down: Collection[int]) -> bool:
+def would_lose_quorum(members: Members, voters: Collection[int], down: Collection[int]) -> bool:
     """Whether too few of the next voters run. Such a change can neither end nor be called off."""
     staying = set(members.voters).intersection(voters)  # Raft itself waits for the new ones
     return len(staying) < len(members.voters) and 2 * len(staying & set(down)) >= len(voters)
@@ -31,7 +31,7 @@ def would_strand(members: Members, voters: Collection[int], down: Collection[int
 class _Trial:
     """A request that waits for the entry at `index`. It lapses unless its caller asks again."""
 
-    request: Change | HandOver
+    request: Change | TransferLeadership
     term: int
     index: int
     until: float
@@ -56,7 +56,7 @@ class Requests:
         self._now = system().monotonic
         self._rests_until: dict[int, float] = {}
 
-    def receive(self, request: Change | HandOver) -> None:
+    def receive(self, request: Change | TransferLeadership) -> None:
         """Take a request from any node."""
         node = self._node
         if not self._is_current(request):
@@ -85,7 +85,7 @@ class Requests:
                 del self.trials[goal]
                 self._grant(trial.request)
 
-    def _is_current(self, request: Change | HandOver) -> bool:
+    def _is_current(self, request: Change | TransferLeadership) -> bool:
         node = self._node
         if node.role is not Role.LEADER:
             return False
@@ -101,10 +101,10 @@ class Requests:
         if node.log.stable_index < trial.index:
             return False
         if isinstance(trial.request, Change):
-            return not would_strand(node.members, trial.request.voters, down)
+            return not would_lose_quorum(node.members, trial.request.voters, down)
         return trial.request.target not in down
 
-    def _grant(self, request: Change | HandOver) -> None:
+    def _grant(self, request: Change | TransferLeadership) -> None:
         node = self._node
         with suppress(ProposalRefused, UsageError):
             if isinstance(request, Change):

@@ -15,7 +15,7 @@ from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.files import UNFINISHED, Folder
 from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import REPLACE_IT, DamagedFile, NotApplied, WrongFolder
-from ionian.impl.runtime.network.frames import Greeting
+from ionian.impl.runtime.network.frames import Handshake
 from ionian.impl.runtime.replica.divergence.marker_file import read_verdict
 from ionian.impl.runtime.replica.settings import Settings
 from ionian.impl.runtime.roster import LEVEL, Roster
@@ -135,8 +135,8 @@ async def _ask(settings: Settings, own: Roster, peer: int) -> Roster:
     dialing = settings.dialing
     connection = await dialing.endpoints.dial(dialing.addresses[peer], dialing.patience)
     with closing(connection):
-        connection.send(Greeting(own, peer, has_log=False))
-        theirs = (await connection.receive(Greeting, dialing.patience)).roster
+        connection.send(Handshake(own, peer, has_log=False))
+        theirs = (await connection.receive(Handshake, dialing.patience)).roster
     if theirs.node != peer or not theirs.founders:
         raise ConnectionError(f"node {theirs.node} answers there")
     return theirs

@@ -5,11 +5,11 @@ from __future__ import annotations
 from ionian.impl.raft import Raft
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.peer_health import Hearing
+from ionian.impl.runtime.replica.peer_health import PeerHealth
 
 
-def obstacles(
-    node: Raft, hearing: Hearing, peers: Peers, trouble: str, comparison: Comparison
+def explain_unavailability(
+    node: Raft, hearing: PeerHealth, peers: Peers, trouble: str, comparison: Comparison
 ) -> str:
     """The node's leader, and each known fault. `trouble` is that of the node itself, if any."""
     if not node.is_member:

@@ -11,7 +11,7 @@ from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import DamagedFile, DiskError
-from ionian.impl.runtime.replica.divergence.marker_file import standing_verdict
+from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
 from ionian.impl.runtime.replica.node.startup import check_files
 
 _LOOKS = 5
@@ -68,7 +68,7 @@ def _look(folder: Folder) -> Contents:
             unfinished = f"{NAME} ends in an unfinished write at byte {log.torn_at}"
             contents.notes.append(f"{unfinished}; it was never acknowledged, and a start drops it")
         check_files(log)
-        if (verdict := standing_verdict(log)) is not None:
+        if (verdict := pending_verdict(log)) is not None:
             contents.diverged_at = verdict.index
     except DamagedFile as error:
         contents.damage.append(str(error))

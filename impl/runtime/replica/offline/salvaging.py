@@ -10,11 +10,11 @@ from ionian.impl.raft.members import without_members
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import DiskError
-from ionian.impl.runtime.machine import single_use as claims
+from ionian.impl.runtime.machine import single_use
 from ionian.impl.runtime.machine.entries import defaults_in
 from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
-from ionian.impl.runtime.replica.divergence.marker_file import repeated, standing_verdict
+from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict, repeated
 from ionian.impl.runtime.replica.node.startup import read_folder
 from ionian.impl.runtime.replica.operations.backups import Draft, backup_path
 from ionian.impl.runtime.replica.settings import AnyPath, check_methods, check_skip
@@ -40,8 +40,8 @@ def salvage(
         log = read_folder(source, opened)
         assert log.roster is not None, "the folder has a log"
         storage = log.storage
-        claims.claim(machine)
-        verdict = standing_verdict(log)
+        single_use.claim(machine)
+        verdict = pending_verdict(log)
         sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
         opened.callback(READING.reset, READING.set(sessions.reading))
         entries = storage.entries(storage.first_index(), storage.last_index())

@@ -24,7 +24,7 @@ from ionian.impl.runtime.network.frames import Answer, Cancel, Frame, Hello, Out
 from ionian.impl.runtime.network.listener import Listener
 from ionian.impl.runtime.replica.client_requests.reads import Kind
 from ionian.impl.runtime.replica.node.driver import Driver
-from ionian.impl.runtime.replica.operations import submit as calls
+from ionian.impl.runtime.replica.operations import submit
 from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import logger
 
@@ -154,7 +154,7 @@ class _Guest:
         # In the log, a command that cannot be read would stop every node.
         command = entries.check_size(self._codec.encode(self._codec.decode(frame.command)))
         ticket = clients.Ticket(frame.session, frame.nonce, frame.number, frame.oldest, command)
-        return calls.submit(self._driver, clients.encode(ticket), frame.timeout, frame.version)
+        return submit.submit(self._driver, clients.encode(ticket), frame.timeout, frame.version)
 
     def _query(self, frame: Query) -> asyncio.Future[Any]:
         if not frame.question:

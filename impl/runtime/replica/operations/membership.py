@@ -9,9 +9,9 @@ from dataclasses import dataclass
 
 from ionian.impl.raft import Members
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
-from ionian.impl.runtime.network.frames import Change, HandOver
+from ionian.impl.runtime.network.frames import Change, TransferLeadership
 from ionian.impl.runtime.replica.node.driver import Driver
-from ionian.impl.runtime.replica.node.leader_requests import would_strand
+from ionian.impl.runtime.replica.node.leader_requests import would_lose_quorum
 from ionian.impl.runtime.roster import Roster
 from ionian.impl.runtime.system.current import system
 
@@ -20,7 +20,7 @@ _GLANCE = 0.01
 
 
 @dataclass(frozen=True)
-class Wish:
+class RequestedChange:
     """What a call wants of the members. Fulfilling it twice changes nothing more."""
 
     voter: int | None = None
@@ -57,7 +57,7 @@ async def until(driver: Driver, condition: Callable[[], object], deadline: float
 
 async def _insist(
     driver: Driver,
-    request: Callable[[], Change | HandOver | None],
+    request: Callable[[], Change | TransferLeadership | None],
     is_done: Callable[[], bool],
     deadline: float,
 ) -> None:
@@ -84,7 +84,7 @@ async def _insist(
         raise OutcomeUnknown(f"the change may still happen; {error}") from error.__cause__
 
 
-async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
+async def change_members(driver: Driver, wish: RequestedChange, deadline: float) -> None:
     """Return when the wish is fulfilled and committed."""
     host = driver.host
     stranded: tuple[int, ...] = ()
@@ -95,7 +95,7 @@ async def change_members(driver: Driver, wish: Wish, deadline: float) -> None:
             return None
         goal = wish.goal(host.applied_members)
         down = {node for node in host.applied_members.voters if driver.hearing.problem(node)}
-        stranded = goal.voters if would_strand(host.applied_members, goal.voters, down) else ()
+        stranded = goal.voters if would_lose_quorum(host.applied_members, goal.voters, down) else ()
         return None if stranded else Change(host.applied_index, goal.voters, goal.learners)
 
     def is_done() -> bool:
@@ -140,8 +140,12 @@ async def transfer_leadership(driver: Driver, target: int, deadline: float) -> N
     """Return when the target leads."""
     node = driver.node
 
-    def request() -> HandOver | None:
-        return None if driver.hearing.problem(target) else HandOver(node.current_term, target)
+    def request() -> TransferLeadership | None:
+        return (
+            None
+            if driver.hearing.problem(target)
+            else TransferLeadership(node.current_term, target)
+        )
 
     await _insist(driver, request, lambda: node.leader == target, deadline)
 
@@ -166,6 +170,6 @@ async def leave(driver: Driver) -> None:
         await until(driver, is_idle, driver.now() + patience)
     if node.leader == driver.id and successors():
         target = max(successors(), key=lambda n: node.progress[n].match_index)
-        driver.receive(driver.id, HandOver(node.current_term, target))
+        driver.receive(driver.id, TransferLeadership(node.current_term, target))
         with suppress(NotApplied):
             await until(driver, is_relieved, driver.now() + patience)

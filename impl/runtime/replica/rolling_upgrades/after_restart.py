@@ -18,7 +18,7 @@ from ionian.impl.runtime.machine import entries
 from ionian.impl.runtime.machine.applier import Applier
 from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, key_of
 from ionian.impl.runtime.network.admission import Admission
-from ionian.impl.runtime.replica.peer_health import Hearing
+from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS
 from ionian.impl.runtime.tasks import Tasks, in_thread, logger
@@ -34,7 +34,7 @@ class Upgrade:
         host: RaftHost,
         applier: Applier,
         admission: Admission,
-        hearing: Hearing,
+        hearing: PeerHealth,
         readers: Readers,
         tasks: Tasks,
         propose: Callable[[bytes], bool],

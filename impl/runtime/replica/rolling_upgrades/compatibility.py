@@ -15,11 +15,10 @@ from dataclasses import dataclass
 from ionian.impl.raft import Members, Raft
 from ionian.impl.runtime.errors import NotApplied, Unreadable
 from ionian.impl.runtime.formats import FIRST, SECOND
-from ionian.impl.runtime.machine import class_schemas as shapes
-from ionian.impl.runtime.machine import clients
+from ionian.impl.runtime.machine import class_schemas, clients
 from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, field_of
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
-from ionian.impl.runtime.machine.log_format import Reading
+from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.machine.values import Codec, codec_for
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.roster import Reader, Roster
@@ -54,7 +53,7 @@ class Readers:
         self,
         node: Raft,
         admission: Admission,
-        reading: Reading,
+        reading: LogFormat,
         problem: Callable[[int], str],
         election_timeout: float,
     ) -> None:
@@ -64,7 +63,7 @@ class Readers:
         self._problem = problem
         self._election_timeout = election_timeout
         self._now = system().monotonic
-        self._own = shapes.announced(admission.roster.shapes)
+        self._own = class_schemas.announced(admission.roster.shapes)
         self._terse = Codec(codec_for(*reading.codec.declared.forms).declared, is_terse=True)
         self._roster: Roster | None = None
         self._members: Members | None = None
@@ -123,10 +122,10 @@ class Readers:
         return _Member(binding, after_rollback, self._codec(met.shapes), started_at)
 
     def _codec(self, announced: bytes) -> Codec | None:
-        theirs = shapes.announced(announced)
+        theirs = class_schemas.announced(announced)
         if theirs == self._own:
             return None
-        return Codec(shapes.Foreign(theirs, self._own, self._reading.defaults))
+        return Codec(class_schemas.Foreign(theirs, self._own, self._reading.defaults))
 
     def fitted(self, command: bytes) -> bytes:
         """The command in a form that all members read.
@@ -142,7 +141,7 @@ class Readers:
         codec = self._reading.defaults.for_copies
         if self._earlier:
             command = self._terse.encode(self._terse.decode(command))
-            guess = Codec(shapes.Foreign(self._reading.observed.guess(self._own), self._own))
+            guess = Codec(class_schemas.Foreign(self._reading.observed.guess(self._own), self._own))
             if refusal := _refusal(self._earlier[0], guess, command):
                 raise refusal
         elif any(record.first_defaults for record in codec.declared.records.values()):

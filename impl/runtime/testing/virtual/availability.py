@@ -9,7 +9,7 @@ import asyncio
 from collections.abc import Awaitable, Sequence
 from random import Random
 
-from ionian.impl.liveness_oracle.oracle import Judge
+from ionian.impl.liveness_oracle.oracle import LivenessOracle
 from ionian.impl.runtime.testing.virtual.liveness_adapter import Replicas
 from ionian.impl.runtime.testing.virtual.load import Load
 from ionian.impl.runtime.testing.virtual.network import FAST
@@ -22,7 +22,7 @@ _BURST = 6
 _BURST_SECONDS = 5.0
 
 
-class Service:
+class AvailabilityChecks:
     """The demands under the present faults. Each may raise Stuck.
 
     On slow links, the bound grows with the `ballast` of a snapshot.
@@ -38,7 +38,7 @@ class Service:
         self._slack = 0 if rate == FAST else 3 * (self._size + ballast) / rate
         self._bound = BOUND + self._slack
         self._subject = Replicas(world, nodes, load, self._bound)
-        self._judge = Judge(self._subject)
+        self._judge = LivenessOracle(self._subject)
 
     async def demand_answers(self, nodes: Sequence[Node]) -> None:
         """A write and a read at each of the nodes, a write by a new client, and a large write."""

@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable, Sequence
 
 from ionian.impl.host import RaftHost
 from ionian.impl.liveness_oracle.adapter import Leadership, Request
-from ionian.impl.liveness_oracle.guarantee import Outage, Promise
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
 from ionian.impl.liveness_oracle.oracle import Stuck, describe_cuts
 from ionian.impl.liveness_oracle.quorums import ChangingQuorums
 from ionian.impl.raft import Members, Raft
@@ -31,7 +31,9 @@ class Replicas:
         self, world: World, nodes: Nodes, load: Load, bound: float, spares: Sequence[Node] = ()
     ) -> None:
         ticks = round(bound / _TICK)
-        self.promise = Promise(10, ticks, transfers=True, changes=True, single_changes=True)
+        self.promise = LivenessGuarantee(
+            10, ticks, transfers=True, changes=True, single_changes=True
+        )
         self._bound = bound
         self.by_id = {node.id: node for node in (*nodes.members, *spares)}
         self.nodes: Sequence[int] = sorted(self.by_id)

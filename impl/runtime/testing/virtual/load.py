@@ -11,7 +11,7 @@ from random import Random
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
-from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.process import Computer, VirtualProcess, World
 from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.machines import Value
 from ionian.impl.simulation.workload import READS, Requests, Workload
@@ -39,7 +39,7 @@ class Load:
         """Start the clients."""
         for number in range(clients):
             if number % 3 == 1:
-                life = Life(self._world, Computer(f"client-{number}"))
+                life = VirtualProcess(self._world, Computer(f"client-{number}"))
                 self._clients.append(life.spawn(self._remote(number)))
             else:
                 self._clients.append(asyncio.create_task(self._local(number)))
@@ -69,7 +69,7 @@ class Load:
             async with self._client(node.id for node in self._nodes.members) as client:
                 return await self._record(operation, client.submit(command, timeout=seconds))
 
-        return await Life(self._world, Computer("client")).spawn(write())
+        return await VirtualProcess(self._world, Computer("client")).spawn(write())
 
     def _client(self, ids: Iterable[int]) -> Client:
         return Client([f"node-{n}:{CLIENT_PORT}" for n in ids], insecure=True)

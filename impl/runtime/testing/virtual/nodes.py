@@ -11,7 +11,7 @@ from typing import TypeVar
 from ionian.impl.runtime.errors import ReplicaError, described
 from ionian.impl.runtime.replica.replica import Replica
 from ionian.impl.runtime.replica.settings import Options
-from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.process import Computer, VirtualProcess, World
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 T = TypeVar("T")
@@ -31,7 +31,7 @@ class Node:
     version: int = 1
     excuse: tuple[type[ReplicaError], ...] = ()
     """The errors with which a present fault may stop it."""
-    life: Life | None = None
+    life: VirtualProcess | None = None
     replica: Replica[VirtualStore] | None = None
     """None unless it takes calls."""
     store: VirtualStore | None = None
@@ -91,13 +91,15 @@ class Nodes:
 
     async def start(self, node: Node, version: int | None = None) -> None:
         """Start a new process, and wait until it takes calls or has stopped."""
-        node.life = Life(self._world, node.computer)
+        node.life = VirtualProcess(self._world, node.computer)
         started = asyncio.Event()
         living = self._live(node, node.life, version or node.version, started)
         self._tasks.append(node.life.spawn(living))
         await started.wait()
 
-    async def _live(self, node: Node, life: Life, version: int, started: asyncio.Event) -> None:
+    async def _live(
+        self, node: Node, life: VirtualProcess, version: int, started: asyncio.Event
+    ) -> None:
         node.store = self._make(version)
         options = self._options | Options(join=node.joins, insecure=True)
         options["clients"] = f"{node.computer.name}:{CLIENT_PORT}"

@@ -6,7 +6,7 @@ from random import Random
 
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage
 from ionian.impl.liveness_oracle.membership_changes import Operator
-from ionian.impl.liveness_oracle.oracle import Judge
+from ionian.impl.liveness_oracle.oracle import LivenessOracle
 from ionian.impl.runtime.testing.virtual.liveness_adapter import Replicas
 from ionian.impl.runtime.testing.virtual.load import Load
 from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
@@ -23,7 +23,7 @@ async def demand_progress(
     """Play the episode. Raises Stuck. Afterwards all is repaired, and the members may differ."""
     await nodes.start(spare)
     subject = Replicas(world, nodes, load, _BOUND, [spare])
-    judge = Judge(subject)
+    judge = LivenessOracle(subject)
     operator = Operator(judge, random)
     try:
         leader = (await judge.demand_leader()).node

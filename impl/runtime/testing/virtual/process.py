@@ -55,7 +55,7 @@ class Computer:
     clock_rate: float = 1.0
 
 
-class Life(System):
+class VirtualProcess(System):
     """The system as one process sees it."""
 
     sockets: VirtualSockets
@@ -112,7 +112,7 @@ class Life(System):
 
 
 class _Worker:
-    def __init__(self, life: Life) -> None:
+    def __init__(self, life: VirtualProcess) -> None:
         self._life = life
         self._jobs: deque[tuple[Callable[[], object], Done]] = deque()
 
@@ -150,7 +150,7 @@ class _Worker:
 def _into_story(record: logging.LogRecord) -> bool:
     """Simulated faults must not look like real ones in a user's log."""
     life = system()
-    if not isinstance(life, Life):
+    if not isinstance(life, VirtualProcess):
         return True
     if not life.is_dead:
         life.world.tell(record.getMessage())

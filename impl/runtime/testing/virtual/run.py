@@ -13,21 +13,21 @@ from dataclasses import dataclass
 from pathlib import Path
 from random import Random
 
-from ionian.impl.liveness_oracle import oracle as judge
+from ionian.impl.liveness_oracle import oracle
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, ReplicaError, described
 from ionian.impl.runtime.replica.replica import Replica
 from ionian.impl.runtime.replica.settings import Options
 from ionian.impl.runtime.roster import Lease
 from ionian.impl.runtime.testing.real_run import Outcome
-from ionian.impl.runtime.testing.virtual import permanent_faults as lasting
-from ionian.impl.runtime.testing.virtual.availability import BOUND, Service
+from ionian.impl.runtime.testing.virtual import permanent_faults
+from ionian.impl.runtime.testing.virtual.availability import BOUND, AvailabilityChecks
 from ionian.impl.runtime.testing.virtual.faults import AT_ONCE, OF_A_NODE, OF_ALL, Faults
 from ionian.impl.runtime.testing.virtual.load import Load
 from ionian.impl.runtime.testing.virtual.loop import Stuck
 from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
 from ionian.impl.runtime.testing.virtual.objects import episodes
 from ionian.impl.runtime.testing.virtual.process import World
-from ionian.impl.runtime.testing.virtual.store import Passenger, VirtualStore
+from ionian.impl.runtime.testing.virtual.store import AttachedObject, VirtualStore
 
 _DEEDS = ("hand-over", "members", "snapshot")
 KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting", *episodes.OF_OBJECTS)
@@ -47,7 +47,7 @@ class Plan:
     clients: int = 5
     traces: Path | None = None
     """A real folder."""
-    passenger: Callable[[], Passenger] | None = None
+    passenger: Callable[[], AttachedObject] | None = None
     least_commands: int = 0
 
 
@@ -188,7 +188,9 @@ class _Scenario:
         nodes, spare = self._nodes, self._nodes.new()
         self._outsiders += [*nodes.members, spare]
         with self._judging("during lasting faults"):
-            await lasting.demand_progress(self._world, nodes, spare, self._load, self._random)
+            await permanent_faults.demand_progress(
+                self._world, nodes, spare, self._load, self._random
+            )
 
     def _term(self) -> int:
         return max(node.replica.status().term for node in self._nodes.members if node.replica)
@@ -223,11 +225,13 @@ class _Scenario:
     # --- Progress
 
     @contextmanager
-    def _judging(self, when: str) -> Iterator[Service]:
+    def _judging(self, when: str) -> Iterator[AvailabilityChecks]:
         """Ends the run with what the judge finds."""
         try:
-            yield Service(self._world, self._nodes, self._load, self._random, self._ballast)
-        except judge.Stuck as stuck:
+            yield AvailabilityChecks(
+                self._world, self._nodes, self._load, self._random, self._ballast
+            )
+        except oracle.Stuck as stuck:
             for line in (*stuck.since, *stuck.nodes):
                 self._world.tell(line)
             raise _Found(f"{when}, {stuck}") from None

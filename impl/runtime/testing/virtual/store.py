@@ -9,7 +9,7 @@ from ionian.impl.runtime.testing.node_process import Store
 from ionian.impl.simulation.machines import Value
 
 
-class Passenger(Protocol):
+class AttachedObject(Protocol):
     """A user's object, which takes one step of its own with each command."""
 
     def step(self) -> None:
@@ -29,7 +29,11 @@ class VirtualStore:
     """
 
     def __init__(
-        self, version: int, ballast: int, passenger: Passenger | None, find: Callable[[str], None]
+        self,
+        version: int,
+        ballast: int,
+        passenger: AttachedObject | None,
+        find: Callable[[str], None],
     ) -> None:
         self.apply_version = version
         self.store = Store()

@@ -19,8 +19,7 @@ from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.paths.last_index import last_where
 from ionian.model_check.symbolic.shapes import build
 from ionian.model_check.symbolic.shapes.constants import alike
-from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values import z3_c_api as direct
+from ionian.model_check.symbolic.values import terms, z3_c_api
 from ionian.model_check.symbolic.values.choices import resolve, type_of
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now
@@ -143,7 +142,7 @@ def rows_in(table: Configurations | AnyConfigurations) -> Rows:
 
 
 def _at_row(term: Any, index: Any) -> Any:
-    return direct.substituted(term, terms.lift(_ROW), index)
+    return z3_c_api.substituted(term, terms.lift(_ROW), index)
 
 
 def checked_rows(table: Configurations | AnyConfigurations) -> Rows:

@@ -20,7 +20,7 @@ from ionian.model_check.symbolic.values.choices import (
     type_of,
 )
 from ionian.model_check.symbolic.values.lists import holds_item
-from ionian.model_check.symbolic.values.per_node_containers import Crowd
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.tables import each_entry
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
@@ -118,7 +118,7 @@ def followers_are_listed_twice(w: World) -> Facts:
     """`followers` and `progress` hold the same objects, at most one for each peer."""
     followers: Any = resolve(w.node.followers)
     yield type_of(w.node.progress) is dict and type_of(followers) is list
-    if isinstance(followers, Crowd):
+    if isinstance(followers, PerNodeContainer):
         rows = followers.rows
         yield not rows.extra
         yield all_of(*[any_of(not_(c), own) for c, own in rows.by_node(_is_for).cases()])

@@ -14,8 +14,8 @@ from ionian.model_check.symbolic.proving.obligations import (
     ANY_SIZE,
     SIZES,
     Obligation,
+    ProofTarget,
     Refused,
-    Subject,
 )
 from ionian.model_check.symbolic.proving.scope import Body
 from ionian.model_check.symbolic.values.choices import one_of, resolve
@@ -199,13 +199,13 @@ def _bodies(kind: str) -> dict[str, Body]:
     return found or obligations.bodies(kind)
 
 
-def subject(nodes: int) -> Subject:
+def subject(nodes: int) -> ProofTarget:
     """The proof of `impl/raft` with changes of members among so many ids."""
     ids = nodes or DEFAULT_IDS
     return replace(obligations.subject_for(ids, SCOPE, _bodies), has_changes=True)
 
 
-def whole() -> Subject:
+def whole() -> ProofTarget:
     """The proof for any number of ids. Given numbers serve for counterexamples and a fallback."""
 
     def bodies(kind: str) -> dict[str, Body]:

@@ -13,7 +13,11 @@ from ionian.impl.raft.progress import Flow, Progress
 from ionian.model_check.symbolic.shapes import FLAG, NUMBER, OneOf, Record, Table
 from ionian.model_check.symbolic.values.choices import Case, cases_of, same
 from ionian.model_check.symbolic.values.clusters import Cluster, at_most
-from ionian.model_check.symbolic.values.per_node_containers import Crowd, CrowdDict, CrowdList
+from ionian.model_check.symbolic.values.per_node_containers import (
+    PerNodeContainer,
+    PerNodeDict,
+    PerNodeList,
+)
 from ionian.model_check.symbolic.values.rows import Rows as NodeRows
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
@@ -127,12 +131,12 @@ class MembershipPreState(PreState):
         unseen, which = at_most("unseen followers", ids.unseen), now.run.new("followers", int)
         rows = NodeRows(ids, ((False, None), *peers), unseen, which=which)
         self.world.first_followers = rows
-        node.followers = cast("list[Progress]", CrowdList(rows))
-        node.progress = cast("dict[int, Progress]", CrowdDict(rows, self._unseen_follower))
+        node.followers = cast("list[Progress]", PerNodeList(rows))
+        node.progress = cast("dict[int, Progress]", PerNodeDict(rows, self._unseen_follower))
         # `leader_follows_its_members` is claimed of each watched node, so it holds for this one.
         is_unseen, target = cases_of(node.transfer_target)[-1]
         for nodes in (node.progress, node.log.configurations.latest.voters):
-            now.run.assume(implies(is_unseen, cast("Crowd", nodes).has(target)))
+            now.run.assume(implies(is_unseen, cast("PerNodeContainer", nodes).has(target)))
 
     def _unseen_follower(self, peer: int) -> Progress:
         return self.objects.read_only(self.templates.followers[0], fields.PROGRESS, id=peer)

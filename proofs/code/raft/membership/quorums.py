@@ -11,7 +11,7 @@ from functools import reduce
 
 from ionian.model_check.symbolic.values.choices import resolve
 from ionian.model_check.symbolic.values.clusters import Subset, Tally, at_most, is_zero
-from ionian.model_check.symbolic.values.per_node_containers import Crowd
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.rows import go_through_all_nodes
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.tables import elements_of, entries_of
@@ -24,7 +24,7 @@ def flags_of(ids: Sequence[int], nodes: Collection[int]) -> Flags:
     if not now.is_symbolic:
         return tuple(n in nodes for n in ids)
     found: object = resolve(nodes)
-    if isinstance(found, Crowd):
+    if isinstance(found, PerNodeContainer):
         return tuple(map(found.has, ids))
     cases = elements_of(nodes)
     return tuple(any_of(*[all_of(c, _is(ids, n, x)) for c, x in cases]) for n in ids)

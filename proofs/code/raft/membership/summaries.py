@@ -22,7 +22,7 @@ from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.choices import resolve, type_of
 from ionian.model_check.symbolic.values.clusters import Subset
 from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
-from ionian.model_check.symbolic.values.per_node_containers import Crowd, ids_in
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer, ids_in
 from ionian.model_check.symbolic.values.rows import as_set
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -203,7 +203,7 @@ def subset_of(ids: Sequence[int], group: tuple[int, ...]) -> Subset:
     """The nodes in a tuple. It must not name one twice, which would then count twice."""
     found: object = resolve(group)
     _demand(type_of(found) is tuple, "a tuple of ids")
-    if isinstance(found, Crowd):
+    if isinstance(found, PerNodeContainer):
         nodes = as_set(found.rows).subset()
         count = sum(present for present, _ in found.watched_items())
     else:

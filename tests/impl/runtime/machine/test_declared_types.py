@@ -12,7 +12,7 @@ import pytest
 
 from ionian import Outdated, Replica, assert_replicates, salvage
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import chunking as parts
+from ionian.impl.runtime.machine import chunking
 from ionian.impl.runtime.machine.values import Codec
 from tests.impl.runtime.clusters import Journal, items, with_cluster
 
@@ -71,8 +71,8 @@ VALUES = [
 @pytest.mark.parametrize("value", VALUES)
 def test_a_value_comes_back_as_it_was(value, monkeypatch):
     assert repr(CODEC.decode(CODEC.encode(value))) == repr(value)
-    monkeypatch.setattr(parts, "PART_BYTES", 30)
-    assert repr(parts.join(parts.split(value, CODEC), CODEC)) == repr(value)
+    monkeypatch.setattr(chunking, "PART_BYTES", 30)
+    assert repr(chunking.join(chunking.split(value, CODEC), CODEC)) == repr(value)
 
 
 def test_the_bytes_of_release_0_3_0_are_read():
@@ -103,10 +103,10 @@ def test_the_bytes_of_defaults_flags_and_named_zones_stay():
 
 def test_a_large_dataclass_is_taken_apart():
     state = Doubled(1, {str(n): "x" * 300 for n in range(10_000)})
-    split = list(parts.split(state, CODEC))
+    split = list(chunking.split(state, CODEC))
     assert len(split) > 3
     assert not any(part.startswith(b"+") for part in split)
-    assert parts.join(split, CODEC) == state
+    assert chunking.join(split, CODEC) == state
 
 
 class Zone(tzinfo):
@@ -123,7 +123,7 @@ class Zone(tzinfo):
     ],
 )
 def test_an_undeclared_type_is_refused(value):
-    for attempt in (CODEC.encode, lambda v: list(parts.split([v, bytes(2 << 20)], CODEC))):
+    for attempt in (CODEC.encode, lambda v: list(chunking.split([v, bytes(2 << 20)], CODEC))):
         with pytest.raises(TypeError, match="cannot replicate"):
             attempt(value)
 

@@ -7,8 +7,7 @@ import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
-from ionian.impl.runtime.machine import chunking as parts
-from ionian.impl.runtime.machine import values
+from ionian.impl.runtime.machine import chunking, values
 
 SCALARS = (
     st.none()
@@ -41,17 +40,17 @@ def typed(value):
 def test_types_and_order_are_kept(value, size):
     assert typed(values.decode(values.encode(value))) == typed(value)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(parts, "PART_BYTES", size)
-        split = list(parts.split(value))
+        patch.setattr(chunking, "PART_BYTES", size)
+        split = list(chunking.split(value))
     assert max(map(len, split)) <= size + 1
-    assert typed(parts.join(split)) == typed(value)
+    assert typed(chunking.join(split)) == typed(value)
 
 
 def test_a_large_value_is_taken_apart_at_any_depth():
     value = {"a": [1, ({n: "x" * 300 for n in range(10_000)}, bytes(3 << 20))]}
-    split = list(parts.split(value))
+    split = list(chunking.split(value))
     assert not any(part.startswith(b"+") for part in split)
-    assert parts.join(split) == value
+    assert chunking.join(split) == value
 
 
 @pytest.mark.parametrize(
@@ -66,4 +65,4 @@ def test_a_value_that_contains_itself_is_refused():
     value = []
     value.append(value)
     with pytest.raises(ValueError, match="contains itself"):
-        list(parts.split(value))
+        list(chunking.split(value))

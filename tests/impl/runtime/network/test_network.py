@@ -61,7 +61,7 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
     ]
     streams += [b"GET / HTTP/1.1\r\n\r\n", b"IONIAN\2\0", Random(1).randbytes(5000)]
     streams += [
-        PREAMBLE + struct.pack("<II", connection.MAX_GREETING + 1, 0),
+        PREAMBLE + struct.pack("<II", connection.MAX_HANDSHAKE + 1, 0),
         PREAMBLE + framed(admission.greeting(2)),
     ]
     streams += [
@@ -84,7 +84,7 @@ async def test_silent_connections_keep_no_member_out(cluster, with_tls):
     await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)
     silent = [
         asyncio.create_task(answer_to(cluster.addresses[1], b""))
-        for _ in range(listener.MAX_STRANGERS + 5)
+        for _ in range(listener.MAX_UNIDENTIFIED + 5)
     ]
     await until(lambda: sum(task.done() for task in silent) == 5)
     await cluster.start(4)

@@ -7,7 +7,7 @@ import pytest
 
 from ionian import Diverged
 from ionian.impl.runtime.machine.fingerprints import fingerprint
-from ionian.impl.runtime.machine.log_format import Reading
+from ionian.impl.runtime.machine.log_format import LogFormat
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.replica.test_changing_classes import CHANGES, Old, journal_of, restart
 from tests.impl.runtime.worlds import in_virtual_time
@@ -127,7 +127,7 @@ async def test_the_first_result_of_an_undeclared_class_is_compared(virtual):
 
 def test_a_fingerprint_sees_all_but_the_order_of_sets_and_dicts():
     def count(*states):
-        return len({fingerprint(state, Reading(journal_of(Old)())) for state in states})
+        return len({fingerprint(state, LogFormat(journal_of(Old)())) for state in states})
 
     assert count({1: Old(text={0, 8}), 2: 0}, {2: 0, 1: Old(text={8, 0})}) == 1
     different = [[1, 2], [2, 1], (1, 2), {1, 2}, {1: 2}, {2: 1}, [[1], 2], [True, 2], "", b""]

@@ -14,9 +14,7 @@ import pytest
 
 from ionian import NotApplied
 from ionian.impl.runtime.errors import Unreadable
-from ionian.impl.runtime.machine import chunking as parts
-from ionian.impl.runtime.machine import class_schemas as shapes
-from ionian.impl.runtime.machine import outcomes
+from ionian.impl.runtime.machine import chunking, class_schemas, outcomes
 from ionian.impl.runtime.machine.declared_types import Declared
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from ionian.impl.runtime.machine.values import Codec
@@ -142,8 +140,8 @@ async def test_an_older_worker_takes_the_item_of_a_newer_one(virtual):
 @pytest.mark.parametrize("change", CHANGES)
 def test_an_older_class_reads_a_large_record(change):
     value = CHANGES[change](text="x" * 2**21, size=2)
-    split = parts.split(value, Codec([type(value)]))
-    assert parts.join(split, Codec([Old])) == Old(text=value.text, size=2)
+    split = chunking.split(value, Codec([type(value)]))
+    assert chunking.join(split, Codec([Old])) == Old(text=value.text, size=2)
 
 
 def test_a_default_that_is_not_a_number_is_left_out_too():
@@ -211,11 +209,11 @@ def test_a_zone_that_a_machine_lacks_is_refused_or_has_a_stand_in(tmp_path):
     zoneinfo.reset_tzpath([tmp_path])
     try:
         data = codec.encode(datetime(2026, 1, 1, 1, tzinfo=zoneinfo.ZoneInfo.no_cache("Rare")))
-        own = shapes.shapes_of(codec.declared)
+        own = class_schemas.shapes_of(codec.declared)
     finally:
         zoneinfo.reset_tzpath()
-    theirs = shapes.announced(shapes.announce(codec.declared))
-    for reader in (codec, Codec(shapes.Foreign(theirs, own))):
+    theirs = class_schemas.announced(class_schemas.announce(codec.declared))
+    for reader in (codec, Codec(class_schemas.Foreign(theirs, own))):
         with pytest.raises(Unreadable, match=r"time zone .*Rare"):
             reader.decode(data)
     at = Codec(Declared([datetime], is_for_log=True)).decode(data)

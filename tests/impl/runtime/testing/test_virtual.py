@@ -13,8 +13,8 @@ from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.leader_requests import Requests
-from ionian.impl.runtime.replica.operations import membership as changes
-from ionian.impl.runtime.replica.peer_health import Hearing
+from ionian.impl.runtime.replica.operations import membership
+from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
 from ionian.impl.runtime.testing.virtual.run import KINDS, Plan, run
 from tests.impl.runtime.testing.test_mutants import plant
@@ -85,7 +85,7 @@ UNDONE = {
         "CommandFailed|applied it 0 times",
     ),
     "only whole frames are a sign of life": (
-        [(Hearing.beat, "self._deliver(last)", "pass")],
+        [(PeerHealth.beat, "self._deliver(last)", "pass")],
         "during slow|a slow link alone",
     ),
     "only TCP ends a connection": (
@@ -100,7 +100,7 @@ UNDONE = {
                 "self._problem(p.id)",
             ),
             (
-                Hearing.problem,
+                PeerHealth.problem,
                 "return self._peers.problem(peer) or (",
                 "return self._peers._link(peer).problem or ('' and ",
             ),
@@ -109,7 +109,7 @@ UNDONE = {
     ),
     "a hand-over goes to any node, again and again": (
         [
-            (changes.transfer_leadership, "None if driver.hearing.problem(target) else ", ""),
+            (membership.transfer_leadership, "None if driver.hearing.problem(target) else ", ""),
             (Requests._has_passed, "return trial.request.target not in down", "return True"),
             (Requests._grant, "_REST * self._election_timeout", "0"),
         ],

@@ -7,13 +7,13 @@ import pytest
 from ionian.impl.runtime.client.client import Client
 from ionian.impl.runtime.client.link import Link
 from ionian.impl.runtime.machine.defaults import Defaults, _Classes
-from ionian.impl.runtime.machine.log_format import Reading
+from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.machine.named_outcomes import NamedForms
 from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.objects.claim_guard import Guard
 from ionian.impl.runtime.objects.claiming import Claim
 from ionian.impl.runtime.objects.store import Objects
-from ionian.impl.runtime.objects.wait_queues import Line
+from ionian.impl.runtime.objects.wait_queues import WaitQueue
 from ionian.impl.runtime.replica.client_requests.commands import Commands
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
@@ -28,7 +28,7 @@ UNDONE = {
         "classes, node . has stopped: .* cannot be made here",
     ),
     "results count by position": (
-        (Reading.begin, "if is_named else", "if False else"),
+        (LogFormat.begin, "if is_named else", "if False else"),
         "classes, node . has stopped: .* differs",
     ),
     "each node goes by its own defaults": (
@@ -92,7 +92,7 @@ UNDONE = {
         "lag, (a client stays|a caller got timed out)",
     ),
     "all waiters wake": (
-        (Line.turn, "self.position(owner)", "0"),
+        (WaitQueue.turn, "self.position(owner)", "0"),
         r"crowd, 3 items cost \d+ commands",
     ),
 }

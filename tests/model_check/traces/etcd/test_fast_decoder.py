@@ -10,7 +10,7 @@ import pytest
 
 from ionian.model_check.shared.inputs.file import as_file
 from ionian.model_check.shared.inputs.input_lines import BadLine
-from ionian.model_check.traces.etcd.fast_decoder import UsualLines
+from ionian.model_check.traces.etcd.fast_decoder import FastDecoder
 from ionian.model_check.traces.etcd.lines import named_nodes, read_etcd_events
 
 TRACE = Path(__file__).parents[3] / "data/etcd/rejectconf+learner-9100273.ndjson.gz"
@@ -42,9 +42,9 @@ def read(lines, quickly=None):
 
 
 def test_nearly_all_lines_are_usual():
-    usual = UsualLines()
+    usual = FastDecoder()
     assert sum(usual.event(1, line) is None for line in LINES) < len(LINES) / 50
-    events, skipped = read(LINES, UsualLines().event)
+    events, skipped = read(LINES, FastDecoder().event)
     assert (events, skipped) == read(LINES)
     assert named_nodes(events) == set().union(*(event.nodes for event in events))
 
@@ -59,4 +59,4 @@ def test_a_changed_line_gets_the_same_event_or_error(seed):
             [*PIECES, *by_name, *dice.sample(parts, 20)]
         )
         lines = [LINES[0], "".join(parts), LINES[1]]
-        assert read(lines, UsualLines().event) == read(lines), lines[1]
+        assert read(lines, FastDecoder().event) == read(lines), lines[1]

@@ -7,8 +7,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.traces.etcd import checker
-from ionian.model_check.traces.etcd import search_budget as effort
+from ionian.model_check.traces.etcd import checker, search_budget
 from ionian.model_check.traces.etcd.lines import read_etcd_events
 from ionian.model_check.traces.etcd.state import Replay
 from ionian.model_check.traces.typed_fields import TraceFile
@@ -86,14 +85,14 @@ def test_no_correct_trace_contradicts_itself():
         replay = Replay(read_etcd_events(TraceFile(path)))
         for at in range(len(replay.cluster.events)):
             assert not replay.cluster.contradicts_change(at), (path.name, at)
-            assert not effort._sends_to_stranger(replay, at), (path.name, at)
+            assert not search_budget._sends_to_stranger(replay, at), (path.name, at)
 
 
 @pytest.mark.parametrize("name", ["joint-1", "learner-1", "unlogged-700814", "own-snapshot-5092"])
 def test_a_wrong_choice_about_members_is_mended_without_any_effort_left(name, monkeypatch):
     ways = checker.ways
     monkeypatch.setattr(checker, "ways", lambda *line: ways(*line)[::-1])
-    monkeypatch.setattr(effort.Effort, "is_spent", True)
+    monkeypatch.setattr(search_budget.SearchBudget, "is_spent", True)
     assert checker.check(read_etcd_events(TraceFile(DATA / f"{name}.ndjson.gz")))[0] == "valid"
 
 

@@ -23,11 +23,14 @@ from ionian.impl.runtime.replica.settings import Options
 from ionian.impl.runtime.testing.real_run import Outcome
 from ionian.impl.runtime.testing.virtual.loop import Stuck
 from ionian.impl.runtime.testing.virtual.nodes import CLIENT_PORT, Node, Nodes
-from ionian.impl.runtime.testing.virtual.objects.oracle import Judge
-from ionian.impl.runtime.testing.virtual.objects.sample_application import Shop, order_class
+from ionian.impl.runtime.testing.virtual.objects.oracle import ClaimOracle
+from ionian.impl.runtime.testing.virtual.objects.sample_application import (
+    SampleApplication,
+    order_class,
+)
 from ionian.impl.runtime.testing.virtual.objects.upgrades import Rollout
 from ionian.impl.runtime.testing.virtual.objects.workers import Place, Workers
-from ionian.impl.runtime.testing.virtual.process import Computer, Life, World
+from ionian.impl.runtime.testing.virtual.process import Computer, VirtualProcess, World
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 _OF_UPGRADES = ("defaults", "canary")
@@ -67,20 +70,23 @@ class _Episode:
         self._options = Options(snapshot_bytes=random.choice((1000, 50_000)), timeout=20)
         self._nodes = self._new_nodes(size)
         # Where no claim may need its expiry, none gets it.
-        self._judge = Judge(world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS)
+        self._judge = ClaimOracle(world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS)
         self._workers = Workers(self._judge, random, self._places)
         self._client, self._other_client = map(self._new_client, ("client-1", "client-2"))
         self._have_died = False
 
     def _new_nodes(self, size: int) -> Nodes:
         has_receipts = self._random.random() < 0.5
-        make = cast("Callable[[int], VirtualStore]", partial(Shop, self._world.find, has_receipts))
+        make = cast(
+            "Callable[[int], VirtualStore]",
+            partial(SampleApplication, self._world.find, has_receipts),
+        )
         return Nodes(self._world, size, make, self._options)
 
     def _new_client(self, name: str) -> Place:
         addresses = [f"{node.computer.name}:{CLIENT_PORT}" for node in self._nodes.members]
         client = Client(addresses, insecure=True, timeout=20, types=[order_class(1)])
-        return Place(Life(self._world, Computer(name)), client)
+        return Place(VirtualProcess(self._world, Computer(name)), client)
 
     def _places(self) -> list[Place]:
         return [self._client, self._other_client, *map(_place, self._nodes.running())]
@@ -145,7 +151,7 @@ class _Episode:
         name = ends[-1].other.sockets.computer
         slow, quick, *_ = sorted(self._nodes.members, key=lambda node: node.computer.name != name)
         await quick.call(lambda replica: replica.transfer_leadership(quick.id))
-        shop = cast("Shop", slow.store)
+        shop = cast("SampleApplication", slow.store)
         shop.is_slow, slow.computer.disk_seconds = True, 0.2
         await asyncio.gather(*(self._workers.order(_place(quick)) for _ in range(100)))
         self._workers.start(pause=1)
@@ -208,7 +214,7 @@ class _Episode:
 
         places = self._random.choices(self._places(), k=self._random.randint(6, 40))
         waiters = [place.run(wait) for place in places]
-        shop = cast("Shop", self._nodes.members[0].store)
+        shop = cast("SampleApplication", self._nodes.members[0].store)
         items = 3
         try:
             await asyncio.sleep(1)

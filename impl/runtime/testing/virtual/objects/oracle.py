@@ -19,7 +19,7 @@ _MOST_COMMANDS = 4
 """For one item: to put it, to stand in line, to take it and to end the claim."""
 
 
-class Judge:
+class ClaimOracle:
     """Claims last `seconds`."""
 
     def __init__(self, world: World, seconds: float) -> None:

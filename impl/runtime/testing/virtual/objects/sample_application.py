@@ -40,7 +40,7 @@ def draw_order(generation: int, writer: str, number: int, random: Random) -> obj
     return kind(writer=writer, number=number, right=right, meaning=right.name, **extra)
 
 
-class Shop(Objects):
+class SampleApplication(Objects):
     """It keeps the last order of each writer. `find` is told what must not happen."""
 
     def __init__(self, find: Callable[[str], None], has_receipts: bool, generation: int) -> None:

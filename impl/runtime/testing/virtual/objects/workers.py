@@ -13,9 +13,9 @@ from typing import TypeVar
 from ionian.impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown
 from ionian.impl.runtime.objects.access import Home
 from ionian.impl.runtime.objects.handles import Lock, Queue
-from ionian.impl.runtime.testing.virtual.objects.oracle import NAME, Judge
+from ionian.impl.runtime.testing.virtual.objects.oracle import NAME, ClaimOracle
 from ionian.impl.runtime.testing.virtual.objects.sample_application import draw_order
-from ionian.impl.runtime.testing.virtual.process import Life
+from ionian.impl.runtime.testing.virtual.process import VirtualProcess
 
 T = TypeVar("T")
 
@@ -31,7 +31,7 @@ EXPECTED = (NotApplied, OutcomeUnknown, ClaimLost, TimeoutError, _Failed)
 class Place:
     """A process with a replica or a client."""
 
-    life: Life
+    life: VirtualProcess
     home: Home
     generation: int = 1
 
@@ -47,7 +47,9 @@ class Place:
 class Workers:
     """Each does one job after another, each time at one of the present `places`."""
 
-    def __init__(self, judge: Judge, random: Random, places: Callable[[], list[Place]]) -> None:
+    def __init__(
+        self, judge: ClaimOracle, random: Random, places: Callable[[], list[Place]]
+    ) -> None:
         self._judge = judge
         self._random = random
         self._places = places
