@@ -29,7 +29,7 @@ Also in this folder:
 - `shared/option_clashes.py`: keeps the options of a scope apart from those of a command.
 - `shared/internal_error.py`: reports a bug of Ionian, with status 4.
 - `reference.py`: writes docs/reference/cli.md from the commands.
-- `shared/sources.py`: makes sure that the present checkout is checked.
+- `../report/shared/sources.py`: makes sure that the present checkout is checked.
 """
 
 USAGE_ERROR, INCONCLUSIVE, INTERNAL_ERROR = 2, 3, 4

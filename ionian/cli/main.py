@@ -22,9 +22,9 @@ import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.shared.internal_error import report_internal_error
-from ionian.cli.shared.sources import check_sources, elsewhere
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
+from ionian.report.shared.sources import check_sources, elsewhere
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import InternalError, did_you_mean, short_path
 

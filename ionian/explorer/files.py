@@ -26,7 +26,7 @@ from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.traces.validate import check_trace
 from ionian.report.counterexamples.page import write_page, write_recording
-from ionian.report.implementations.recording import SHOWN_STEPS, Recording
+from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of
 from ionian.spec.language import IonianError
 from ionian.spec.paxos import Paxos

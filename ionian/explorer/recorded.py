@@ -14,7 +14,7 @@ from typing import Any
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.model_check.shared.running.trace import Trace
-from ionian.report.implementations.recording import Recording
+from ionian.report.counterexamples.recording import Recording
 from ionian.spec.language import Map, Ordered, Protocol, Seq, Sort, State, Step, ir
 from ionian.spec.language.types import SortType
 from ionian.spec.language.values import sort_key

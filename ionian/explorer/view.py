@@ -21,7 +21,7 @@ from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
-from ionian.report.implementations.recording import renamed
+from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28

@@ -25,7 +25,7 @@ Modules:
 - `implementations/conformance.py`, `implementations/traces.py`, `implementations/histories.py`, `implementations/latency.py`: `refine impl`, `trace validate`,
   `linearize`, `latency`.
 - `counterexamples/columns.py`, `style.css`: how lanes look.
-- `counterexamples/page.py`, `implementations/recording.py`: the page of a trace, and the run of an implementation on it.
+- `counterexamples/page.py`, `counterexamples/recording.py`: the page of a trace, and the run of an implementation on it.
 - `counterexamples/lemma_lookup.py`: whether dominoes follow a counterexample.
 - `notebook/`: results in the cell of a notebook, and under `print`.
 - `shared/terminal.py`: keeps users' escape codes from the terminal.

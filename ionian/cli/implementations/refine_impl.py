@@ -42,8 +42,8 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.report.counterexamples.page import write_recording
+from ionian.report.counterexamples.recording import Recording
 from ionian.report.implementations.conformance import print_failure, recording_of
-from ionian.report.implementations.recording import Recording
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 

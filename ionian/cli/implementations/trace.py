@@ -17,7 +17,7 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
 from ionian.model_check.traces.ionian.merge import merge as merged
 from ionian.model_check.traces.validate import FORMATS, check_trace
 from ionian.report.counterexamples.page import write_recording
-from ionian.report.implementations.recording import SHOWN_STEPS
+from ionian.report.counterexamples.recording import SHOWN_STEPS
 from ionian.report.implementations.traces import print_not_covered, print_trace_result, recording_of
 from ionian.report.shared.printing import console
 

@@ -17,9 +17,10 @@ MOVES: dict[str, dict[str, str]] = {
         ),
         "cli.shared": (
             "dominoes=broken_lemmas command_kinds files internal_error long_search "
-            "clashes=option_clashes output protocols common=search_options sources watch"
+            "clashes=option_clashes output protocols common=search_options watch"
         ),
         "generate": "reference=commands",
+        "report.shared": "sources",
     },
     "conformance": {
         "conformance": (
@@ -423,12 +424,11 @@ MOVES: dict[str, dict[str, str]] = {
     "report": {
         "report.assertions": "own_raft proving=proofs testing=specs",
         "report.counterexamples": (
-            "dominoes=broken_lemmas lanes=columns counterexample falls=lemma_lookup page"
+            "dominoes=broken_lemmas lanes=columns counterexample falls=lemma_lookup page recording"
         ),
         "report.explanations": "definition why=lemma lemma_list property rule",
         "report.implementations": (
-            "code_proof conformance files histories latency recording refactor simulated_runs "
-            "traces"
+            "code_proof conformance files histories latency refactor simulated_runs traces"
         ),
         "report.model_checking": "bounded check cross_check search_progress thorough",
         "report.proofs": "inference progress_proof=liveness_proof proof theorems",

@@ -12,10 +12,10 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from ionian.cli.shared.sources import check_sources
 from ionian.model_check.shared.verdicts.verdict import Judged
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.report.shared.printing import console
+from ionian.report.shared.sources import check_sources
 from ionian.spec.language import IonianError, Protocol
 
 if TYPE_CHECKING:

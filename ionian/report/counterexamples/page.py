@@ -21,7 +21,7 @@ from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
-from ionian.report.implementations.recording import Recording, renamed
+from ionian.report.counterexamples.recording import Recording, renamed
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import RecordType, SetType
 from ionian.spec.language.values import Map, SparseMap, show, sort_key

@@ -22,7 +22,7 @@ from ionian.impl import paxos, raft
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.words.wording import counted, number, summary_of
 from ionian.model_check.traces.reasons import guard_text
-from ionian.report.implementations.recording import (
+from ionian.report.counterexamples.recording import (
     SHOWN_STEPS,
     Divergence,
     Event,

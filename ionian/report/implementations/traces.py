@@ -28,8 +28,8 @@ from ionian.model_check.traces.verdict import (
     Result,
     by_kind,
 )
+from ionian.report.counterexamples.recording import Divergence, Event, Recording
 from ionian.report.implementations.files import labelled, print_file_caveats
-from ionian.report.implementations.recording import Divergence, Event, Recording
 from ionian.report.shared.printing import print_verdict_on_file, put
 from ionian.spec.raft import Raft
 

@@ -17,8 +17,8 @@ from ionian.model_check.traces.verdict import Result as TraceResult
 from ionian.report.counterexamples.columns import print_lanes
 from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.counterexamples.lemma_lookup import print_falls
+from ionian.report.counterexamples.recording import renamed
 from ionian.report.implementations import histories, traces
-from ionian.report.implementations.recording import renamed
 from ionian.report.model_checking import check
 from ionian.report.notebook.cell import Cell
 from ionian.report.shared.printing import console, print_origin, put

@@ -8,7 +8,7 @@ import pytest
 
 from ionian import IonianError, prove_impl
 from ionian.cli.main import run
-from ionian.cli.shared.sources import elsewhere
+from ionian.report.shared.sources import elsewhere
 
 ROOT = Path(__file__).parents[4]
 
