@@ -17,7 +17,7 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
-from ionian.explorer.witness_paths import Landmark, landmarks
+from ionian.explorer.witness_paths import WitnessPath, witness_paths
 from ionian.model_check.shared.explaining.columns import Lanes, legend
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -62,7 +62,7 @@ def graph_view(
     marks = (
         {}
         if graph.graph["complete"]
-        else _add_ways(protocol, graph, landmarks(protocol, trace.states[-1]))
+        else _add_ways(protocol, graph, witness_paths(protocol, trace.states[-1]))
     )
     culprit = _mark_broken(protocol, graph)
     first = read_number("source", source or "0", 0, len(graph) - 1)
@@ -144,7 +144,7 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
 
 
 def _add_ways(
-    protocol: Protocol, graph: nx.DiGraph[int], found: tuple[Landmark, ...]
+    protocol: Protocol, graph: nx.DiGraph[int], found: tuple[WitnessPath, ...]
 ) -> dict[str, int]:
     """Add the states on the ways to some witnesses. Returns the number of the state for each."""
     numbers = {state: number for number, state in graph.nodes(data="state")}

@@ -20,7 +20,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
+from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
 from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import Protocol, ir
 
@@ -127,7 +127,7 @@ def _cluster(
         "drawing": own_drawing(protocol, state),
         "row": shown.rows[address.at],
         "caption": readable(shown.rows[address.at].caption),
-        "steps": lanes_in_html(shown, _link(address), address.at, beside),
+        "steps": columns_in_html(shown, _link(address), address.at, beside),
         "wide_cells": sum(
             max(map(len, lane)) for lane in zip(*(row.cells for row in shown.rows), strict=True)
         )

@@ -20,30 +20,30 @@ _WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
 A longer way is not drawn.
 """
 
-Way = tuple[tuple[Step, State], ...]
+Steps = tuple[tuple[Step, State], ...]
 
 
 @dataclass(frozen=True)
-class Landmark:
+class WitnessPath:
     """A witness, and the steps after which it is true."""
 
     witness: str
-    way: Way
+    way: Steps
 
 
 @lru_cache(maxsize=32)
-def landmarks(protocol: Protocol, start: State) -> tuple[Landmark, ...]:
+def witness_paths(protocol: Protocol, start: State) -> tuple[WitnessPath, ...]:
     """Ways to the nearest witnesses that are not true yet, as far as a short search finds them."""
     return _search(protocol, start, 1) or _search(protocol, start, 2)
 
 
-def _search(protocol: Protocol, start: State, width: int) -> tuple[Landmark, ...]:
+def _search(protocol: Protocol, start: State, width: int) -> tuple[WitnessPath, ...]:
     """A state counts as new if some `width` of its parts were never seen together."""
     witnesses = protocol.ir.of_kind("witness")
     left = [w for w in witnesses if not w.on_step and not _holds(protocol, w, start)]
-    found: list[Landmark] = []
+    found: list[WitnessPath] = []
     seen, tried = _together(start, width), 0
-    queue: list[tuple[State, Way]] = [(start, ())]
+    queue: list[tuple[State, Steps]] = [(start, ())]
     for state, way in queue:
         if not left or len(found) >= _WANTED or tried >= _MOST_TRIED or len(way) >= _MOST_STEPS:
             break
@@ -56,7 +56,7 @@ def _search(protocol: Protocol, start: State, width: int) -> tuple[Landmark, ...
             queue.append((after, further))
             for witness in [w for w in left if _holds(protocol, w, after)]:
                 left.remove(witness)
-                found.append(Landmark(witness.name, further))
+                found.append(WitnessPath(witness.name, further))
     return tuple(found)
 
 

@@ -26,7 +26,7 @@ from ionian.model_check.prove_liveness.proof_rule import claims_of
 from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.solving import ClaimProver, Outcome
 from ionian.model_check.shared.process.files import write_file
-from ionian.shipped_proofs.liveness import SHIPPED, find_progress
+from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.language import Protocol
 
 _SECONDS, _CVC5_SECONDS = 5.0, 1.0
@@ -106,12 +106,12 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
     if asks_cvc5:
         require_clone()
     for spec in specs:
-        claims = ClaimProver(find_progress(spec), frozenset(), Limits(_SECONDS))
+        claims = ClaimProver(find_liveness_proof(spec), frozenset(), Limits(_SECONDS))
         record_claims(claims)
         record_lemmas(claims.spec)
     if asks_cvc5:
         for name in SHIPPED:
-            write_row(f"progress of {name}", second_opinions(find_progress(name)))
+            write_row(f"progress of {name}", second_opinions(find_liveness_proof(name)))
 
 
 if __name__ == "__main__":

@@ -135,7 +135,7 @@ def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:
         return spec
 
 
-def dominoes_along(run: Trace) -> BrokenLemmas | None:
+def broken_lemmas_along(run: Trace) -> BrokenLemmas | None:
     """The order in which a spec's own and inherited lemmas fall. None if none fit the run."""
     if run.origin.protocol is None:
         return None

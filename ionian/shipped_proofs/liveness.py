@@ -17,7 +17,7 @@ _MODULES = {
 }
 
 
-def find_progress(reference: str) -> type[Protocol]:
+def find_liveness_proof(reference: str) -> type[Protocol]:
     """The protocol with its theorems of progress that SPEC names."""
     name = reference.replace("_", "-")
     if name in SHIPPED:

@@ -7,7 +7,7 @@ import pytest
 from ionian import Scope
 from ionian.cli.main import run
 from ionian.model_check.explain_proofs.stored_runs import take
-from ionian.shipped_proofs.inherited import dominoes_along
+from ionian.shipped_proofs.inherited import broken_lemmas_along
 from ionian.shipped_proofs.rules import runs
 from ionian.spec.raft import Raft
 from tests.proofs.test_why import OWN
@@ -37,7 +37,9 @@ def check_lock(tmp_path, monkeypatch):
 
 
 def test_the_causes_follow_the_papers_argument():
-    found = dominoes_along(runs.counterexample(Raft, "candidate's log must be up to date").replay())
+    found = broken_lemmas_along(
+        runs.counterexample(Raft, "candidate's log must be up to date").replay()
+    )
     assert [(found.fall_of(name).step, name) for name in found.chain()] == [
         (9, "choosable_is_in_candidates"),
         (11, "choosable_is_in_later_leaders"),
@@ -51,9 +53,9 @@ def test_the_causes_follow_the_papers_argument():
 def test_nothing_falls_in_a_run_with_all_rules():
     stored = runs.counterexample(Raft, "commit only entries of the current term")
     trace = take(Raft(Scope(**stored.scope)), stored.steps)
-    found = dominoes_along(trace)
+    found = broken_lemmas_along(trace)
     assert (len(trace.steps), found.falls, found.is_whole) == (25, (), True)
-    assert not dominoes_along(replace(trace, steps=trace.steps[1:])).is_whole
+    assert not broken_lemmas_along(replace(trace, steps=trace.steps[1:])).is_whole
 
 
 @pytest.mark.slow

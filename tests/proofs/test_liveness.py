@@ -18,7 +18,7 @@ from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.semantics import instances
 from ionian.model_check.prove_liveness.solving import ClaimProver
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.shipped_proofs.liveness import SHIPPED, find_progress
+from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
@@ -74,7 +74,7 @@ def false_theorem(name, fault):
     if fault[0].isupper():
         spec = pkgutil.resolve_name(f"tests.proofs.false_liveness:{fault}")
         return spec, theorems_of(spec)[name]
-    spec = find_progress("paxos" if name == "choice" else "raft")
+    spec = find_liveness_proof("paxos" if name == "choice" else "raft")
     return spec, without(theorems_of(spec)[name], fault)
 
 
@@ -107,7 +107,7 @@ def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
     assert run(["prove", name, "--liveness", "--jobs", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())
     assert "nothing calls" not in printed
-    for theorem in theorems_of(find_progress(name)).values():
+    for theorem in theorems_of(find_liveness_proof(name)).values():
         assert theorem.to_json()["says"] in printed
         assert all(each.words in printed for each in theorem.never + theorem.fair)
 
@@ -122,7 +122,7 @@ def test_the_same_theorems_hold_in_a_small_scope(words):
 
 @pytest.mark.slow
 def test_the_links_of_the_chain_for_raft_hold():
-    spec = find_progress("raft")
+    spec = find_liveness_proof("raft")
     assert not stays_open(spec, theorems_of(spec)["once_faults_end"])
 
 
@@ -159,7 +159,7 @@ def test_the_chain_needs_its_assumptions(name, fault):
 
 @pytest.mark.long
 def test_the_chain_needs_pre_vote():
-    spec = find_progress("raft")
+    spec = find_liveness_proof("raft")
     assert stays_open(
         spec, theorems_of(spec)["recovery"], "a pre-vote compares the logs", about="timeout"
     )
@@ -196,7 +196,7 @@ def test_the_switch_changes_nothing_while_it_is_off():
 @pytest.mark.parametrize("name", SHIPPED)
 def test_cvc5_contradicts_no_query(name):
     pytest.importorskip("cvc5", reason="pip install -e '.[second-solver]'")
-    answers = list(record.second_opinions(find_progress(name)))
+    answers = list(record.second_opinions(find_liveness_proof(name)))
     assert "sat" not in answers
     assert answers.count("unsat") >= 0.95 * len(answers)
     page = PAGE.read_text(encoding="utf-8")

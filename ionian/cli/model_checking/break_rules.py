@@ -9,7 +9,7 @@ from pathlib import Path
 import click
 from rich.text import Text
 
-from ionian.cli.shared.broken_lemmas import dominoes_option, show_dominoes
+from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import html_option, output_option, write_counterexample, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import after_counterexample, full_option, stats_option
@@ -53,7 +53,7 @@ from ionian.spec.language.values import rule_id
 )
 @boxes_option
 @full_option
-@dominoes_option
+@broken_lemmas_option
 @stats_option
 @engine_option
 @workers_option
@@ -101,7 +101,7 @@ def break_rules(
                 break
             if rules:
                 print_result(console(), removal.result, full=full, stats=stats)
-                show_dominoes(removal.result.trace, dominoes)
+                show_broken_lemmas(removal.result.trace, dominoes)
                 print_next(console(), after_counterexample(html_file))
             else:
                 _print(spec, removal, stats, engine, cover)

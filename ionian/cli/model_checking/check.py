@@ -10,9 +10,9 @@ from typing import Any
 
 import click
 
-from ionian.cli.model_checking.check_liveness import CheckCommand, progress_option
+from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_option
 from ionian.cli.model_checking.thorough import refuse_beside_thorough, showing_removed_rules
-from ionian.cli.shared.long_search import going_on, long_search_options, save_of
+from ionian.cli.shared.long_search import long_search_options, resume_command, save_of
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import (
     property_option,
@@ -33,7 +33,7 @@ from ionian.model_check.shared.verdicts.verdict import words_of_start
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.check import print_result
 from ionian.report.model_checking.search_progress import expectation, live_progress
-from ionian.report.model_checking.thorough import print_climb, print_rung
+from ionian.report.model_checking.thorough import print_scope_row, print_thorough_result
 from ionian.report.shared.printing import console
 from ionian.spec.language import Protocol
 
@@ -53,7 +53,7 @@ _TO_ESTIMATE = 20.0
     help="Explore the spec's ladder of scopes, which tests each of its rules. "
     "Limits such as --max-time hold for each scope.",
 )
-@progress_option
+@liveness_option
 @search_options
 @click.option(
     "--diagrams/--no-diagrams",
@@ -150,9 +150,9 @@ def check(
             )
 
     if thorough:
-        found = climb(protocol, search, partial(print_rung, console()))
+        found = climb(protocol, search, partial(print_scope_row, console()))
         last = _prove(found.origin.spec) if found else ""
-        return output.finish(found.origin.protocol or protocol, found, print_climb, last)
+        return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
     result = search(protocol)
     if from_file is not None:
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
@@ -190,7 +190,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
     if result.objection or (result.stopped_in_audit and not saved):
         return ""
     if result.verdict == "inconclusive" and saved:
-        return f"{expectation(result)}\n{going_on(saved)}"
+        return f"{expectation(result)}\n{resume_command(saved)}"
     if result.verdict == "inconclusive":
         larger = (
             "keep older states on disk: --save DIR"

@@ -17,10 +17,10 @@ from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.running.trace import spec_reference
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.shared.printing import console
-from ionian.shipped_proofs.liveness import SHIPPED, find_progress
+from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.language import Protocol
 
-progress_option = click.option(
+liveness_option = click.option(
     "--liveness",
     "--progress",
     cls=NewerOption,
@@ -49,12 +49,12 @@ class CheckCommand(WatchableCommand):
             return super().make_context(info_name, args, parent, **extra)
         reference, args = self._reference(click.Context(self), args), list(args)
         if reference is not None and reference.replace("_", "-") in SHIPPED:
-            args[args.index(reference)] = spec_reference(find_progress(reference))
+            args[args.index(reference)] = spec_reference(find_liveness_proof(reference))
         return _check_progress.make_context(info_name, args, parent, **extra)
 
 
 @click.command("check", cls=WatchableCommand)
-@progress_option
+@liveness_option
 @property_option
 @click.option(
     "--max-states",

@@ -12,7 +12,7 @@ import click
 
 from ionian.cli.implementations.refine_impl import refine_impl
 from ionian.cli.shared.command_kinds import SpecCommand
-from ionian.cli.shared.long_search import going_on, long_search_options, save_of
+from ionian.cli.shared.long_search import long_search_options, resume_command, save_of
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import search_options, settings_of
 from ionian.conformance.campaign import IMPLEMENTATIONS
@@ -102,5 +102,5 @@ def refine(
         protocol,
         result,
         print_refinement,
-        going_on(saved) if saved and result.stopped and result.trace is None else "",
+        resume_command(saved) if saved and result.stopped and result.trace is None else "",
     )

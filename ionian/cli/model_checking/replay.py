@@ -8,7 +8,7 @@ import click
 from rich.console import Console
 from rich.text import Text
 
-from ionian.cli.shared.broken_lemmas import dominoes_option, show_dominoes
+from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import html_option, write_counterexample
 from ionian.cli.shared.output import full_option
 from ionian.cli.shared.protocols import read_trace
@@ -28,7 +28,7 @@ from ionian.spec.language import Protocol
 @click.command()
 @click.argument("file", type=click.Path())
 @full_option
-@dominoes_option
+@broken_lemmas_option
 @html_option
 def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None) -> int:
     """Check a saved counterexample step by step, and show it.
@@ -57,7 +57,7 @@ def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None)
             soft_wrap=True,
         )
         return 1
-    show_dominoes(trace, dominoes)
+    show_broken_lemmas(trace, dominoes)
     write_counterexample(None, html_file, protocol, trace)
     out.print(
         Text(

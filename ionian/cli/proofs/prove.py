@@ -14,7 +14,7 @@ import click
 
 from ionian.cli.proofs.suggest import suggest_lemmas
 from ionian.cli.proofs.why_answers import Explainer
-from ionian.cli.shared.broken_lemmas import show_dominoes
+from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.files import json_option, output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import stats_option
@@ -222,7 +222,7 @@ def prove(
         _write_files(proof, graph_file, smt_folder)
     print_proof(console(), proof, stats)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
-        show_dominoes(proof.cross_check.refutation.trace, None)
+        show_broken_lemmas(proof.cross_check.refutation.trace, None)
     return EXIT_STATUS[proof.verdict]
 
 

@@ -18,7 +18,7 @@ from ionian.report.explanations.lemma import print_why
 from ionian.report.proofs import liveness_proof as report
 from ionian.report.proofs.theorems import print_heading, print_theorem
 from ionian.report.shared.printing import console, put
-from ionian.shipped_proofs.liveness import find_progress
+from ionian.shipped_proofs.liveness import find_liveness_proof
 from ionian.spec.language import SpecError
 from ionian.spec.language.errors import nearest_or
 
@@ -34,19 +34,19 @@ def prove_theorems(
     json_file: Path | None,
 ) -> int:
     """Prove, print the report, and return the exit status."""
-    load = partial(find_progress, reference)
+    load = partial(find_liveness_proof, reference)
     with live_line(console(stderr=True), "reading the theorems") as show:
         proof = prove_liveness(
             load, theorems=theorems, without=without, limits=limits, jobs=jobs, show=show
         )
     write_json(json_file, proof.to_json())
-    report.print_progress_proof(console(), proof, stats)
+    report.print_liveness_proof(console(), proof, stats)
     return EXIT_STATUS[proof.verdict]
 
 
 def list_stages(reference: str, json_file: Path | None) -> int:
     """`--why` without a name."""
-    spec, out = find_progress(reference), console()
+    spec, out = find_liveness_proof(reference), console()
     theorems = selected(spec)
     write_json(json_file, {"spec": spec.ir.name, "theorems": as_json(theorems)})
     put(out, "Write one of these names after --why.", 0)
@@ -58,7 +58,7 @@ def list_stages(reference: str, json_file: Path | None) -> int:
 
 def explain(reference: str, name: str, limits: Limits, json_file: Path | None) -> int:
     """`--why` for a stage, a theorem or a lemma. If a claim of it is open, the status says so."""
-    load, out = partial(find_progress, reference), console()
+    load, out = partial(find_liveness_proof, reference), console()
     spec = part_for_liveness(load)
     if any(prop.name == name for prop in spec.ir.safety_properties):
         with live_line(console(stderr=True), "looking at the proof"):

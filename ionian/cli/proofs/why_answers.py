@@ -20,7 +20,7 @@ from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import SHIPPED, find_proof
-from ionian.report.counterexamples.broken_lemmas import print_dominoes
+from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
 from ionian.report.explanations.definition import print_definition, print_meanings
 from ionian.report.explanations.lemma import print_place_in_proof, print_why, print_why_briefly
 from ionian.report.explanations.lemma_list import lemmas_by_topic, print_lemmas, print_properties
@@ -28,7 +28,7 @@ from ionian.report.explanations.property import (
     print_paragraph,
     print_property,
     print_property_briefly,
-    print_story,
+    print_scenario,
 )
 from ionian.report.explanations.rule import print_card, print_card_briefly
 from ionian.report.shared.printing import console, print_next_why
@@ -36,7 +36,7 @@ from ionian.shipped_proofs.inherited import with_all_lemmas
 from ionian.shipped_proofs.properties import names_of, records_of
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs
-from ionian.shipped_proofs.rules.card import card, dominoes_of, rule_names
+from ionian.shipped_proofs.rules.card import broken_lemmas_of, card, rule_names
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.values import rule_id
 
@@ -143,7 +143,7 @@ class Explainer:
     def _rule(self, name: str) -> int:
         needs = Needs(self.proof)
         found = card(needs, name)
-        fallen = dominoes_of(needs, found) if self._is_shipped else None
+        fallen = broken_lemmas_of(needs, found) if self._is_shipped else None
         self._write({**found.to_json(), "dominoes": fallen and fallen.to_json()})
         if self.brief:
             print_card_briefly(self.out, found)
@@ -158,9 +158,9 @@ class Explainer:
                 if story.title == title and (run := shown.run(story)):
                     self._write(run.dominoes.run_as_json())
                     if not self.brief:
-                        print_dominoes(out, run.dominoes)
+                        print_broken_lemmas(out, run.dominoes)
                         out.print()
-                    print_story(out, run, with_claims=False)
+                    print_scenario(out, run, with_claims=False)
                     print_next_why(out, shown.spec, rule_id(story.without))
                     return 0
         raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")

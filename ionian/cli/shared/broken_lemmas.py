@@ -6,10 +6,10 @@ import click
 
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.running.trace import Trace
-from ionian.report.counterexamples.lemma_lookup import print_falls
+from ionian.report.counterexamples.lemma_lookup import print_lemmas_along
 from ionian.report.shared.printing import console
 
-dominoes_option = click.option(
+broken_lemmas_option = click.option(
     "--broken-lemmas/--no-broken-lemmas",
     "--dominoes/--no-dominoes",
     "dominoes",
@@ -20,6 +20,6 @@ dominoes_option = click.option(
 )
 
 
-def show_dominoes(trace: Trace | None, asked: bool | None) -> None:
+def show_broken_lemmas(trace: Trace | None, asked: bool | None) -> None:
     """Print the falls along a run, as the option asks."""
-    print_falls(console(), trace, asked)
+    print_lemmas_along(console(), trace, asked)

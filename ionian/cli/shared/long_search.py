@@ -60,7 +60,7 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
     return sizes | {name: asked.get(name) for name in ("symmetry", "eager")}
 
 
-def going_on(saved: Save) -> str:
+def resume_command(saved: Save) -> str:
     """The command that goes on with this search.
 
     If it ended before it had written anything, that is the same command.

@@ -10,7 +10,7 @@ from typing import Any
 
 import click
 
-from ionian.cli.shared.broken_lemmas import dominoes_option, show_dominoes
+from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import result_options, together, write_counterexample, write_json
 from ionian.model_check.shared.process.interrupts import report
 from ionian.model_check.shared.process.progress import live_line, verdict_is_known
@@ -68,7 +68,7 @@ class Output:
                 write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         write_json(self.json_file, as_json(result))
         print_report(console(), result, full=self.full, stats=self.stats)
-        show_dominoes(result.trace, self.dominoes)
+        show_broken_lemmas(result.trace, self.dominoes)
         print_next(
             console(), next_step if result.trace is None else after_counterexample(self.html_file)
         )
@@ -87,4 +87,4 @@ def output_options(command: Callable[..., int]) -> Callable[..., int]:
         output = Output(**{field.name: options.pop(field.name) for field in fields(Output)})
         return command(output=output, **options)
 
-    return together(full_option, dominoes_option, stats_option, result_options)(with_output)
+    return together(full_option, broken_lemmas_option, stats_option, result_options)(with_output)

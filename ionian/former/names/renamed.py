@@ -8,6 +8,11 @@ compiled.
 """
 
 LOST_NAMES: dict[str, dict[str, str]] = {
+    "cli.model_checking.check_liveness": {"": "progress_option=liveness_option"},
+    "cli.shared.broken_lemmas": {
+        "": "dominoes_option=broken_lemmas_option show_dominoes=show_broken_lemmas"
+    },
+    "cli.shared.long_search": {"": "going_on=resume_command"},
     "cli.shared.search_options": {
         "cli.shared.command_kinds": "*",
         "cli.shared.output": "*",
@@ -47,6 +52,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "former.runs": "CHAOTIC_EVENTS GUIDED",
         "former.simulated_runs": "SIMULATED_TIME",
     },
+    "explorer.witness_paths": {"": "Landmark=WitnessPath Way=Steps landmarks=witness_paths"},
     "former.suggestion": {
         "model_check.infer_lemmas.candidates.houdini": "Houdini",
         "model_check.infer_lemmas.candidates.filtering": "explore with_templates",
@@ -218,11 +224,25 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "proofs.raft": {"proofs.raft.proof": "*"},
     "proofs.raft.liveness.proof": {"": "RaftProgress=RaftLiveness"},
     "report.assertions.proofs": {"": "assert_progress=assert_liveness"},
+    "report.counterexamples.broken_lemmas": {
+        "": "print_dominoes=print_broken_lemmas print_first_wrong_step=print_first_broken_lemma"
+    },
+    "report.counterexamples.columns": {
+        "": "lanes_in_html=columns_in_html print_lanes=print_columns"
+    },
+    "report.counterexamples.lemma_lookup": {"": "print_falls=print_lemmas_along"},
+    "report.explanations.property": {"": "print_story=print_scenario"},
     "report.model_checking.check": {
+        "": "print_judgement=print_verdict_and_caveats",
         "report.counterexamples.counterexample": "*",
         "report.shared.printing": "*",
         "report.model_checking.search_progress": "*",
     },
+    "report.model_checking.thorough": {
+        "": "print_climb=print_thorough_result print_rung=print_scope_row"
+    },
+    "report.proofs.liveness_proof": {"": "print_progress_proof=print_liveness_proof"},
+    "report.shared.printing": {"": "print_judgement=print_verdict_and_caveats"},
     "serve.ports.listening": {"serve.ports.certificates": "ClientTLS"},
     "serve.ports.quotas": {"": "Room=Quotas"},
     "serve.ports.rpc": {"serve.ports.quotas": "OVERHEAD_BYTES=_OVERHEAD_BYTES"},
@@ -230,7 +250,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "serve.services.events": {"": "News=ChangeBatch"},
     "serve.services.response_header": {"": "Signature=HeaderFields"},
     "serve.start.identity": {"serve.start.flags": "FILE=IDENTITY_FILE"},
-    "shipped_proofs": {"shipped_proofs.liveness": "SHIPPED find_progress"},
+    "shipped_proofs": {"shipped_proofs.liveness": "SHIPPED find_progress=find_liveness_proof"},
+    "shipped_proofs.inherited": {"": "dominoes_along=broken_lemmas_along"},
+    "shipped_proofs.liveness": {"": "find_progress=find_liveness_proof"},
+    "shipped_proofs.rules.card": {"": "dominoes_of=broken_lemmas_of"},
+    "shipped_proofs.rules.runs": {"": "of_stories=of_scenarios"},
     "spec.abstract.voting": {"": "lane=column"},
     "spec.language": {"": "Rung=ThoroughScope lane=column progress=liveness"},
     "spec.language.declarations.decorators": {"": "lane=column"},

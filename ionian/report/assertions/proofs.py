@@ -152,7 +152,7 @@ def assert_liveness(
     """
     from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # likewise
     from ionian.model_check.prove_liveness.proof import prove_liveness  # noqa: PLC0415  # likewise
-    from ionian.report.proofs.liveness_proof import print_progress_proof  # noqa: PLC0415  # imports Z3
+    from ionian.report.proofs.liveness_proof import print_liveness_proof  # noqa: PLC0415  # imports Z3
 
     __tracebackhide__ = True
     _check_spec(spec)
@@ -168,7 +168,7 @@ def assert_liveness(
         raise KeyboardInterrupt
     if not found:
         text = io.StringIO()
-        print_progress_proof(console(text), found)
+        print_liveness_proof(console(text), found)
         raise AssertionError(text.getvalue())
 
 

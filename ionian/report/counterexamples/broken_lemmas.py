@@ -12,7 +12,7 @@ from ionian.report.shared.printing import put
 _MOST_ASIDE = 2
 
 
-def print_dominoes(out: Console, found: BrokenLemmas) -> None:
+def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
     """Print a line for each step with a fall. The lemmas that lead to the property come first."""
     if found.falls:
         put(out, "The lemmas turn false in this order:", 0, style="bold")
@@ -29,7 +29,7 @@ def print_dominoes(out: Console, found: BrokenLemmas) -> None:
         put(out, f"The proof's history cannot follow step {step}; later falls are unknown.", 0)
 
 
-def print_first_wrong_step(out: Console, found: BrokenLemmas) -> None:
+def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
     """Print the first step that breaks a lemma, and what that lemma says."""
     if not found.falls:
         return

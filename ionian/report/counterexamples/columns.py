@@ -31,7 +31,7 @@ class DrawingConsole(TextConsole, ABC):
         """Show the lanes after all that was printed so far."""
 
 
-def print_lanes(out: Console, found: Diagram) -> None:
+def print_columns(out: Console, found: Diagram) -> None:
     """Print one line for each step, which says what happened.
 
     Each node has a lane that shows its state whenever the state changes.
@@ -100,7 +100,7 @@ def readable(caption: str) -> str:
     return " ".join(caption.replace("->", "→").split())
 
 
-def lanes_in_html(
+def columns_in_html(
     found: Diagram,
     link: Callable[[int], str] | None,
     chosen: int | None = None,

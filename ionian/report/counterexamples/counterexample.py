@@ -13,8 +13,8 @@ from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.report.counterexamples.columns import print_lanes
-from ionian.report.shared.printing import print_judgement, put
+from ionian.report.counterexamples.columns import print_columns
+from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import State, Step
 
 _SHORT = 24
@@ -28,7 +28,7 @@ def print_end(
         out.print()
         print_counterexample(out, result.trace, result.explanation, full=full)
     out.print()
-    print_judgement(out, result, found, joint)
+    print_verdict_and_caveats(out, result, found, joint)
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
@@ -38,7 +38,7 @@ def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
         if trace.loop is not None:
             put(out, f"then {for_ever(trace.loop, len(trace.steps))}", 6)
     else:
-        print_lanes(out, diagram(trace.origin.protocol, trace))
+        print_columns(out, diagram(trace.origin.protocol, trace))
 
 
 def print_steps(

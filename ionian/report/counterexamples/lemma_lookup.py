@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 
 
-def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
+def print_lemmas_along(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
     """Print the falls along a run. Unless the user has `asked`, only if they tell something new."""
     if trace is None or trace.origin.protocol is None or asked is False:
         return
@@ -32,8 +32,8 @@ def print_falls(out: Console, trace: Trace | None, asked: bool | None = None) ->
     from ionian.report.counterexamples import broken_lemmas as report  # noqa: PLC0415  # imports Z3
 
     if asked or any(fall.lemma != trace.violates for fall in found.falls):
-        report.print_dominoes(out, found)
-        report.print_first_wrong_step(out, found)
+        report.print_broken_lemmas(out, found)
+        report.print_first_broken_lemma(out, found)
 
 
 def _along(spec: type[Protocol], trace: Trace) -> BrokenLemmas:
@@ -43,9 +43,9 @@ def _along(spec: type[Protocol], trace: Trace) -> BrokenLemmas:
         raise IonianError(
             f"{spec.ir.name} has no lemmas; docs/how-to/prove-a-spec.md shows how to add some"
         )
-    from ionian.shipped_proofs.inherited import dominoes_along  # noqa: PLC0415  # imports Z3
+    from ionian.shipped_proofs.inherited import broken_lemmas_along  # noqa: PLC0415  # imports Z3
 
-    found = dominoes_along(trace)
+    found = broken_lemmas_along(trace)
     if found is None:
         raise IonianError("the lemmas do not fit this run; `ionian prove` says why")
     return found

@@ -20,7 +20,7 @@ from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.report.counterexamples.columns import causes_in_html, lanes_in_html, readable
+from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
 from ionian.report.counterexamples.recording import Recording, renamed
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import RecordType, SetType
@@ -70,7 +70,7 @@ def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[
     parts = {
         "style": _STYLE.read_text(encoding="utf-8"),
         "causes": causes_in_html(shown, link) if data["reason"] and shown.loop is None else "",
-        "lanes": lanes_in_html(shown, link, beside=beside),
+        "lanes": columns_in_html(shown, link, beside=beside),
         # Within a script element, only "<" could end the script.
         "trace": json.dumps(
             {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")

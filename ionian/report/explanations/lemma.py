@@ -22,8 +22,8 @@ from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.explaining.explain import body_of, narrow
 from ionian.model_check.shared.words.wording import abridged, listed
-from ionian.report.counterexamples.broken_lemmas import print_dominoes
-from ionian.report.counterexamples.columns import print_lanes
+from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
+from ionian.report.counterexamples.columns import print_columns
 from ionian.report.shared.printing import put
 from ionian.spec.language import Map, Protocol, State, ir
 from ionian.spec.language.errors import shown_place
@@ -100,7 +100,7 @@ def _print_run(out: Console, found: Why, run: BrokenLemmas) -> None:
     rules = [f'"{_written(found, rule)}"' for rule in trace.origin.without]
     cause = f"without {listed(rules)}" if rules else "with quorums that do not intersect"
     put(out, f"Run: {cause}, step {fall.step} breaks {name}.", 0, style="bold")
-    print_lanes(out, diagram(run.proof, trace.until(effect.step)))
+    print_columns(out, diagram(run.proof, trace.until(effect.step)))
     condition, values = where_false(run.proof, name, trace.states[: fall.step + 1])
     put(out, f"After step {fall.step}, this is false{f' for {values}' if values else ''}:", 0)
     put(out, condition, 2, style="yellow")
@@ -108,7 +108,7 @@ def _print_run(out: Console, found: Why, run: BrokenLemmas) -> None:
         action = trace.steps[effect.step - 1][0].action
         put(out, f"Without {name}, {action} breaks {effect.lemma} (step {effect.step}).", 0)
     elif fall.causes:
-        print_dominoes(out, run)
+        print_broken_lemmas(out, run)
 
 
 def _written(found: Why, rule: str) -> str:

@@ -52,7 +52,7 @@ def print_property(out: Console, card: PropertyCard, *, details: bool = False) -
     for story in record.stories if details else record.stories[:1]:
         if run := card.run(story):
             out.print()
-            print_story(out, run)
+            print_scenario(out, run)
     out.print()
     _print_next(out, card)
 
@@ -105,7 +105,7 @@ def _by_file(places: Sequence[ir.Place]) -> list[str]:
     return [f"{file}:{','.join(numbers)}" for file, numbers in lines.items()]
 
 
-def print_story(out: Console, run: ScenarioRun, *, with_claims: bool = True) -> None:
+def print_scenario(out: Console, run: ScenarioRun, *, with_claims: bool = True) -> None:
     """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
     rows = [["step", *run.lanes, "what happens", "what turns false"]]

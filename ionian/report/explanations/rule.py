@@ -11,8 +11,8 @@ from rich.text import Text
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.words.wording import counted
-from ionian.report.counterexamples.broken_lemmas import print_dominoes
-from ionian.report.counterexamples.columns import print_lanes
+from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
+from ionian.report.counterexamples.columns import print_columns
 from ionian.report.shared.printing import print_next, put
 from ionian.shipped_proofs.rules.card import ASSUMED, Card, place_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt
@@ -24,9 +24,9 @@ def print_card(out: Console, card: Card, fallen: BrokenLemmas | None = None) -> 
     if run is not None and run.origin.protocol is not None:
         steps = counted(len(run.steps), "step")
         put(out, f"Run: without the rule, {steps} violate {run.violates}.", 0, style="bold")
-        print_lanes(out, diagram(run.origin.protocol, run))
+        print_columns(out, diagram(run.origin.protocol, run))
         if fallen is not None:
-            print_dominoes(out, fallen)
+            print_broken_lemmas(out, fallen)
         out.print()
     for excerpt in card.spec:
         _print_excerpt(out, "Spec", excerpt)

@@ -20,7 +20,7 @@ from ionian.report.counterexamples.counterexample import (
     print_steps,
 )
 from ionian.report.model_checking.cross_check import MISSED, print_cross_check, refuted
-from ionian.report.shared.printing import print_judgement, print_origin, put
+from ionian.report.shared.printing import print_origin, print_verdict_and_caveats, put
 from ionian.spec.language import ir
 
 
@@ -111,7 +111,7 @@ def print_induction(out: Console, result: InductionResult, stats: bool = False) 
     if result.trace is not None and result.explanation is not None:
         print_counterexample(out, result.trace, result.explanation)
         out.print()
-    print_judgement(out, result, _induction_where(result))
+    print_verdict_and_caveats(out, result, _induction_where(result))
 
 
 def _how(result: InductionResult) -> str:

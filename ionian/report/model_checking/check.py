@@ -18,7 +18,7 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
 from ionian.model_check.simulation.simulate import Simulation
 from ionian.report.counterexamples.counterexample import print_end, print_images, print_trace
-from ionian.report.shared.printing import console, print_judgement, print_origin, put
+from ionian.report.shared.printing import console, print_origin, print_verdict_and_caveats, put
 
 BOX = "sets of states; --no-boxes counts single states"
 CERTIFIED = "; certified"
@@ -297,14 +297,14 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         print_images(out, result.abstract, result.trace, result.images)
         out.print()
     if result.trace is not None:
-        print_judgement(
+        print_verdict_and_caveats(
             out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}"
         )
         return
     where = f"in every reachable state of this scope{depth}"
     found = f"every step is a step of {result.abstract} or a stutter, {where}"
     found += CERTIFIED * result.certified
-    print_judgement(out, result, found, "; but ")
+    print_verdict_and_caveats(out, result, found, "; but ")
 
 
 def print_simulation(

@@ -13,14 +13,14 @@ from ionian.model_check.checking.thorough import Climb
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.model_checking.check import BOX, CERTIFIED, print_result, reductions
-from ionian.report.shared.printing import print_judgement, put
+from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import ThoroughScope
 
 _WIDEST_SCOPE = 31
 """With wider headings, a row must be tighter to fit into 80 columns."""
 
 
-def print_rung(out: Console, climb: Climb, rung: ThoroughScope) -> None:
+def print_scope_row(out: Console, climb: Climb, rung: ThoroughScope) -> None:
     """Print the row of the rung that has just ended. The first row comes with the headings."""
     names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}
@@ -47,7 +47,9 @@ def _row(gap: str, sizes: Iterable[str], states: str, seconds: str, verdict: str
     return Text(gap.join([*sizes, f"{states:>11}", f"{seconds:>7}", verdict]))
 
 
-def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool = False) -> None:
+def print_thorough_result(
+    out: Console, climb: Climb, *, full: bool = False, stats: bool = False
+) -> None:
     """Print what follows the rows. A rung that is not green gets its whole report."""
     for rung, result in zip(climb.ladder.rungs, climb.results, strict=False):
         if stats or result.verdict != "holds":
@@ -65,7 +67,7 @@ def print_climb(out: Console, climb: Climb, *, full: bool = False, stats: bool =
     for warning in dict.fromkeys(text for result in green for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()
-    print_judgement(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
+    print_verdict_and_caveats(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
 
 
 def _meaning(climb: Climb) -> str:

@@ -13,7 +13,7 @@ from rich.segment import Segment
 from rich.text import Text
 
 from ionian.model_check.shared.explaining.columns import Diagram, for_ever
-from ionian.report.counterexamples.columns import DrawingConsole, lanes_in_html
+from ionian.report.counterexamples.columns import DrawingConsole, columns_in_html
 from ionian.report.shared.terminal import visible
 
 _WIDTH = 100
@@ -45,7 +45,7 @@ class Cell(DrawingConsole):
 
     def draw_lanes(self, found: Diagram, beside: Sequence[str] = ()) -> None:
         """Add a run. `beside` has an implementation's events."""
-        self._add(lanes_in_html(found, None, beside=beside))
+        self._add(columns_in_html(found, None, beside=beside))
         if found.loop is not None:
             self.print(f"then {for_ever(found.loop, len(found.rows) - 1)}")
 

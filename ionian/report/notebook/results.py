@@ -14,9 +14,9 @@ from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.simulation.simulate import Simulation
 from ionian.model_check.traces.verdict import Result as TraceResult
-from ionian.report.counterexamples.columns import print_lanes
+from ionian.report.counterexamples.columns import print_columns
 from ionian.report.counterexamples.counterexample import print_trace
-from ionian.report.counterexamples.lemma_lookup import print_falls
+from ionian.report.counterexamples.lemma_lookup import print_lemmas_along
 from ionian.report.counterexamples.recording import renamed
 from ionian.report.implementations import histories, traces
 from ionian.report.model_checking import check
@@ -58,7 +58,7 @@ def _print(out: Console, result: Shown) -> None:
         case _:
             raise TypeError(f"{type(result).__name__} has no report")
     if isinstance(result, Result | Simulation):
-        print_falls(out, result.trace)
+        print_lemmas_along(out, result.trace)
 
 
 def _print_run(out: Console, run: Trace) -> None:
@@ -77,7 +77,7 @@ def _print_last_steps(out: Console, result: TraceResult) -> None:
     if isinstance(out, Cell):
         out.draw_lanes(lanes, recording.beside())
     else:
-        print_lanes(out, lanes)
+        print_columns(out, lanes)
     if result.left_out:
         put(out, f"These logs leave out {result.left_out:,} entries that no line shows.", 0)
     out.print()

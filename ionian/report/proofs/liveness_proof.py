@@ -31,7 +31,7 @@ from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.types import BOOL, SetType
 
 
-def print_progress_proof(out: Console, proof: LivenessProof, stats: bool = False) -> None:
+def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False) -> None:
     """Print the theorems with their assumptions, or else what is wrong; and last the verdict."""
     spec, lasso = proof.protocol, proof.lasso
     out.print(Text(f"{spec.ir.name}: progress", style="bold"))

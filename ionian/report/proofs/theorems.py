@@ -13,7 +13,7 @@ from ionian.model_check.prove_liveness.theorems import Assumption, Theorem
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.report.counterexamples.counterexample import print_trace
-from ionian.report.shared.printing import print_judgement, print_origin, put
+from ionian.report.shared.printing import print_origin, print_verdict_and_caveats, put
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
@@ -88,7 +88,7 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
             print_theorem(out, type(result.protocol), theorem)
             meaning = print_lasso(out, found.lasso, full)
     out.print()
-    print_judgement(out, result, meaning)
+    print_verdict_and_caveats(out, result, meaning)
 
 
 def command_for(lasso: Lasso) -> str:

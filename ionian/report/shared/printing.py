@@ -54,7 +54,7 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
         out.print(Text(line, style=style), soft_wrap=True)
 
 
-def print_judgement(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
+def print_verdict_and_caveats(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
     """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
     caveats = result.caveats
     print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))

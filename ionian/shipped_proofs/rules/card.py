@@ -13,7 +13,7 @@ from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
-from ionian.shipped_proofs.rules.runs import counterexample, of_stories
+from ionian.shipped_proofs.rules.runs import counterexample, of_scenarios
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import rule_id
@@ -78,7 +78,7 @@ def card(needs: Needs, name: str) -> Card:
     """The card of a rule of a proof's spec. `name` is written as in the spec."""
     protocol = needs.protocol
     stored = counterexample(protocol, name)
-    shown = next((run for run in of_stories(protocol) if run.rule == name), stored)
+    shown = next((run for run in of_scenarios(protocol) if run.rule == name), stored)
     run = shown.replay() if shown else None
     breaks = _broken_without(needs, name)
     if not breaks and stored and run:
@@ -106,7 +106,7 @@ def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:
     return broken
 
 
-def dominoes_of(needs: Needs, found: Card) -> BrokenLemmas | None:
+def broken_lemmas_of(needs: Needs, found: Card) -> BrokenLemmas | None:
     """The falls along a card's run, in the proof of the spec that has the rule."""
     if found.run is None:
         return None

@@ -97,7 +97,7 @@ def counterexample(protocol: type[Protocol], rule: str) -> Counterexample | None
     return next((run for run in stored_for(protocol) if run.rule == rule), None)
 
 
-def of_stories(protocol: type[Protocol]) -> list[Counterexample]:
+def of_scenarios(protocol: type[Protocol]) -> list[Counterexample]:
     """The runs in the records of the properties that explain a rule better than a shortest run."""
     spec, found = recorded_base(protocol), []
     for record in records_of(protocol):
@@ -113,7 +113,7 @@ def breaking(proof: type[Protocol], name: str) -> dict[str, Trace]:
 
     The runs in which it is among the first to fall come first.
     """
-    known = [*of_stories(proof), *stored_for(proof)]
+    known = [*of_scenarios(proof), *stored_for(proof)]
     direct = {run.rule for run in known if name in (*run.broken_lemmas, run.violates)}
     found: dict[str, Trace] = {}
     for each in sorted(known, key=lambda run: run.rule not in direct):

@@ -10,7 +10,7 @@ from ionian import assert_liveness, check
 from ionian.cli.main import run
 from ionian.model_check.prove_liveness.model_checking import check_theorems
 from ionian.model_check.prove_liveness.parsing import theorems_of
-from ionian.shipped_proofs.liveness import find_progress
+from ionian.shipped_proofs.liveness import find_liveness_proof
 from tests.model_check.prove_liveness import fair_locks
 from tests.model_check.prove_liveness.fair_locks import Lock, OldestFirst, StrongLock, first_open
 
@@ -38,7 +38,7 @@ def test_a_sample_refutes_but_never_confirms():
 
 
 def test_plain_check_names_the_theorems_that_it_leaves_out():
-    result = check(find_progress("paxos")(), engine="interpreter", max_depth=1)
+    result = check(find_liveness_proof("paxos")(), engine="interpreter", max_depth=1)
     assert any(caveat.names == ("choice",) for caveat in result.caveats)
 
 
