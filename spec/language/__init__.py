@@ -22,7 +22,7 @@ Engines rest on these rules:
   another does, their order would matter, and elements that symmetry treats as interchangeable would
   differ.
 - **Plain values are converted where the parser says so.** In a spec, `0` may be a term and `{n}` a
-  stored set. CPython converts them at the same places (`introspection/conversions.py`).
+  stored set. CPython converts them at the same places (`rewriting/conversions.py`).
 - **History variables exist for properties.** No guard and no other variable may read them. They
   record what happened and cannot change what can happen.
 - **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the
@@ -43,16 +43,16 @@ Also in this folder:
 - `parsing/statements/local_names.py`, `parsing/statements/assignments.py`: parse the statements that set local names, and variables.
 - `parsing/statements/loops.py`, `parsing/statements/loop_splitting.py`, `parsing/expressions/ranges.py`: parse `for`.
 - `parsing/statements/helper_bodies.py` turns a helper into one expression.
-- `parsing/desugaring.py`: rewrites statements such as an early `return` before they are parsed.
+- `rewriting/desugaring.py`: rewrites statements such as an early `return` before they are parsed.
 - `parsing/tuples.py`, `parsing/expressions/elements.py`: the IR for tuples, and for numbers that mean elements.
   `execution/plain_values.py` has their conversions under CPython.
 - `parsing/super_calls.py`: finds the method that `super()` calls. `parsing/results.py` takes its result apart.
 - `parsing/expressions/operators.py`: the base of the parser of expressions. `parsing/expressions/names.py`, `parsing/expressions/comparisons.py`, `parsing/expressions/binders.py`,
   `parsing/expressions/arithmetic.py` and `parsing/expressions/calls.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
   `parsing/expressions/sequences.py` adds lists and slices, and `parsing/expressions/extrema.py` the forms of `min` and `max`.
-- `parsing/expressions/fixed_values.py`, `parsing/expressions/fixed_constants.py`, `parsing/expressions/tables.py`, `parsing/expressions/maps.py`, `parsing/expressions/enabled_actions.py`: parse fixed values, maps
+- `parsing/expressions/fixed_values.py`, `parsing/expressions/fixed_constants.py`, `declarations/tables.py`, `parsing/expressions/maps.py`, `parsing/expressions/enabled_actions.py`: parse fixed values, maps
   and `enabled`. These become comparisons and helpers, so no engine has a case for them.
-- `types.py`, `parsing/annotations.py`: types, and how they are written.
+- `types.py`, `declarations/annotations.py`: types, and how they are written.
 - `parsing/environment.py`, `parsing/checks.py`: visible names, and checks beyond types.
 - `declarations/channels.py`, `declarations/captions.py`: faults of channels, and captions of actions.
 - `declarations/switches.py`, `declarations/configurations.py`: parts that a scope turns on, and records that say who decides.

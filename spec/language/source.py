@@ -16,8 +16,8 @@ from types import FunctionType
 from typing import Any, NoReturn
 
 from ionian.spec.language.errors import SpecError
-from ionian.spec.language.introspection.conversions import Conversion, Site
 from ionian.spec.language.ir import Place
+from ionian.spec.language.rewriting.conversions import Conversion, Site
 
 
 @functools.lru_cache(maxsize=256)
@@ -124,7 +124,7 @@ class Source:
         self.local = local
         """The names that a function assigns. They hide those of the module in all of its body."""
         self.edits: dict[Site, Conversion | ast.stmt | ast.expr] = {}
-        """What CPython must convert in a function (`introspection/conversions.py`)."""
+        """What CPython must convert in a function (`rewriting/conversions.py`)."""
         self.choices: dict[Site, bool] = {}
         """For each `max`, `min` and `a if c else b`, whether it gives a plain number."""
 

@@ -452,19 +452,19 @@ MOVES: dict[str, dict[str, str]] = {
     },
     "spec.language": {
         "spec.language.declarations": (
-            "captions channels configurations counted_quorums decorators "
+            "annotations captions channels configurations counted_quorums decorators "
             "progress_marks=liveness_decorators dropping=omissions optional_parts plain_bases "
-            "quorum_kinds ladder=scope_lists sizing=scope_sizes switches"
+            "quorum_kinds ladder=scope_lists sizing=scope_sizes switches tables"
         ),
         "spec.language.execution": "choices=action_arguments set_order states",
         "spec.language": "live=introspection edge=scope_bounds",
         "spec.language.parsing": (
-            "action_parser annotations checks environment narrowing parser property_parser "
-            "results signatures inherited=super_calls"
+            "action_parser checks environment narrowing parser property_parser results signatures "
+            "inherited=super_calls"
         ),
         "spec.language.parsing.expressions": (
             "arithmetic binders expressions=calls comparisons enabling=enabled_actions "
-            "fixed_constants fixed=fixed_values maps names operators tables"
+            "fixed_constants fixed=fixed_values maps names operators"
         ),
         "spec.language.parsing.statements": "statements=bodies local_names",
         "spec.language.values": "context",

@@ -21,10 +21,10 @@ from typing import Any
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import shown_place
-from ionian.spec.language.introspection.conversions import converted
 from ionian.spec.language.introspection.functions import Definition, name_after_super
 from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.parsing.desugaring import stored_names
+from ionian.spec.language.rewriting.conversions import converted
+from ionian.spec.language.rewriting.desugaring import stored_names
 from ionian.spec.language.values import Undefined, show, sort_key
 from ionian.spec.language.values.context import activate
 

@@ -10,8 +10,8 @@ import ast
 from collections.abc import Mapping, Sequence
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.errors import ScopeError
-from ionian.spec.language.parsing.annotations import read_type
 from ionian.spec.language.source import Source, class_text
 from ionian.spec.language.types import SortType
 from ionian.spec.language.values import Ordered, Sort

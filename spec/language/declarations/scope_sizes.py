@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 from ionian.spec.language import ir as tree
 from ionian.spec.language.declarations.counted_quorums import majorities, of_size
 from ionian.spec.language.declarations.quorum_kinds import quorum_sizes
+from ionian.spec.language.declarations.tables import missing_key
 from ionian.spec.language.errors import (
     ScopeError,
     did_you_mean,
     short_path,
 )
-from ionian.spec.language.parsing.expressions.tables import missing_key
 from ionian.spec.language.types import SortType
 from ionian.spec.language.values.context import Scope
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 from typing import Any
 
-from ionian.spec.language.introspection.conversions import Conversion
+from ionian.spec.language.rewriting.conversions import Conversion
 from ionian.spec.language.types import (
     IntType,
     MapType,

@@ -14,6 +14,6 @@ that each was compiled from.
 - `cross_check.py`: compares the IR with the live class before any engine runs. It does not use
   `members.py`, so a mistake there ends in a refusal, and not in a wrong verdict.
 - `value_classes.py`: the same for sorts, enumerations and records.
-- `conversions.py`: makes CPython convert plain values, such as `0` for a term.
+- `../rewriting/conversions.py`: makes CPython convert plain values, such as `0` for a term.
 - `bytecode.py`: compares running code with its text.
 """

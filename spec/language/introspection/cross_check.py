@@ -13,7 +13,6 @@ from types import BuiltinFunctionType, FunctionType
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.bytecode import is_compiled_from, refuse_stale_bytecode
-from ionian.spec.language.introspection.conversions import written_code
 from ionian.spec.language.introspection.functions import ABSENT, Definition, place_of
 from ionian.spec.language.introspection.marks import (
     LIVENESS_KINDS,
@@ -23,6 +22,7 @@ from ionian.spec.language.introspection.marks import (
 )
 from ionian.spec.language.introspection.parse_record import Reading
 from ionian.spec.language.introspection.value_classes import compare_types
+from ionian.spec.language.rewriting.conversions import written_code
 from ionian.spec.language.source import find_class_text
 
 _HOOKS = ("__getattribute__", "__setattr__")

@@ -11,11 +11,11 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from ionian.spec.language.errors import SpecError
-from ionian.spec.language.introspection.conversions import converted, written_code
 from ionian.spec.language.introspection.marks import Mark
 from ionian.spec.language.ir import Place
-from ionian.spec.language.parsing.desugaring import stored_names
-from ionian.spec.language.parsing.idioms.statements import simplified
+from ionian.spec.language.rewriting.conversions import converted, written_code
+from ionian.spec.language.rewriting.desugaring import stored_names
+from ionian.spec.language.rewriting.statements import simplified
 from ionian.spec.language.source import Source, first_line, read_text, tree_of_text
 
 ABSENT = object()
@@ -43,7 +43,7 @@ class Definition:
     """The method that this one extends or replaces."""
     may_replace: bool = False
     is_rewritten: bool = False
-    """Whether `tree` has simpler statements than the text (`parsing/idioms/statements.py`)."""
+    """Whether `tree` has simpler statements than the text (`rewriting/statements.py`)."""
 
     @property
     def kind(self) -> str:

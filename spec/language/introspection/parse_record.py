@@ -7,10 +7,10 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from ionian.spec.language import ir
-from ionian.spec.language.introspection.conversions import install, written_code
 from ionian.spec.language.introspection.functions import ABSENT, Definition
 from ionian.spec.language.introspection.snapshots import Snapshot
 from ionian.spec.language.ir import Helper, Property
+from ionian.spec.language.rewriting.conversions import install, written_code
 from ionian.spec.language.types import Type
 
 F = TypeVar("F", bound=Callable[..., Any])

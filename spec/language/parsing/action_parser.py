@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.captions import read_caption
 from ionian.spec.language.introspection.functions import Definition, name_after_super
-from ionian.spec.language.parsing.desugaring import without_jumps
 from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.expressions.operators import map_form
 from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.parsing.statements.bodies import BodyParser
 from ionian.spec.language.parsing.statements.loops import refuse_members_beyond_scope
+from ionian.spec.language.rewriting.desugaring import without_jumps
 from ionian.spec.language.source import Source, docstring, without_docstring
 from ionian.spec.language.types import (
     KeyType,

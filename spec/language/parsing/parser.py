@@ -11,6 +11,13 @@ from dataclasses import dataclass, field, replace
 from types import FunctionType
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import (
+    declares_switch,
+    is_constant,
+    read_type,
+    read_value_type,
+    read_variable,
+)
 from ionian.spec.language.declarations.channels import add_faults
 from ionian.spec.language.declarations.omissions import (
     drop_switches,
@@ -26,15 +33,7 @@ from ionian.spec.language.introspection.members import Declaration, Members
 from ionian.spec.language.introspection.parse_record import Reading
 from ionian.spec.language.introspection.snapshots import Snapshot, is_fixed
 from ionian.spec.language.parsing.action_parser import action_body, parse_action
-from ionian.spec.language.parsing.annotations import (
-    declares_switch,
-    is_constant,
-    read_type,
-    read_value_type,
-    read_variable,
-)
 from ionian.spec.language.parsing.checks import check_protocol
-from ionian.spec.language.parsing.desugaring import without_jumps
 from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.expressions.enabled_actions import Enabling
 from ionian.spec.language.parsing.property_parser import (
@@ -45,6 +44,7 @@ from ionian.spec.language.parsing.property_parser import (
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature
 from ionian.spec.language.parsing.statements.bodies import BodyParser
 from ionian.spec.language.parsing.tuples import refuse_unstorable
+from ionian.spec.language.rewriting.desugaring import without_jumps
 from ionian.spec.language.source import Source, class_text, docstring
 from ionian.spec.language.types import (
     BOOL,

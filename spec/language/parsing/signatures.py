@@ -5,10 +5,10 @@ from __future__ import annotations
 import ast
 
 from ionian.spec.language import ir
-from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums, named_by
-from ionian.spec.language.parsing.annotations import (
+from ionian.spec.language.declarations.annotations import (
     read_type,
 )
+from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums, named_by
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import (
     BOOL,

@@ -13,7 +13,7 @@ from dataclasses import replace
 from typing import NoReturn
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.annotations import type_of_class
+from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.source import count
 from ionian.spec.language.types import (

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
-from ionian.spec.language.parsing.annotations import read_type, type_of_class
+from ionian.spec.language.declarations.annotations import read_type, type_of_class
 from ionian.spec.language.parsing.expressions.comparisons import Comparisons
 from ionian.spec.language.parsing.expressions.ranges import range_binder
 from ionian.spec.language.parsing.idioms.pairs import passes_of

@@ -9,18 +9,18 @@ import itertools
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
+from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.action_arguments import enabled
-from ionian.spec.language.introspection.conversions import Site
 from ionian.spec.language.introspection.functions import unwrapped
-from ionian.spec.language.parsing.annotations import type_of_class
-from ionian.spec.language.parsing.desugaring import Parsed
 from ionian.spec.language.parsing.expressions.extrema import Extrema
 from ionian.spec.language.parsing.expressions.fixed_constants import NAMED_ELEMENTS
 from ionian.spec.language.parsing.expressions.operators import SET_METHODS
 from ionian.spec.language.parsing.idioms.calls import with_defaults
-from ionian.spec.language.parsing.idioms.templates import names_in
 from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.desugaring import Parsed
+from ionian.spec.language.rewriting.templates import names_in
 from ionian.spec.language.source import class_text, count
 from ionian.spec.language.types import (
     BOOL,

@@ -7,12 +7,12 @@ import enum
 from dataclasses import replace
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.functions import name_after_super
-from ionian.spec.language.parsing.annotations import read_type
-from ionian.spec.language.parsing.desugaring import Parsed
 from ionian.spec.language.parsing.expressions.names import Names
 from ionian.spec.language.parsing.tuples import parts
+from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import (
     BOOL,
     INT,

@@ -6,9 +6,9 @@ import ast
 from dataclasses import replace
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.desugaring import Parsed
 from ionian.spec.language.parsing.expressions.maps import Maps
 from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import BOOL, INT, TupleType, Type, content_of, is_ordered
 
 

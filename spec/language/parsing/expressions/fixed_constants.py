@@ -12,9 +12,9 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import type_of_class
+from ionian.spec.language.declarations.tables import Row, missing_key, value_of_row
 from ionian.spec.language.introspection.snapshots import contents, is_record
-from ionian.spec.language.parsing.annotations import type_of_class
-from ionian.spec.language.parsing.expressions.tables import Row, missing_key, value_of_row
 from ionian.spec.language.types import (
     BOOL,
     INT,

@@ -1,7 +1,7 @@
 """Parses the uses of fixed values: `ROOT`, `(m, n) in EDGES`, `NEIGHBOURS[n]`, `for a, b in EDGES`.
 
 Python has computed such a value in the file or the class. The parser reads the object, and writes
-its content into the IR (`tables.py`). So no engine knows of fixed values, and a digest of the IR
+its content into the IR (`../../declarations/tables.py`). So no engine knows of fixed values, and a digest of the IR
 changes with them.
 """
 
@@ -14,8 +14,8 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.tables import Row, has_row, value_of_row
 from ionian.spec.language.introspection.snapshots import is_fixed
-from ionian.spec.language.parsing.desugaring import Parsed
 from ionian.spec.language.parsing.expressions.fixed_constants import (
     EMPTY,
     NAMED_ELEMENTS,
@@ -24,9 +24,9 @@ from ionian.spec.language.parsing.expressions.fixed_constants import (
     merged_type,
     order,
 )
-from ionian.spec.language.parsing.expressions.tables import Row, has_row, value_of_row
 from ionian.spec.language.parsing.tuples import parts as parts_of
 from ionian.spec.language.parsing.tuples import tuple_of
+from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import (
     BOOL,
     INT,

@@ -6,13 +6,13 @@ import ast
 import enum
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.plain_values import TUPLE
-from ionian.spec.language.introspection.conversions import Site
-from ionian.spec.language.parsing.annotations import type_of_class
 from ionian.spec.language.parsing.expressions.fixed_constants import number
 from ionian.spec.language.parsing.expressions.sequences import Sequences
 from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.source import count
 from ionian.spec.language.types import (
     BOOL,

@@ -15,10 +15,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from ionian.spec.language import ir, values
+from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.execution.plain_values import conversion_to
-from ionian.spec.language.introspection.conversions import REPLACED, Site
-from ionian.spec.language.parsing.annotations import read_type
-from ionian.spec.language.parsing.desugaring import Parsed
 from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.expressions.elements import as_element
 from ionian.spec.language.parsing.expressions.fixed_constants import number
@@ -27,6 +25,8 @@ from ionian.spec.language.parsing.idioms.calls import meaning_of
 from ionian.spec.language.parsing.idioms.operands import as_choice
 from ionian.spec.language.parsing.narrowing import Known, shown
 from ionian.spec.language.parsing.tuples import parts, split, tuple_of
+from ionian.spec.language.rewriting.conversions import REPLACED, Site
+from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import (
     BOOL,

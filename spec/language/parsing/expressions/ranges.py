@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import conversion_of_range
-from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
 from ionian.spec.language.types import BOOL, INT, SeqType, SortType
 

@@ -8,7 +8,7 @@ import itertools
 from typing import TYPE_CHECKING
 
 from ionian.spec.language.parsing.idioms.operands import with_entry, without_operator
-from ionian.spec.language.parsing.idioms.templates import expression, moved, names_in
+from ionian.spec.language.rewriting.templates import expression, moved, names_in
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
 

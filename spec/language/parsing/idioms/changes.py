@@ -5,9 +5,9 @@ from __future__ import annotations
 import ast
 from typing import TYPE_CHECKING
 
-from ionian.spec.language.parsing.desugaring import used_as, written_out
 from ionian.spec.language.parsing.idioms.operands import with_entry
-from ionian.spec.language.parsing.idioms.templates import assignment, expression, names_in
+from ionian.spec.language.rewriting.desugaring import used_as, written_out
+from ionian.spec.language.rewriting.templates import assignment, expression, names_in
 from ionian.spec.language.types import SeqType, SetType
 
 if TYPE_CHECKING:

@@ -6,9 +6,9 @@ import ast
 from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.annotations import read_value_type
-from ionian.spec.language.parsing.desugaring import free_names, stored_names
+from ionian.spec.language.declarations.annotations import read_value_type
 from ionian.spec.language.parsing.environment import Closure
+from ionian.spec.language.rewriting.desugaring import free_names, stored_names
 from ionian.spec.language.types import Type
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ import ast
 import functools
 from typing import TYPE_CHECKING
 
-from ionian.spec.language.parsing.idioms.templates import expression, moved, union_of
+from ionian.spec.language.rewriting.templates import expression, moved, union_of
 from ionian.spec.language.types import MapType, OptionType, is_ordered
 
 if TYPE_CHECKING:

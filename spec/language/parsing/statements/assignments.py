@@ -10,15 +10,15 @@ from typing import Any, NamedTuple
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import IS_MEMBER
-from ionian.spec.language.introspection.conversions import Site
-from ionian.spec.language.parsing.desugaring import Parsed, used_as, written_out
 from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
 from ionian.spec.language.parsing.expressions.operators import map_form
 from ionian.spec.language.parsing.idioms.changes import as_assignment
-from ionian.spec.language.parsing.idioms.templates import expression
 from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.statements.local_names import LocalNames
 from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.desugaring import Parsed, used_as, written_out
+from ionian.spec.language.rewriting.templates import expression
 from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
 from ionian.spec.language.types import (
     MapType,

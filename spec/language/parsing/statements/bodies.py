@@ -10,15 +10,12 @@ from typing import NoReturn
 from ionian.spec.language import ir, values
 from ionian.spec.language.errors import SpecError, nearest_or
 from ionian.spec.language.execution.plain_values import HAS_FAILED
-from ionian.spec.language.introspection.conversions import Site
 from ionian.spec.language.introspection.functions import Definition, name_after_super
 from ionian.spec.language.introspection.marks import MARKED_HELPERS
-from ionian.spec.language.parsing.desugaring import free_names, stored_names, with_rest
 from ionian.spec.language.parsing.environment import Closure
 from ionian.spec.language.parsing.expressions.operators import REFERENCE
 from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.idioms.changes import as_assignment
-from ionian.spec.language.parsing.idioms.templates import expression
 from ionian.spec.language.parsing.narrowing import Known, after, shown
 from ionian.spec.language.parsing.results import PAIRS, side_of, variable_of
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
@@ -27,6 +24,9 @@ from ionian.spec.language.parsing.statements.helper_bodies import HelperBody
 from ionian.spec.language.parsing.statements.local_names import names_set_by
 from ionian.spec.language.parsing.statements.loops import parse_loop
 from ionian.spec.language.parsing.super_calls import inherited_method
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.desugaring import free_names, stored_names, with_rest
+from ionian.spec.language.rewriting.templates import expression
 from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
 from ionian.spec.language.types import (
     BOOL,

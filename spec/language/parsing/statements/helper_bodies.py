@@ -8,10 +8,10 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.desugaring import always_returns, without_jumps
 from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.narrowing import shown
 from ionian.spec.language.parsing.statements.loops import loop_binders
+from ionian.spec.language.rewriting.desugaring import always_returns, without_jumps
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import BOOL, Type
 

@@ -13,14 +13,19 @@ import inspect
 from dataclasses import replace
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import read_value_type
 from ionian.spec.language.execution.plain_values import conversion_to
-from ionian.spec.language.introspection.conversions import Site
-from ionian.spec.language.parsing.annotations import read_value_type
-from ionian.spec.language.parsing.desugaring import Parsed, stored_names, uses_of_list, written_out
 from ionian.spec.language.parsing.expressions.calls import ExpressionParser
 from ionian.spec.language.parsing.expressions.fixed_constants import number
 from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.tuples import is_split, rebuilt
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.desugaring import (
+    Parsed,
+    stored_names,
+    uses_of_list,
+    written_out,
+)
 from ionian.spec.language.types import INT, MapType, SeqType, SetType, Type, closure, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")

@@ -13,14 +13,14 @@ from typing import TYPE_CHECKING
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.execution.plain_values import ASCENDING
-from ionian.spec.language.introspection.conversions import Site
 from ionian.spec.language.parsing.checks import accesses, order_dependent
-from ionian.spec.language.parsing.desugaring import stored_names, without_jumps
 from ionian.spec.language.parsing.expressions.operators import map_form
-from ionian.spec.language.parsing.idioms.templates import names_in
 from ionian.spec.language.parsing.narrowing import unless_read
 from ionian.spec.language.parsing.statements.assignments import ONE_PER_STEP
 from ionian.spec.language.parsing.statements.loop_splitting import gathered
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.desugaring import stored_names, without_jumps
+from ionian.spec.language.rewriting.templates import names_in
 from ionian.spec.language.scope_bounds.flow import Flow
 from ionian.spec.language.scope_bounds.inlining import Inliner
 from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType

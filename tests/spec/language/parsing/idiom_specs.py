@@ -4,7 +4,7 @@ from textwrap import indent
 from types import FunctionType
 
 from ionian import Map, Seq
-from ionian.spec.language.introspection.conversions import written_code
+from ionian.spec.language.rewriting.conversions import written_code
 
 SPEC = """
 import copy, enum, itertools

@@ -8,7 +8,7 @@ from ionian import SpecError, check, prove
 from ionian.cli.main import run
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.shared.verdicts.redefined import replaced_helpers
-from ionian.spec.language.introspection.conversions import written_code
+from ionian.spec.language.rewriting.conversions import written_code
 
 SPEC = """
 from ionian import *

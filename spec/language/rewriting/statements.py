@@ -6,9 +6,9 @@ import ast
 import copy
 import functools
 
-from ionian.spec.language.parsing.desugaring import stored_names, used_as
-from ionian.spec.language.parsing.idioms.accumulators import without_loop
-from ionian.spec.language.parsing.idioms.templates import assignment, expression, moved, names_in
+from ionian.spec.language.rewriting.accumulators import without_loop
+from ionian.spec.language.rewriting.desugaring import stored_names, used_as
+from ionian.spec.language.rewriting.templates import assignment, expression, moved, names_in
 
 _SET_CHANGES = {
     "add": (ast.BitOr, "{X}"),

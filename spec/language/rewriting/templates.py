@@ -6,7 +6,7 @@ import ast
 import copy
 from typing import TypeVar
 
-from ionian.spec.language.introspection.conversions import Site
+from ionian.spec.language.rewriting.conversions import Site
 
 N = TypeVar("N", bound=ast.AST)
 

@@ -13,8 +13,8 @@ import ast
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ionian.spec.language.parsing.desugaring import used_as, without_jumps
-from ionian.spec.language.parsing.idioms.templates import assignment, expression, names_in, union_of
+from ionian.spec.language.rewriting.desugaring import used_as, without_jumps
+from ionian.spec.language.rewriting.templates import assignment, expression, names_in, union_of
 
 Loops = list[ast.comprehension]
 

@@ -29,7 +29,7 @@ class Site(NamedTuple):
     local: str = ""
     """Of an `if`: the local name that is converted after it."""
     made: tuple[object, ...] = ()
-    """Tells apart the nodes that a rewrite has put at one place (`parsing/idioms/templates.py`)."""
+    """Tells apart the nodes that a rewrite has put at one place (`templates.py`)."""
 
     @classmethod
     def of(cls, node: ast.expr | ast.stmt, local: str = "") -> Site:

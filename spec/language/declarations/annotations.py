@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 
 from ionian.spec.language import values
 from ionian.spec.language.errors import nearest_or
-from ionian.spec.language.parsing.desugaring import stored_names
+from ionian.spec.language.rewriting.desugaring import stored_names
 from ionian.spec.language.source import Source, class_text, module_tree, top_level
 from ionian.spec.language.types import (
     BOOL,
