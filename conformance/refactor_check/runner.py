@@ -16,10 +16,10 @@ from typing import NamedTuple
 from ionian.conformance.refactor_check.coverage.probes import Probes, Sightings
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
 from ionian.conformance.refactor_check.recordings.cache import Cache
-from ionian.conformance.refactor_check.recordings.global_state import Shared
+from ionian.conformance.refactor_check.recordings.module_values import Shared
 from ionian.conformance.refactor_check.recordings.recorded_run import Extent, Marks, Tape
 from ionian.conformance.refactor_check.recordings.recorder import Recording
-from ionian.conformance.refactor_check.recordings.replay import Replay
+from ionian.conformance.refactor_check.replay import Replay
 from ionian.conformance.refactor_check.source_diff.changes import Target
 from ionian.conformance.refactor_check.source_diff.digests import Digests
 from ionian.conformance.refactor_check.versions import Versions

@@ -7,8 +7,8 @@ or the run called them. With the same judge, other code makes the same run in tw
 
 1. The run has entered no changed function.
 2. It has entered them only within events, and each such event leaves the same host again
-   (`replay.py`). By induction, the judge then reads the same, and the run takes the same turns.
+   (`../replay.py`). By induction, the judge then reads the same, and the run takes the same turns.
 
-Both cases need code that keeps nothing outside its hosts, which `global_state.py` checks after each run.
+Both cases need code that keeps nothing outside its hosts, which `module_values.py` checks after each run.
 Any doubt leads to a fresh run, which `recorder.py` records. `cache.py` keeps the files.
 """

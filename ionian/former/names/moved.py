@@ -46,8 +46,9 @@ MOVES: dict[str, dict[str, str]] = {
     },
     "conformance.against.tapes": {
         "conformance.refactor_check.recordings": (
-            "states=checksums shared=global_state tape=recorded_run recording=recorder"
-        )
+            "states=checksums shared=module_values tape=recorded_run recording=recorder"
+        ),
+        "conformance.refactor_check": "replay",
     },
     "conformance.judges": {
         "conformance.oracles": (

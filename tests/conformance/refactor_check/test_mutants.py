@@ -5,7 +5,7 @@ from functools import cache, partial
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
-from ionian.conformance.refactor_check.recordings.global_state import Shared
+from ionian.conformance.refactor_check.recordings.module_values import Shared
 from ionian.conformance.refactor_check.runner import Bench, Way
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root

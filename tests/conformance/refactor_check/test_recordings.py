@@ -16,9 +16,9 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.recordings.cache import Cache
 from ionian.conformance.refactor_check.recordings.checksums import States
-from ionian.conformance.refactor_check.recordings.global_state import Shared
+from ionian.conformance.refactor_check.recordings.module_values import Shared
 from ionian.conformance.refactor_check.recordings.recorded_run import Tape
-from ionian.conformance.refactor_check.recordings.replay import Replay
+from ionian.conformance.refactor_check.replay import Replay
 from ionian.conformance.refactor_check.runner import Bench, Way, name_of
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
