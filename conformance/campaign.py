@@ -67,7 +67,7 @@ PROOF_NOT_RUN = "proof of this spec (not run now)"
 class Campaign(Judged):
     """Runs an implementation until a run fails. It is true only if all runs so far conform."""
 
-    subject: Runs
+    system: Runs
     nodes: int | None = None
     """The number of nodes; None for a mix."""
     sizes: Counter[int] = field(default_factory=Counter)
@@ -93,12 +93,12 @@ class Campaign(Judged):
     @property
     def situations(self) -> dict[str, int]:
         """How often each situation arose."""
-        return {name: self.covered[name] for name in (s.__name__ for s in self.subject.situations)}
+        return {name: self.covered[name] for name in (s.__name__ for s in self.system.situations)}
 
     @property
     def step_kinds(self) -> dict[str, int]:
         """How often each kind of step of the spec was taken."""
-        return {a.name: self.covered[a.name] for a in self.subject.spec.ir.actions}
+        return {a.name: self.covered[a.name] for a in self.system.spec.ir.actions}
 
     @property
     def invariant_failures(self) -> list[str]:
@@ -108,24 +108,24 @@ class Campaign(Judged):
     @property
     def invariant_fails(self) -> str:
         """The words of the caveat about `invariant_failures`."""
-        return f"the invariant of `ionian prove impl {self.subject.name}` fails in a real state"
+        return f"the invariant of `ionian prove impl {self.system.name}` fails in a real state"
 
     @property
     def checks_off(self) -> list[str]:
         """What the runs did not check, because of how the code is written."""
-        optional = {kind: f"beliefs about {kind}" for kind in self.subject.beliefs}
-        optional |= self.subject.optional_checks
+        optional = {kind: f"beliefs about {kind}" for kind in self.system.beliefs}
+        optional |= self.system.optional_checks
         found = [words for check, words in optional.items() if not self.covered[check]]
         marked = [name for name in self.covered if name.startswith(CHECK_OFF)]
         found += [name.removeprefix(CHECK_OFF) for name in marked]
-        if fixed := fixed_numbers(self.subject.cluster.package()):
+        if fixed := fixed_numbers(self.system.cluster.package()):
             found.append(f"small values of {listed(fixed)}, which may be needed as written")
         return found
 
     @property
     def spec_file(self) -> str:
         """The file of the spec."""
-        return path_of(self.subject.spec.__module__) + ".py"
+        return path_of(self.system.spec.__module__) + ".py"
 
     @property
     def verdict(self) -> str:
@@ -157,19 +157,19 @@ class Campaign(Judged):
         )
 
     def _notes(self) -> Iterator[Caveat]:
-        subject = self.subject
+        system = self.system
         if self.covered[MONITORED]:
             yield from naming("never_reached", UNSEEN_BY_MONITOR, NOT_SEEN, routine=True)
         yield from naming("assumed", self.invariant_fails, self.invariant_failures[:1])
-        if subject.proof:
-            command = f"ionian prove {subject.proof}"
+        if system.proof:
+            command = f"ionian prove {system.proof}"
             yield Caveat("assumed", PROOF_NOT_RUN, (command,), routine=True)
 
     def _gaps(self) -> Iterator[Caveat]:
-        subject = self.subject
+        system = self.system
         if sizes := [str(nodes) for nodes in sorted({*MIX}) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
-        if subject.make_node:  # its spec has steps for the habits of many other Rafts
+        if system.make_node:  # its spec has steps for the habits of many other Rafts
             yield from not_covered("skipped", "snapshots", "changes of members")
         elif never := [name for name, times in self.step_kinds.items() if not times]:
             steps = "steps" if never[1:] else "step"
@@ -178,13 +178,13 @@ class Campaign(Judged):
             runs = counted(undecided, "run")
             yield from not_covered("skipped", f"progress in {runs} with too many messages")
         yield from not_covered("switched_off", *self.checks_off)
-        if subject.draw_features:
-            yield from not_covered("skipped", f"clocks beyond {subject.clock_bound}", "lost disks")
-        if subject.make_node:
+        if system.draw_features:
+            yield from not_covered("skipped", f"clocks beyond {system.clock_bound}", "lost disks")
+        if system.make_node:
             yield from not_covered("skipped", "reads", "crashes within a write")
-        if subject.make_node and not subject.strained_runs:
+        if system.make_node and not system.outage_runs:
             yield from not_covered("skipped", "links that stay cut (add --liveness)")
-        if not subject.proof:
+        if not system.proof:
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")
 
@@ -192,7 +192,7 @@ class Campaign(Judged):
         """The size of a seed's clusters. Raises IonianError."""
         if self.nodes is not None and self.nodes not in SIZES:
             raise IonianError(
-                f"--nodes {self.nodes}: {self.subject.name} runs with {SIZES[0]} to "
+                f"--nodes {self.nodes}: {self.system.name} runs with {SIZES[0]} to "
                 f"{SIZES[-1]} nodes"
             )
         return self.nodes or MIX[seed % len(MIX)]
@@ -208,27 +208,27 @@ class Campaign(Judged):
     def shorten_failure(self, haste: int = 1) -> None:
         """Replace the run that fails by a shorter one."""
         if self.failure is not None:
-            verdict_is_known("diverges", f"{self.subject.place} (seed {self.seed})")
-            if self.failure.global_state and self.failure.duty:
+            verdict_is_known("diverges", f"{self.system.place} (seed {self.seed})")
+            if self.failure.global_state and self.failure.scenario:
                 return  # without its other cluster, a shorter run would fail only in this process
             with doing("the run diverges; looking for a shorter one"):
-                shorter = shorten(self.failure, self.subject, haste)
+                shorter = shorten(self.failure, self.system, haste)
             self.failure = replace(shorter, global_state=self.failure.global_state)
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
-        with self.subject.surroundings():
+        with self.system.surroundings():
             self._run(seeds)
         if self.failure is None and not self.stopped:
-            self.subject.refuse_unjudged(self.covered)
+            self.system.refuse_unjudged(self.covered)
 
     def in_workers(
         self, work: Callable[[int], T], seeds: Sequence[int]
     ) -> Generator[T, None, None]:
         """The result of each seed, in order. If a seed's worker keeps dying, the campaign stops."""
-        if seeds and not self.subject.make_node:  # otherwise each worker would compute these again
-            prepare_limits(self.subject.cluster.package())
-            self.subject.cluster.checker_class.prepare()
+        if seeds and not self.system.make_node:  # otherwise each worker would compute these again
+            prepare_limits(self.system.cluster.package())
+            self.system.cluster.checker_class.prepare()
         try:
             yield from in_order(work, seeds, self.workers)
         except WorkerDied as died:
@@ -236,15 +236,15 @@ class Campaign(Judged):
 
     def run_here(self, seed: int, seen: Failure | None = None) -> Outcome:
         """Run a seed in this process. If it passes, a failure that a worker has seen stays."""
-        own = (self.subject.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
+        own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
         state = GlobalState([name for name in [*sys.modules] if name.startswith(own)])
-        outcome = self.subject.run(seed, self.nodes_of(seed))
+        outcome = self.system.run(seed, self.nodes_of(seed))
         failure = outcome.failure or seen
         return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
 
     def _outcomes(self, seeds: Iterable[int]) -> Generator[tuple[int, Outcome], None, None]:
         def work(seed: int) -> tuple[int, Outcome]:
-            return seed, self.subject.run(seed, self.nodes_of(seed)).portable()
+            return seed, self.system.run(seed, self.nodes_of(seed)).portable()
 
         if self.workers is None or len(seeds := [*seeds]) == 1:
             yield from ((seed, self.run_here(seed)) for seed in seeds)
@@ -275,9 +275,9 @@ class Campaign(Judged):
     def to_json(self) -> dict[str, object]:
         """The whole result."""
         found: dict[str, object] = {
-            "implementation": self.subject.name,
-            "spec": self.subject.spec.__name__,
-            "proof": self.subject.proof or None,
+            "implementation": self.system.name,
+            "spec": self.system.spec.__name__,
+            "proof": self.system.proof or None,
             "verdict": self.verdict,
             "nodes": {str(nodes): runs for nodes, runs in sorted(self.sizes.items())},
             "runs": self.runs,

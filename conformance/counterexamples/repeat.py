@@ -82,7 +82,9 @@ class Repetition:
                     move = (name, n, rest[0], self._ever_sent(n, rest[0])[rest[1]])
                 self._begin(Step(number, move))
                 timers = (
-                    {"resend": self._output, "expire": self._standing} if name == "tick" else {}
+                    {"resend": self._output, "expire": self._election_state}
+                    if name == "tick"
+                    else {}
                 )
                 before = {timer: effect(n) for timer, effect in timers.items()}
                 getattr(c, name)(n, *rest)
@@ -125,7 +127,7 @@ class Repetition:
                 if timer == "resend":
                     self._write(n, lambda: not c.hosts[n].has_work())
                 self._begin(step)
-                effect = self._standing if timer == "expire" else self._output
+                effect = self._election_state if timer == "expire" else self._output
                 before = effect(n)
                 for _ in range(MOST_TICKS):
                     c.tick(n)
@@ -193,7 +195,7 @@ class Repetition:
             self._counts[key] += 1
             self._named += 1
 
-    def _standing(self, n: int) -> tuple[Any, Any]:
+    def _election_state(self, n: int) -> tuple[Any, Any]:
         return self.cluster.role(n), getattr(self.cluster.hosts[n].node, "current_term", None)
 
     def _output(self, n: int) -> tuple[Any, Any]:

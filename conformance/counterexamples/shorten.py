@@ -27,7 +27,7 @@ from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
-from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.replay import Move, Play
 from ionian.conformance.scenarios.runs import Runs
 
@@ -292,7 +292,7 @@ class _Search:
             )
         except Exception:  # settings that do not go together
             return None
-        chaos = Chaos(cluster, random, self._runs.situations)
+        chaos = RandomEvents(cluster, random, self._runs.situations)
 
         def go() -> None:
             chaos.lower_limits()

@@ -205,14 +205,14 @@ class Checker(PaxosChecker):
         """A node applies the commands that were chosen, in the order of their slots."""
         following = host.applied_index + 1
         if committed.first_slot != following:
-            duty = (
+            expected = (
                 f"slot {following:,} first"
                 if committed.first_slot > following
                 else "each slot once"
             )
             raise WrongEvent(
                 f"n{host.id} applies slot {committed.first_slot:,} after slot "
-                f"{host.applied_index:,}; it must apply {duty}"
+                f"{host.applied_index:,}; it must apply {expected}"
             )
         for s, command in enumerate(committed.commands, following):
             if s > len(self._chosen) or self._chosen[s - 1] != self.translation.value(command):

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.multi_paxos.checker import Checker
-from ionian.conformance.oracles.liveness_adapter import RunSubject
+from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
@@ -17,7 +17,7 @@ _ROOM = 1_000
 """Steady writes need so many open slots. They fill them while a leader waits for its lease."""
 
 
-class _Subject(RunSubject):
+class _Adapter(ClusterAdapter):
     def _promise(self) -> LivenessGuarantee:
         return LivenessGuarantee(
             self.config.election_ticks,
@@ -67,9 +67,9 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             event.now = round(self._time * 8) / 8 + self._offsets[event.host]
         super()._handle(event)
 
-    def subject(self) -> RunSubject:
+    def subject(self) -> ClusterAdapter:
         """The cluster as the judge of progress sees it."""
-        return _Subject(self)
+        return _Adapter(self)
 
     def pause(self, ticks: float) -> None:
         """Time passes, but no node notices it: all timers are late."""

@@ -14,7 +14,7 @@ from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw
 from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead
 from ionian.conformance.multi_paxos.timers import RESTARTS
 from ionian.conformance.oracles.liveness import World
-from ionian.conformance.scenarios.contract import DUTIES, demand, demand_backpressure
+from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand, demand_backpressure
 from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS, pass_time, reboot, tell
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -278,7 +278,7 @@ SCENARIOS = {
         vote_unknown_to_the_leader,
         state_machine_survives,
         silent_followers,
-        *DUTIES,
+        *CONTRACT_RUNS,
         *LEASE_SCENARIOS,
         *FIRST_ATTEMPTS,
         idle_leader,
@@ -312,7 +312,7 @@ RUNS = Runs(
     brief_runs=3,
     undefended_runs=10,
     featured_runs=6,
-    strained_runs=10,
+    outage_runs=10,
     has_lax_callers=True,
     optional_checks={RESTARTS: f"{RESTARTS}, which no node showed in `_elapsed`"},
     clock_bound="max_clock_error",

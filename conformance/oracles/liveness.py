@@ -15,7 +15,7 @@ from random import Random
 from typing import Protocol
 
 from ionian.conformance.oracles.cluster_interface import DrivenCluster
-from ionian.conformance.oracles.liveness_adapter import RunSubject, leader_of, leadership
+from ionian.conformance.oracles.liveness_adapter import ClusterAdapter, leader_of, leadership
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee
 from ionian.impl.liveness_oracle.membership_changes import Operator
@@ -27,8 +27,8 @@ __all__ = [
     "Stuck",
     "World",
     "bare_majority",
-    "demand_progress",
-    "draw_strain",
+    "demand_liveness",
+    "draw_permanent_faults",
     "draw_world",
     "leader_of",
     "leadership",
@@ -41,17 +41,17 @@ In a correct cluster, it waits for at most a fifth.
 _CHANGES_IN_A_ROW = 3
 
 
-class JudgedCluster(DrivenCluster, Protocol):
+class AdaptableCluster(DrivenCluster, Protocol):
     """A cluster that can show itself to the judge."""
 
-    def subject(self) -> RunSubject:
+    def subject(self) -> ClusterAdapter:
         """The cluster as the judge sees it."""
 
 
 # --- Worlds
 
 
-def draw_strain(random: Random, cluster: JudgedCluster) -> World:
+def draw_permanent_faults(random: Random, cluster: AdaptableCluster) -> World:
     """A random world whose faults never end, often with steady writes."""
     s = cluster.subject()
     outage = draw_outage(random, s.nodes, leader_of(cluster), s.is_quorum)
@@ -65,9 +65,9 @@ def draw_strain(random: Random, cluster: JudgedCluster) -> World:
     )
 
 
-def draw_world(random: Random, cluster: JudgedCluster) -> World:
+def draw_world(random: Random, cluster: AdaptableCluster) -> World:
     """A random world with slow parts, whose faults change later."""
-    world = replace(draw_strain(random, cluster), busy=False, lasting=False)
+    world = replace(draw_permanent_faults(random, cluster), busy=False, lasting=False)
     up = [n for n in cluster.hosts if n not in world.down]
     if world.outage != Outage() and random.random() < 0.5:
         world = replace(world, late=True)
@@ -96,7 +96,7 @@ def bare_majority(random: Random, cluster: DrivenCluster) -> World:
 # --- Demands
 
 
-def demand_progress(cluster: JudgedCluster, world: World, seed: int = 0) -> None:
+def demand_liveness(cluster: AdaptableCluster, world: World, seed: int = 0) -> None:
     """Let clients use the cluster in a world. Raises Stuck if they wait for ever.
 
     Unless the world is brief or lasting, other nodes are then down instead, and at last none.
@@ -110,17 +110,17 @@ def demand_progress(cluster: JudgedCluster, world: World, seed: int = 0) -> None
 class Clients:
     """The clients and the operator of a cluster."""
 
-    def __init__(self, cluster: JudgedCluster, seed: int = 0) -> None:
+    def __init__(self, cluster: AdaptableCluster, seed: int = 0) -> None:
         self._cluster = cluster
-        self._subject = cluster.subject()
-        self._judge = LivenessOracle(self._subject)
+        self._adapter = cluster.subject()
+        self._oracle = LivenessOracle(self._adapter)
         self._random = Random(f"operator of {seed}")
-        self._operator = Operator(self._judge, self._random)
+        self._operator = Operator(self._oracle, self._random)
 
     async def use_all(self, world: World) -> None:
         """Use the cluster in a world, and in those that follow it."""
         await self._use(world)
-        if self._subject.promise.changes:
+        if self._adapter.promise.changes:
             await self._change_members(world)
         if world.brief or world.lasting:
             return
@@ -130,50 +130,50 @@ class Clients:
             await self._use(World())
 
     async def _use(self, world: World) -> None:
-        judge = self._judge
-        self._subject.enter(world)
+        oracle = self._oracle
+        self._adapter.enter(world)
         if other_faults := str(replace(world, down=(), cut=None, cuts=())):
-            judge.since.append(other_faults)
+            oracle.since.append(other_faults)
         await self._impose(Outage() if world.late else world.outage)
         if not self._cluster.has_roles:
             await self._use_paxos()
         elif world.brief:
-            await judge.demand_commands()
+            await oracle.demand_commands()
         else:
-            await judge.demand_first_service()
+            await oracle.demand_first_service()
             if world.late:
                 await self._impose(world.outage)
-            if world.lasting or judge.outage.cuts:
-                await judge.demand_lasting_leader()
-            await judge.demand_service()
+            if world.lasting or oracle.outage.cuts:
+                await oracle.demand_lasting_leader()
+            await oracle.demand_service()
             self._compare()
 
     async def _impose(self, outage: Outage) -> None:
-        await self._judge.impose(outage)
-        if self._subject.promise.changes:
+        await self._oracle.impose(outage)
+        if self._adapter.promise.changes:
             await self._operator.demand_end()
 
     async def _change_members(self, world: World) -> None:
         """Change the members while the faults last. Then those who have missed it come back."""
-        judge, operator = self._judge, self._operator
+        oracle, operator = self._oracle, self._operator
         if world.same_members:
             await self._impose(Outage())
             return
         for _ in range(1 if world.brief else _CHANGES_IN_A_ROW):
             await operator.demand_any_change()
         await operator.demand_notice_of_removal()
-        self._subject.enter(World())
+        self._adapter.enter(World())
         await self._impose(Outage())
-        await judge.demand_at_each_member()
-        if len(judge.served()) < len(self._subject.nodes):
-            await judge.demand_lasting_leader()
+        await oracle.demand_at_each_member()
+        if len(oracle.served()) < len(self._adapter.nodes):
+            await oracle.demand_lasting_leader()
             await operator.demand_notice_of_removal()
-        await judge.impose(Outage(frozenset(self._spare_nodes())))
-        await judge.demand_commands()
+        await oracle.impose(Outage(frozenset(self._spare_nodes())))
+        await oracle.demand_commands()
 
     def _spare_nodes(self) -> tuple[int, ...]:
         """As many nodes as a quorum can do without: the leader, and those that were well."""
-        s, leader, well = self._subject, leader_of(self._cluster), self._judge.quorum()
+        s, leader, well = self._adapter, leader_of(self._cluster), self._oracle.quorum()
         quorum = frozenset(s.nodes)
         for n in sorted(s.nodes, key=lambda n: (n != leader, n not in well, self._random.random())):
             if s.is_quorum(quorum - {n}):
@@ -182,18 +182,18 @@ class Clients:
 
     def _compare(self) -> None:
         """Nodes may lag behind, but must have applied the same commands."""
-        s = self._subject
+        s = self._adapter
         up = [n for n in s.nodes if n not in s.outage.down]
         first = max(up, key=lambda n: len(s.applied(n)))
         for n in up:
             for number, (a, b) in enumerate(zip(s.applied(first), s.applied(n), strict=False), 1):
                 if a != b:
                     differ = f"n{first} and n{n} have applied different commands"
-                    raise self._judge.stuck(f"{differ}, from number {number:,} on")
+                    raise self._oracle.stuck(f"{differ}, from number {number:,} on")
 
     async def _use_paxos(self) -> None:
         """Wait for the proposals of the run, and then ask each node."""
-        s, hosts = self._subject, self._cluster.hosts
+        s, hosts = self._adapter, self._cluster.hosts
         served = [n for n in s.nodes if s.is_quorum(s.outage.partners(n, s.nodes))]
         for n in served:
             if hosts[n].node.proposer.phase is not Phase.IDLE:
@@ -205,9 +205,9 @@ class Clients:
                 await self._wait_at(n, what, "has still not answered it", request.has_ended)
 
     async def _wait_at(self, n: int, what: str, lack: str, is_done: Callable[[int], bool]) -> None:
-        patience = self._subject.promise.patience
+        patience = self._adapter.promise.patience
         for _ in range(patience):
-            await self._judge.tick()
+            await self._oracle.tick()
             if is_done(n):
                 return
-        raise self._judge.stuck(f"n{n} accepted a {what} {patience:,} ticks ago, but {lack}")
+        raise self._oracle.stuck(f"n{n} accepted a {what} {patience:,} ticks ago, but {lack}")

@@ -25,7 +25,7 @@ _MISSED = 8
 """A slow clock misses one tick of so many."""
 
 
-class RunSubject:
+class ClusterAdapter:
     """A cluster with fixed members and without transfers. Protocols with more extend it."""
 
     def __init__(self, cluster: DrivenCluster) -> None:
@@ -204,34 +204,34 @@ class RunSubject:
 
 
 class _Commands:
-    def __init__(self, subject: RunSubject, commands: list[bytes]) -> None:
-        self._subject = subject
+    def __init__(self, adapter: ClusterAdapter, commands: list[bytes]) -> None:
+        self._adapter = adapter
         self._commands = commands
 
     def ask(self, n: int) -> bool:
-        accepted = [self._subject.cluster.propose(n, command) for command in self._missing(n)]
+        accepted = [self._adapter.cluster.propose(n, command) for command in self._missing(n)]
         return all(accepted)
 
     def has_ended(self, n: int) -> bool:
         return not self._missing(n)
 
     def _missing(self, n: int) -> list[bytes]:
-        applied = self._subject.applied(n)
+        applied = self._adapter.applied(n)
         return [command for command in self._commands if command not in applied]
 
 
 class _Read:
-    def __init__(self, subject: RunSubject) -> None:
-        self._subject = subject
+    def __init__(self, adapter: ClusterAdapter) -> None:
+        self._adapter = adapter
         self._contexts: set[bytes] = set()
 
     def ask(self, n: int) -> bool:
-        context = self._subject.new_request(b"read")
+        context = self._adapter.new_request(b"read")
         self._contexts.add(context)
-        return self._subject.cluster.read(n, context)
+        return self._adapter.cluster.read(n, context)
 
     def has_ended(self, n: int) -> bool:
-        return not self._contexts.isdisjoint(self._subject.cluster.hosts[n].answered)
+        return not self._contexts.isdisjoint(self._adapter.cluster.hosts[n].answered)
 
 
 def leadership(cluster: DrivenCluster) -> Leadership | None:

@@ -166,7 +166,7 @@ class RefinementViolation(Exception):
         }
 
 
-class BrokenDuty(RefinementViolation):
+class ContractViolation(RefinementViolation):
     """A node has not done what a scripted run demands (`duties.py`).
 
     All events are still steps of the spec.

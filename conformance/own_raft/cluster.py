@@ -12,7 +12,7 @@ from ionian.conformance.own_raft.applied import refuse_rewritten
 from ionian.conformance.own_raft.checker import Checker
 from ionian.conformance.own_raft.cleanup import begin_run
 from ionian.conformance.own_raft.host import ConnectionChanged, Host
-from ionian.conformance.own_raft.liveness_adapter import Flooded, OwnSubject
+from ionian.conformance.own_raft.liveness_adapter import Flooded, OwnRaftAdapter
 from ionian.conformance.own_raft.loading import load
 from ionian.conformance.own_raft.node import ConnectedNode
 from ionian.conformance.own_raft.output import Transcript
@@ -149,9 +149,9 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             self._note("keep_connection", n, peer, up)
             self._change_connection(n, peer, up=up)
 
-    def subject(self) -> OwnSubject:
+    def subject(self) -> OwnRaftAdapter:
         """The cluster as the judge of progress sees it."""
-        return OwnSubject(self, self._patience(), _MOST_EVENTS)
+        return OwnRaftAdapter(self, self._patience(), _MOST_EVENTS)
 
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every message arrives."""

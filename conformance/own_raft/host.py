@@ -13,7 +13,7 @@ from typing import Any
 from ionian.conformance.own_raft.harness.node import AsyncNode
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.node import Disk, MakeNode, Node
-from ionian.conformance.own_raft.output import Transcript, Voice
+from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.conformance.own_raft.values import Moment, Reader, Sent, unpacked
 from ionian.impl.host import events, host
 from ionian.model_check.traces.ionian.lines import Header, ShownEntry
@@ -66,7 +66,7 @@ class Host(host.Host):
     ) -> None:
         self._seed, self._calls = seed, 0
         self.header, self.position, self.name = header, position, str(header.nodes[position])
-        self._make_own, self._voice = make_node, Voice(self.name, transcript)
+        self._make_own, self._output = make_node, NodeOutput(self.name, transcript)
         self._former: list[object] = []
         """The crashed nodes. If Python freed one during the run, it could still write a file."""
         self.disk = Disk()
@@ -86,7 +86,7 @@ class Host(host.Host):
         """Make the node from its disk."""
         self.sent: list[Sent] = []
         self._seed_random()
-        with self._voice, limits_refused():
+        with self._output, limits_refused():
             self.own = self._make_own(self.name, list(map(str, self.header.nodes)), self.disk)
             if isinstance(self.own, AsyncNode):
                 self.own.boot()
@@ -101,7 +101,7 @@ class Host(host.Host):
 
     def crash(self, _: int = 0) -> None:
         """The node loses its disk, and is then closed."""
-        with self.disk.taken_away() as self.disk, self._voice, suppress(Exception):
+        with self.disk.taken_away() as self.disk, self._output, suppress(Exception):
             self._close_node()  # the node is dead already, so an error here says nothing about it
         self._former.append(self.own)
         self.own, self.node, self.sent = None, None, []
@@ -118,7 +118,7 @@ class Host(host.Host):
         """The run has ended."""
         if self.node is not None:
             self.crash()
-        with self._voice:
+        with self._output:
             self._former.clear()
 
     def tick(self) -> None:
@@ -189,7 +189,7 @@ class Host(host.Host):
 
     def _call(self, method: str, *arguments: Any) -> None:
         self._seed_random()
-        with self._voice, limits_refused():
+        with self._output, limits_refused():
             self.sent = self.reader.messages(method, getattr(self.own, method)(*arguments))
 
     def _seed_random(self) -> None:

@@ -8,7 +8,7 @@ from itertools import combinations
 from typing import Protocol
 
 from ionian.conformance.oracles.cluster_interface import DrivenCluster
-from ionian.conformance.oracles.liveness_adapter import RunSubject
+from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.own_raft.host import Host
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
@@ -33,7 +33,7 @@ class Connectable(DrivenCluster, Protocol):
         """Connect two nodes that rely on connections, or part them."""
 
 
-class OwnSubject(RunSubject):
+class OwnRaftAdapter(ClusterAdapter):
     """A node may have the attributes `pre_vote` and `check_quorum`. Both are true by default."""
 
     cluster: Connectable

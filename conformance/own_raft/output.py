@@ -18,7 +18,7 @@ _LONGEST_LINE = 2_000
 class _Present(local):
     """Who runs now. Another thread draws the line of progress meanwhile."""
 
-    voice: Voice | None = None
+    output: NodeOutput | None = None
     events = 0
     is_kept = False
     is_collecting = False
@@ -29,7 +29,7 @@ _present = _Present()
 
 def present_event() -> int | None:
     """The number of the event in which a node runs now; None between events."""
-    return None if _present.voice is None else _present.events
+    return None if _present.output is None else _present.events
 
 
 class Transcript(deque[str]):
@@ -39,7 +39,7 @@ class Transcript(deque[str]):
         super().__init__(maxlen=_MOST_LINES)
 
 
-class Voice:
+class NodeOutput:
     """A context in which all output is that of one node."""
 
     def __init__(self, name: str, transcript: Transcript) -> None:
@@ -47,11 +47,11 @@ class Voice:
         self._begun = ""
 
     def __enter__(self) -> None:
-        _present.voice = self
+        _present.output = self
         _present.events += 1
 
     def __exit__(self, *_: object) -> None:
-        _present.voice = None
+        _present.output = None
         if self._begun:
             self.write("\n")
 
@@ -81,9 +81,9 @@ def _keeps(text: str) -> bool:
     """What Python's collector prints comes from former nodes, and belongs to no run."""
     if not _present.is_kept or _present.is_collecting:
         return _present.is_kept
-    if _present.voice is not None:
-        _present.voice.write(text)
-    return _present.voice is not None
+    if _present.output is not None:
+        _present.output.write(text)
+    return _present.output is not None
 
 
 @contextmanager

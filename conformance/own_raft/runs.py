@@ -13,7 +13,7 @@ from ionian.conformance.own_raft.applied import APPLIED
 from ionian.conformance.own_raft.cleanup import one_run_at_a_time
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.own_raft.situations import SITUATIONS
-from ionian.conformance.own_raft.steps import Entangled
+from ionian.conformance.own_raft.steps import AmbiguousOrder
 from ionian.conformance.own_raft.values import described
 from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.outcome import Outcome
@@ -22,7 +22,7 @@ from ionian.conformance.scenarios.runs import Runs
 from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.any_raft import AnyRaft
 
-_ENTANGLED = "entangled runs"
+_AMBIGUOUS = "entangled runs"
 _LONGEST_TIMEOUT = 150
 """With longer election timeouts, in ticks, a correct cluster would seem stuck."""
 _MOST_TICKS = 10_000
@@ -35,12 +35,12 @@ class _OwnRuns(Runs):
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """If a mistake has entangled a run, a later run shows it plainly."""
         outcome = super().make(planned)
-        if outcome.failure is not None and isinstance(outcome.failure.error, Entangled):
-            return replace(outcome, failure=None, covered=Counter([_ENTANGLED]))
+        if outcome.failure is not None and isinstance(outcome.failure.error, AmbiguousOrder):
+            return replace(outcome, failure=None, covered=Counter([_AMBIGUOUS]))
         return outcome
 
     def refuse_unjudged(self, covered: Counter[str]) -> None:
-        if covered[_ENTANGLED]:
+        if covered[_AMBIGUOUS]:
             raise IonianError(
                 f"{self.make_node} handles several messages in one event, and Ionian cannot tell "
                 "their order; handle each in `receive`, or send each reply before the next begins"
@@ -69,7 +69,7 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
         {},
         {},
         situations=SITUATIONS,
-        strained_runs=4 if progress else 0,
+        outage_runs=4 if progress else 0,
         make_node=make_node,
         optional_checks={APPLIED: "applied commands (list them in the node's `applied`)"},
         proof="any-raft",

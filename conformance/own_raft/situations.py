@@ -92,16 +92,16 @@ def votes_just_after_their_election(c: OwnRaftCluster, _: int, other: int) -> No
     Its calls have not timed out yet.
     """
     c.calm(2)
-    _stand(c, other)
+    _campaign(c, other)
     for n in rest(c, other):
         c.deliver_all(other, n)
         c.tick(n)
-    _stand(c, other)
+    _campaign(c, other)
     for n in rest(c, other):
         c.deliver_all(n, other)
 
 
-def _stand(c: OwnRaftCluster, n: int) -> None:
+def _campaign(c: OwnRaftCluster, n: int) -> None:
     node = c.hosts[n].node
     if node is not None:
         term = node.current_term

@@ -29,7 +29,7 @@ from ionian.spec.abstract.replicated_log import Entry
 _REPLY_TO = {"request_vote": "vote_reply", "append_entries": "append_reply"}
 
 
-class Entangled(Exception):
+class AmbiguousOrder(Exception):
     """A node has done several things in one event, and no order that was tried explains them."""
 
 
@@ -40,7 +40,7 @@ class _Inbox:
         self.waiting: list[Message] = []
         self._owed = Counter[tuple[str, int]]()
 
-    def settle(self, received: Message | None, now: Moment) -> None:
+    def update(self, received: Message | None, now: Moment) -> None:
         """A refusal does not say what it answers, so requests stay until all are answered."""
         if received is not None and received.kind in _REPLY_TO:
             self._owed[_REPLY_TO[received.kind], received.source] += 1
@@ -93,30 +93,30 @@ class FollowedNode:
         self.last, self._inbox, self._unwritten = now, _Inbox(), Unwritten(now)
 
     def follow(self, now: Moment, received: Message | None, parts: Iterable[Moment]) -> None:
-        """Take the steps of an event. Raises TraceMismatch or Entangled.
+        """Take the steps of an event. Raises TraceMismatch or AmbiguousOrder.
 
         `parts` are the moments within the event, up to its end. They are read only if needed.
         """
         if not self._succeeds(partial(self._take, now, received)):
             self._take_parts(parts, received)
-        self._inbox.settle(received, now)
+        self._inbox.update(received, now)
 
     def _take_parts(self, parts: Iterable[Moment], received: Message | None) -> None:
         failed: list[Moment] = []
         for part in parts:
             # A part may show a state that is half changed. Then it belongs to the next one.
             moment = replace(part, sent=[*failed[-1].sent, *part.sent]) if failed else part
-            is_explained = any(map(self._succeeds, self._ways(moment, received)))
+            is_explained = any(map(self._succeeds, self._explanations(moment, received)))
             failed = [] if is_explained else [*failed, moment]
         if not failed:
             return
         first = next((moment for moment in failed if moment.sent), failed[0])
         late = [reply for reply in _replies(first) if not (received and _answers(reply, received))]
         if late and first.sent[1:] and self._inbox.waiting:
-            raise Entangled
+            raise AmbiguousOrder
         with self._trace.attempt(self._position):
             self._take(first, self._cause(first, late, received))
-        raise Entangled
+        raise AmbiguousOrder
 
     def _cause(self, now: Moment, late: list[Message], received: Message | None) -> Message | None:
         """The request that a node has most likely handled, for the reason in the report."""
@@ -131,7 +131,7 @@ class FollowedNode:
             asked = [m for m in waiting if m.kind in APPENDS and m.term == now.shown.term]
         return asked[0] if asked else received
 
-    def _ways(self, now: Moment, received: Message | None) -> Iterator[Callable[[], None]]:
+    def _explanations(self, now: Moment, received: Message | None) -> Iterator[Callable[[], None]]:
         waiting = self._inbox.waiting
         yield partial(self._take, now, received)
         yield partial(self._take_in_turn, now, received, [])
@@ -140,10 +140,10 @@ class FollowedNode:
         for count in range(2, len(waiting) + 1):
             yield partial(self._take_in_turn, now, received, waiting[:count])
 
-    def _succeeds(self, way: Callable[[], None]) -> bool:
+    def _succeeds(self, explanation: Callable[[], None]) -> bool:
         try:
             with self._trace.attempt(self._position), self._steps.trying():
-                way()
+                explanation()
         except TraceMismatch:
             return False
         return True
@@ -159,8 +159,8 @@ class FollowedNode:
             if m.kind in REPLY_KINDS:
                 self._handle(self._inbox.granted_by(m))
             elif m.kind == "request_vote" and m.term > state.term:
-                stands = state._replace(term=m.term, role="candidate", voted_for=self._position)
-                self._line("step", stands, [])
+                campaigns = state._replace(term=m.term, role="candidate", voted_for=self._position)
+                self._line("step", campaigns, [])
         self._handle(unanswered)
         self._take(now, last)
 

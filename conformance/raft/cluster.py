@@ -9,9 +9,8 @@ from typing import Any, ClassVar
 from unittest.mock import patch
 
 from ionian.conformance.raft.clocks import Clocks
-from ionian.conformance.raft.liveness_adapter import RaftSubject
-from ionian.conformance.raft.refinement import auxiliary_events as asides
-from ionian.conformance.raft.refinement import sendable_messages as offers
+from ionian.conformance.raft.liveness_adapter import RaftAdapter
+from ionian.conformance.raft.refinement import auxiliary_events, sendable_messages
 from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
@@ -51,7 +50,7 @@ class RaftCluster(cluster.ScriptedCluster):
         "read": 2,
         "compact": 2,
         "compact_late": 1,
-        "hand_over": 1,
+        "transfer_to_next": 1,
         "propose_batch": 1,
         "echo": 1,
         "begin_idle": 0.5,
@@ -89,14 +88,14 @@ class RaftCluster(cluster.ScriptedCluster):
             host = self.hosts[event.host]
             if isinstance(host, LaxRaftCaller) and host.shown.has_lacked:
                 host.shown.has_lacked = False
-                self.checker(asides.NoSnapshot(event.host))
+                self.checker(auxiliary_events.NoSnapshot(event.host))
         self.checker(event)
 
     def _accepts(self, request: events.Event) -> bool:
         if super()._accepts(request):
             return True
         assert isinstance(self.refusal, ProposalRefused), "these are its refusals"
-        self._observe(asides.Refusal(request.host, request, self.refusal))
+        self._observe(auxiliary_events.Refusal(request.host, request, self.refusal))
         return False
 
     def overwrites(self, n: int) -> bool:
@@ -136,7 +135,7 @@ class RaftCluster(cluster.ScriptedCluster):
             try:
                 self._accepts(request)
             except UsageError as error:
-                self._observe(asides.Refusal(n, request, error))
+                self._observe(auxiliary_events.Refusal(n, request, error))
 
     def compact_late(self, n: int) -> None:
         """The host compacts with a snapshot that it took some entries ago."""
@@ -152,12 +151,12 @@ class RaftCluster(cluster.ScriptedCluster):
 
     def offer(self, n: int, follower: int, first: int, last: int) -> None:
         """A leader at rest sends a follower some of its entries."""
-        made = partial(offers.entries_for, self.hosts[n], follower, first, last)
+        made = partial(sendable_messages.entries_for, self.hosts[n], follower, first, last)
         self._offer(("offer", n, follower, first, last), made)
 
     def offer_snapshot(self, n: int, follower: int) -> None:
         """A leader at rest sends a follower its snapshot."""
-        made = partial(offers.snapshot_for, self.hosts[n], follower)
+        made = partial(sendable_messages.snapshot_for, self.hosts[n], follower)
         self._offer(("offer_snapshot", n, follower), made)
 
     def offer_any(self, n: int, follower: int) -> None:
@@ -174,14 +173,14 @@ class RaftCluster(cluster.ScriptedCluster):
         try:
             message = made()
         except TypeError:  # a refactor has changed its fields
-            self._observe(asides.Offer(n, []))
+            self._observe(auxiliary_events.Offer(n, []))
             return
         if message is not None and follower != n:
             self._note(*move)
             self._send_offer(message)
 
     def _send_offer(self, message: messages.Message) -> None:
-        self._observe(asides.Offer(message.sender, [message]))
+        self._observe(auxiliary_events.Offer(message.sender, [message]))
         self._send([message])
 
     # --- Members
@@ -208,9 +207,9 @@ class RaftCluster(cluster.ScriptedCluster):
         members = members_of(self.hosts[n])
         return None if members.is_settled and members == self.hosts[n].applied_members else members
 
-    def subject(self) -> RaftSubject:
+    def subject(self) -> RaftAdapter:
         """The cluster as the judge of progress sees it."""
-        return RaftSubject(self, compacts=self._config.dynamic_members and self._seed % 2 == 1)
+        return RaftAdapter(self, compacts=self._config.dynamic_members and self._seed % 2 == 1)
 
     # --- Clocks
 
@@ -247,7 +246,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self._note("begin_without_snapshot", n)
             if not self._has_work_after_advance(n):
                 return
-            self._observe(asides.NoSnapshot(n))
+            self._observe(auxiliary_events.NoSnapshot(n))
             self.writing.add(n)
             event = events.BeginWrite(n)
             host.observer = None  # the checker must see the true storage
@@ -264,7 +263,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self._note("transfer", n, target)
             self._handle(events.Transfer(n, target))
 
-    def hand_over(self, n: int) -> None:
+    def transfer_to_next(self, n: int) -> None:
         """A leader begins to hand over to the next host."""
         self.transfer(n, 1 + n % len(self.hosts))
 
@@ -308,7 +307,7 @@ class RaftCluster(cluster.ScriptedCluster):
         if type(message) is messages.InstallSnapshot:
             self.report(message.sender, message.receiver, delivered)
 
-    def stand(self, n: int) -> None:
+    def campaign(self, n: int) -> None:
         """The node ticks until it starts an election, or its longest timeout has passed."""
         node = self.hosts[n].node
         if node is not None:
@@ -319,7 +318,7 @@ class RaftCluster(cluster.ScriptedCluster):
 
     def elect(self, n: int) -> None:
         """The node starts an election before the others, and the network is calm for a while."""
-        self.stand(n)
+        self.campaign(n)
         self.calm(4)
 
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from typing import Protocol
 
 from ionian.conformance.oracles.cluster_interface import DrivenCluster
-from ionian.conformance.oracles.liveness_adapter import RunSubject
+from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.impl.host import RaftHost
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
@@ -35,7 +35,7 @@ class Changeable(DrivenCluster, Protocol):
         """Ask a node for a change. Returns whether it accepts."""
 
 
-class RaftSubject(RunSubject):
+class RaftAdapter(ClusterAdapter):
     """With `compacts`, each node compacts its log as soon as it can."""
 
     cluster: Changeable

@@ -9,7 +9,7 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.oracles.liveness import World
-from ionian.conformance.raft.actions.diverging_logs import Rivalry
+from ionian.conformance.raft.actions.diverging_logs import DivergingLogs
 from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
 from ionian.conformance.raft.actions.situations import (
     SITUATIONS,
@@ -19,7 +19,7 @@ from ionian.conformance.raft.actions.situations import (
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
-from ionian.conformance.raft.scripted_runs.contract import DUTIES
+from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
 from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.scenarios.random_runs.situations import (
     MOST_TICKS,
@@ -96,7 +96,7 @@ def read_after_the_round(c: RaftCluster) -> None:
     c.work(1)
     c.cut(1, 2)
     c.cut(1, 3)
-    c.stand(2)
+    c.campaign(2)
     c.talk((2, 3), 6)
     c.read(1)
     c.deliver_all(3, 1)
@@ -188,7 +188,7 @@ def answer_of_an_earlier_term(c: RaftCluster) -> None:
     c.work(1)
 
 
-def stand(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
+def campaign(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
     """Node n stands for election, and only these voters hear of it."""
     wait(c, n)
     round_trip(c, n, *voters)
@@ -207,12 +207,12 @@ def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
     tell(c, 1, 2)
     for receiver in (3, 4, 5):
         c.cut(1, receiver)
-    stand(c, 3, (4, 5))
+    campaign(c, 3, (4, 5))
     for _ in range(4):
         flush(c, 3, 1)
         c.deliver_all(1, 3)
         c.tick(3)
-    stand(c, 1, (3, 4))
+    campaign(c, 1, (3, 4))
     answer(c, 1, 3)
     c.deliver_all(2, 1)
     c.work(1)
@@ -225,10 +225,10 @@ def longer_but_older_log(c: RaftCluster) -> None:
     c.work(1)
     reboot(c, 1)
     c.isolate(1)
-    c.stand(2)
+    c.campaign(2)
     c.talk((2, 3), 4)
     for _ in range(2):
-        stand(c, 1, (3,))
+        campaign(c, 1, (3,))
 
 
 @with_settings(**SETTINGS, max_batch_bytes=1)
@@ -266,10 +266,10 @@ SCENARIOS = {
         longer_but_older_log,
         old_entries_with_a_new_commit_index,
         longest_log_has_an_old_term,
-        *DUTIES[3],
+        *CONTRACT_RUNS[3],
         *FIRST_ATTEMPTS,
     ),
-    5: (read_in_a_minority, acknowledgement_of_replaced_entries, *DUTIES[5]),
+    5: (read_in_a_minority, acknowledgement_of_replaced_entries, *CONTRACT_RUNS[5]),
 }
 """The scenarios, by the number of nodes."""
 
@@ -308,12 +308,12 @@ RUNS = Runs(
     optional_checks=OPTIONAL_CHECKS,
     draw_features=draw_features,
     proof="deployed-raft",
-    strained_runs=9,
+    outage_runs=9,
     has_lax_callers=True,
     full_ends=6,
     brief_runs=2,
     undefended_runs=1,
-    rivalry=lambda cluster, random: Rivalry(cluster, random).play(),
+    diverge_logs=lambda cluster, random: DivergingLogs(cluster, random).play(),
     interruption=interrupt_changes,
 )
 """How `impl/raft` is run."""

@@ -8,10 +8,10 @@ from dataclasses import asdict
 
 from ionian.conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
 from ionian.conformance.refactor_check.coverage.reach import Gap, Reach, reach_of
-from ionian.conformance.refactor_check.differential.behaviour import HASTE
+from ionian.conformance.refactor_check.differential.behaviour import SHRINK_SPEEDUP
 from ionian.conformance.refactor_check.proof import Proof, Status
 from ionian.conformance.refactor_check.source_diff.revision import read_revision, read_working_tree
-from ionian.conformance.refactor_check.stages import Ladder, Rung, Rungs
+from ionian.conformance.refactor_check.stages import Pipeline, Stage, StageLog
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
 from ionian.model_check.shared.verdicts.verdict import Judged
@@ -32,7 +32,7 @@ class Refactor(Judged):
         campaign: The runs, before the first one.
         revision: The old code, as git names it.
         must_be_same: Whether a difference in behaviour is a failure.
-        on_rung: Gets each step of the check as it ends.
+        on_stage: Gets each step of the check as it ends.
     """
 
     def __init__(
@@ -41,22 +41,22 @@ class Refactor(Judged):
         revision: str,
         *,
         must_be_same: bool = False,
-        on_rung: Callable[[Rung], None] = lambda _: None,
+        on_stage: Callable[[Stage], None] = lambda _: None,
     ) -> None:
-        self._rungs = Rungs(on_rung)
+        self._stages = StageLog(on_stage)
         self.campaign, self.must_be_same = campaign, must_be_same
-        subject = campaign.subject
-        if subject.make_node:
-            raise IonianError(f"--against checks only the code in impl/, not {subject.make_node}")
+        system = campaign.system
+        if system.make_node:
+            raise IonianError(f"--against checks only the code in impl/, not {system.make_node}")
         self._root = root()
         self.revision = read_revision(self._root, revision)
-        if f"{subject.place}/__init__.py" not in self.revision.files:
-            problem = f"{self.revision} has no {subject.place} in {self._root}"
+        if f"{system.place}/__init__.py" not in self.revision.files:
+            problem = f"{self.revision} has no {system.place} in {self._root}"
             raise IonianError(f"--against: {problem}; name a commit that has it")
         files = read_working_tree(self._root)
-        self._versions = Versions(subject, self.revision, files, self._rungs.end_trees)
-        self.ladder = Ladder(self._versions, campaign, self._rungs, must_be_same=must_be_same)
-        self.changes, self.behaviour = self._versions.changes, self.ladder.behaviour
+        self._versions = Versions(system, self.revision, files, self._stages.end_trees)
+        self.pipeline = Pipeline(self._versions, campaign, self._stages, must_be_same=must_be_same)
+        self.changes, self.behaviour = self._versions.changes, self.pipeline.behaviour
         self.changed_defaults = self._versions.changed_defaults
         self.reach = Reach(0, 0, 0, [])
         self.seconds = 0.0
@@ -75,21 +75,21 @@ class Refactor(Judged):
         Only `may_skip` allows the verdict `unchanged`, which earlier programs do not know.
         """
         try:
-            self.ladder.climb(seeds, progress, may_skip=may_skip)
+            self.pipeline.run(seeds, progress, may_skip=may_skip)
             self._shorten()
         except KeyboardInterrupt:
             self.campaign.stopped = "interrupted"
-        if not self.ladder.has_failed:
+        if not self.pipeline.has_failed:
             old = self._versions.old_probes if self.is_same else None
             self.reach = reach_of(self.changes, self._versions.new_probes, old, self._proved_lines)
-        self.seconds = self._rungs.seconds
+        self.seconds = self._stages.seconds
 
     def _shorten(self) -> None:
         """A run that diverges says more than one that differs, so only one is shortened."""
-        runs = self.campaign.subject
-        self.campaign.shorten_failure(HASTE)
+        runs = self.campaign.system
+        self.campaign.shorten_failure(SHRINK_SPEEDUP)
         if self.behaviour.examples and self.campaign.failure is None:
-            if self.ladder.has_failed:
+            if self.pipeline.has_failed:
                 verdict_is_known(self.verdict, f"{runs.place} against {self.revision}")
             with doing("the old code behaves differently; looking for a shorter run"):
                 self.behaviour.shorten_example(runs)
@@ -102,7 +102,7 @@ class Refactor(Judged):
     @property
     def proof(self) -> Proof:
         """The proof so far."""
-        return self.ladder.proof
+        return self.pipeline.proof
 
     @property
     def changed_files(self) -> list[str]:
@@ -132,7 +132,7 @@ class Refactor(Judged):
     @property
     def verdict(self) -> str:
         """`diverges`, `refuted`, `differs`, `inconclusive`, `unchanged` or `conforms`."""
-        if self.ladder.is_unjudged:
+        if self.pipeline.is_skipped:
             return "unchanged"
         if self.campaign.failure is not None:
             return "diverges"
@@ -153,7 +153,7 @@ class Refactor(Judged):
     @property
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the runs, the proof and the comparison could not show."""
-        if self.ladder.is_unjudged:
+        if self.pipeline.is_skipped:
             return tuple(not_covered("skipped", f"whether {self.revision} itself conforms"))
         of_runs = self.campaign.caveats
         obstacles = [caveat for caveat in of_runs if caveat.effect == "not_green"]
@@ -179,13 +179,13 @@ class Refactor(Judged):
             case Status.NOT_APPLICABLE:
                 yield Caveat("skipped", "the proof does not apply to this code")
             case Status.MISSING:
-                place = self.campaign.subject.place
+                place = self.campaign.system.place
                 yield Caveat("skipped", f"{place} has no proof of its code", routine=True)
             case Status.NOT_NEEDED:
                 yield Caveat("skipped", "the proof of the code was not repeated", routine=True)
 
     def _caveats_of_reach(self) -> Iterator[Caveat]:
-        if self.ladder.has_failed:
+        if self.pipeline.has_failed:
             return  # the runs have ended early
         if gaps := self.counted_gaps:
             what = f"no run or proof reached {counted(len(gaps), 'changed line')}"
@@ -230,14 +230,14 @@ class Refactor(Judged):
             },
             "proof": proof,
             "runs": self.campaign.verdict,
-            "rungs": [rung._asdict() for rung in self._rungs.ended],
-            "settled": dict(self.ladder.ways),
+            "rungs": [stage._asdict() for stage in self._stages.ended],
+            "settled": dict(self.pipeline.origins),
             "reach": asdict(self.reach),
             "largest": {**asdict(behaviour.extent), "cluster": max(self.campaign.sizes, default=0)},
             "seconds": round(self.seconds, 3),
         }
         found = self.campaign.to_json() | {"verdict": self.verdict, "against": against}
-        if self.ladder.is_unjudged:
+        if self.pipeline.is_skipped:
             del found["objection"]
         found["caveats"] = [caveat.to_json() for caveat in self.caveats]
         return found | ({"objection": self.objection} if self.verdict == "inconclusive" else {})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.differential.paired_hosts import snapshot_hidden
-from ionian.conformance.refactor_check.recordings.checksums import States
+from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
 from ionian.conformance.refactor_check.recordings.recorded_run import Call, Limit, Marks, Script
 from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.limits import limits_restored, set_limit
@@ -29,9 +29,9 @@ class Replay:
             probes.begin_run(has_features=bool(cluster.optional_events()))
         for host in self._hosts.values():
             self._observer, host.observer = host.observer, None
-        self._states = States(self._hosts, modules)
+        self._states = HostChecksums(self._hosts, modules)
         self._is_alike = self._states.first == script.first
-        self._twins = behaviour.twins(self._hosts, play, self._end)
+        self._pairs = behaviour.pair(self._hosts, play, self._end)
         self._sent: list[object] = []
 
     def _end(self, _: object) -> None:
@@ -47,9 +47,9 @@ class Replay:
             if isinstance(call, Limit):
                 with self._behaviour.unprobed():
                     set_limit(self._package, *call)
-                    self._twins.limit(*call)
+                    self._pairs.limit(*call)
             elif call.hides_snapshot:
-                with snapshot_hidden(MemoryStorage), self._twins.without_snapshot():
+                with snapshot_hidden(MemoryStorage), self._pairs.without_snapshot():
                     self._make(call)
             else:
                 self._make(call)
@@ -62,10 +62,10 @@ class Replay:
             if type(event.message) is int:
                 event.message = self._sent[event.message]
             else:
-                self._twins.offer(event.message)
+                self._pairs.offer(event.message)
         self._checksum = call.checksum if call.entered & self._changed else None
         try:
-            self._twins.follow(event, self._handle)
+            self._pairs.follow(event, self._handle)
         except Exception:
             self._is_alike &= call.raises
 

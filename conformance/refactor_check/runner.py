@@ -13,11 +13,11 @@ from enum import StrEnum
 from functools import cache
 from typing import NamedTuple
 
-from ionian.conformance.refactor_check.coverage.probes import Probes, Sightings
+from ionian.conformance.refactor_check.coverage.probes import ProbeHits, Probes
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
 from ionian.conformance.refactor_check.recordings.cache import Cache
-from ionian.conformance.refactor_check.recordings.module_values import Shared
-from ionian.conformance.refactor_check.recordings.recorded_run import Extent, Marks, Tape
+from ionian.conformance.refactor_check.recordings.module_values import ModuleValues
+from ionian.conformance.refactor_check.recordings.recorded_run import Extent, Marks, RecordedRun
 from ionian.conformance.refactor_check.recordings.recorder import Recording
 from ionian.conformance.refactor_check.replay import Replay
 from ionian.conformance.refactor_check.source_diff.changes import Target
@@ -31,7 +31,7 @@ _ALL: Marks = -1
 _MOST_VERSIONS = 16
 
 
-class Way(StrEnum):
+class Origin(StrEnum):
     """How a run was settled. With the last two, it still needs to be made."""
 
     KEPT = "kept"
@@ -42,10 +42,10 @@ class Way(StrEnum):
 
 
 @dataclass
-class Settled:
+class RunResult:
     """The result of one run."""
 
-    way: Way
+    origin: Origin
     outcome: Outcome | None = None
     extent: Extent = field(default_factory=Extent)
     examples: list[Example] = field(default_factory=list)
@@ -56,8 +56,8 @@ class Settled:
 class SeedResult(NamedTuple):
     """What a worker has found in one seed."""
 
-    runs: list[Settled]
-    sightings: list[Sightings]
+    runs: list[RunResult]
+    hits: list[ProbeHits]
 
 
 class _Distance(NamedTuple):
@@ -68,7 +68,7 @@ class _Distance(NamedTuple):
     old: Marks
 
 
-class Bench:
+class Runner:
     """Makes runs in this process."""
 
     def __init__(self, versions: Versions, *, stops_at_difference: bool = False) -> None:
@@ -83,23 +83,25 @@ class Bench:
             versions.new_probes.is_complete() and not versions.imports_other_code()
         )
         """False if a function was replaced or comes from elsewhere, or there is global state."""
-        self._shared = Shared(versions.modules)
-        self.runs_its_files &= not self._shared.has_changed()
-        judge = [(f, hashlib.sha256(text).digest()) for f, text in versions.judge.items()]
+        self._module_values = ModuleValues(versions.modules)
+        self.runs_its_files &= not self._module_values.has_changed()
+        checker_files = [
+            (f, hashlib.sha256(text).digest()) for f, text in versions.checker_files.items()
+        ]
         limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
-        loaded = self._shared.constants, versions.saved_late()
-        self.key = self._runs.name, sys.version, sys.flags.optimize, judge, limits, loaded
+        loaded = self._module_values.constants, versions.saved_late()
+        self.key = self._runs.name, sys.version, sys.flags.optimize, checker_files, limits, loaded
         self.cache = Cache(self.key)
         self.cache.keep(self._new, versions.new_digests)
 
-    def settle_seed(
-        self, seed: int, nodes: int, settle: Callable[[Planned], Settled]
+    def results_of_seed(
+        self, seed: int, nodes: int, result_of: Callable[[Planned], RunResult]
     ) -> SeedResult:
         """The runs of a seed, up to one that fails or has no outcome, for another process."""
         runs = []
 
         def make(planned: Planned) -> Outcome | None:
-            found, plain = settle(planned), self._runs.cluster
+            found, plain = result_of(planned), self._runs.cluster
             examples = [replace(e, play=replace(e.play, make=plain)) for e in found.examples]
             outcome = found.outcome and found.outcome.portable()
             runs.append(replace(found, outcome=outcome, examples=examples))
@@ -108,62 +110,70 @@ class Bench:
         for _ in self.watched.outcomes(seed, nodes, make):
             if self.stops_at_difference and runs[-1].differing:
                 break
-        return SeedResult(runs, [probes.sightings for probes in self.probes])
+        return SeedResult(runs, [probes.hits for probes in self.probes])
 
-    def settle(self, run: Planned) -> Settled:
+    def result_of(self, run: Planned) -> RunResult:
         """Do what a run's tape allows, or make it afresh.
 
         It has no outcome if a replay has changed global state, which a fresh run would then see.
         """
         found = self.recall(run, may_replay=True)
-        is_spoiled = found.way is Way.REACHES_CHANGE and self._shared.has_changed()
+        is_spoiled = found.origin is Origin.REACHES_CHANGE and self._module_values.has_changed()
         if found.outcome or is_spoiled:
             return found
-        return self._make(run, has_tape=found.way is Way.REACHES_CHANGE)
+        return self._make(run, is_recorded=found.origin is Origin.REACHES_CHANGE)
 
-    def _make(self, run: Planned, *, has_tape: bool = False) -> Settled:
-        found, behaviour, versions = Settled(Way.FRESH), self._behaviour, self._versions
+    def _make(self, run: Planned, *, is_recorded: bool = False) -> RunResult:
+        found, behaviour, versions = RunResult(Origin.FRESH), self._behaviour, self._versions
         behaviour.extent, behaviour.examples = found.extent, found.examples
         behaviour.obstacles, behaviour.differing = found.obstacles, 0
-        behaviour.has_twins = not (versions.are_alike and self.runs_its_files)
+        behaviour.is_paired = not (versions.are_alike and self.runs_its_files)
         recording = behaviour.recording = Recording(versions.new_probes.marks, versions.modules)
         outcome = found.outcome = self.watched.make(run)
         behaviour.recording = None  # it would keep the whole run from being freed while young
         found.differing = behaviour.differing
-        self.runs_its_files &= not self._shared.has_changed()
+        self.runs_its_files &= not self._module_values.has_changed()
         # A change of behaviour is often undone, and the earlier tape then fits again.
-        if outcome.failure is None and self.runs_its_files and not (has_tape and found.differing):
+        if (
+            outcome.failure is None
+            and self.runs_its_files
+            and not (is_recorded and found.differing)
+        ):
             script = recording.finish()
             outside = recording.outside | versions.at_import
-            tape = Tape(self._new, outcome, found.extent, recording.inside, outside, script)
-            tape.same_outputs = [] if found.differing or found.obstacles else [self._old]
-            self.cache.keep(name_of(run), tape)
+            recorded = RecordedRun(
+                self._new, outcome, found.extent, recording.inside, outside, script
+            )
+            recorded.same_outputs = [] if found.differing or found.obstacles else [self._old]
+            self.cache.keep(name_of(run), recorded)
         return found
 
-    def recall(self, run: Planned, *, may_replay: bool = False) -> Settled:
+    def recall(self, run: Planned, *, may_replay: bool = False) -> RunResult:
         """The result of a run, as far as its tape gives it."""
-        tape = self.cache.find(name_of(run), Tape) if self.runs_its_files else None
-        distance = None if tape is None else self._distance(tape.version)
-        if tape is None or distance is None:
-            return Settled(Way.UNKNOWN)
-        entered, changes = tape.inside | tape.outside, self._versions.changes
-        changed = 0 if self._new in tape.same_states else distance.new
+        recorded = self.cache.find(name_of(run), RecordedRun) if self.runs_its_files else None
+        distance = None if recorded is None else self._distance(recorded.version)
+        if recorded is None or distance is None:
+            return RunResult(Origin.UNKNOWN)
+        entered, changes = recorded.inside | recorded.outside, self._versions.changes
+        changed = 0 if self._new in recorded.same_states else distance.new
         # A tape does not say which lines were reached, so runs go on until the probes know it.
         wanted = self._unreached(changes.added, self.probes[0], distance.places, distance.new)
         of_old = self._unreached(changes.removed, self.probes[1], distance.places, distance.old)
-        if self._old not in (self._new, *tape.same_states, *tape.same_outputs):
+        if self._old not in (self._new, *recorded.same_states, *recorded.same_outputs):
             of_old |= distance.old
         if not entered & (changed | wanted | of_old):
-            return Settled(Way.KEPT, tape.outcome, tape.extent)
-        if not (may_replay and tape.script) or tape.outside & (changed | wanted):
-            return Settled(Way.REACHES_CHANGE)
-        self._behaviour.has_twins = bool(entered & of_old)
-        if not self._replays_alike(tape, changed):
-            return Settled(Way.REACHES_CHANGE)
-        tape.same_states = [*dict.fromkeys([self._new, *tape.same_states])][:_MOST_VERSIONS]
-        tape.same_outputs = [*dict.fromkeys([self._old, *tape.same_outputs])][:_MOST_VERSIONS]
-        self.cache.keep(name_of(run), tape)
-        return Settled(Way.REPLAYED, tape.outcome, tape.extent)
+            return RunResult(Origin.KEPT, recorded.outcome, recorded.extent)
+        if not (may_replay and recorded.script) or recorded.outside & (changed | wanted):
+            return RunResult(Origin.REACHES_CHANGE)
+        self._behaviour.is_paired = bool(entered & of_old)
+        if not self._replays_alike(recorded, changed):
+            return RunResult(Origin.REACHES_CHANGE)
+        recorded.same_states = [*dict.fromkeys([self._new, *recorded.same_states])][:_MOST_VERSIONS]
+        recorded.same_outputs = [*dict.fromkeys([self._old, *recorded.same_outputs])][
+            :_MOST_VERSIONS
+        ]
+        self.cache.keep(name_of(run), recorded)
+        return RunResult(Origin.REPLAYED, recorded.outcome, recorded.extent)
 
     def _unreached(
         self, targets: list[Target], probes: Probes, places: dict[str, int], changed: Marks
@@ -176,23 +186,23 @@ class Bench:
             return _ALL  # no tape has a mark for it
         return _marks(names, places) | changed if names else 0
 
-    def _replays_alike(self, tape: Tape, changed: Marks) -> bool:
+    def _replays_alike(self, recorded: RecordedRun, changed: Marks) -> bool:
         with self._behaviour.probed():
             try:
-                script = pickle.loads(zlib.decompress(tape.script))
+                script = pickle.loads(zlib.decompress(recorded.script))
                 replay = Replay(script, self._runs, self._behaviour, self._versions.modules)
                 # A script may touch a node between its events.
-                is_alike = replay.is_alike(_ALL if tape.outcome.covered[SCRIPTED] else changed)
+                is_alike = replay.is_alike(_ALL if recorded.outcome.covered[SCRIPTED] else changed)
             except Exception:  # if the new code has raised it, the fresh run reports it
                 return False
-        return is_alike and not self._shared.has_changed()
+        return is_alike and not self._module_values.has_changed()
 
     def _measure(self, version: str) -> _Distance | None:
         then, versions = self.cache.find(version, Digests), self._versions
-        new = then.affected(versions.new_digests, versions.judge_reads) if then else None
+        new = then.affected(versions.new_digests, versions.checker_reads) if then else None
         if then is None or new is None:
             return None
-        old = then.affected(versions.old_digests, versions.judge_reads)
+        old = then.affected(versions.old_digests, versions.checker_reads)
         places = {name: place for place, name in enumerate(then.parts)}
         return _Distance(places, _marks(new, places), _ALL if old is None else _marks(old, places))
 

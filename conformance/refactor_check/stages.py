@@ -12,7 +12,7 @@ from ionian.conformance.campaign import Campaign
 from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.proof import Proof, Prover, Status
-from ionian.conformance.refactor_check.runner import Bench, SeedResult, Settled, Way
+from ionian.conformance.refactor_check.runner import Origin, Runner, RunResult, SeedResult
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.model_check.shared.words.wording import abridged, counted, listed, number
 
@@ -20,7 +20,7 @@ PROOF_NODES = 3
 """From this size of the runs on, the proof is the default one, for any size."""
 
 
-class Rung(NamedTuple):
+class Stage(NamedTuple):
     """A step that has ended, so many seconds after the check began."""
 
     name: str
@@ -28,12 +28,12 @@ class Rung(NamedTuple):
     seconds: float
 
 
-class Rungs:
+class StageLog:
     """The steps that have ended since this object was made. Each is reported at once."""
 
-    def __init__(self, report: Callable[[Rung], None]) -> None:
+    def __init__(self, report: Callable[[Stage], None]) -> None:
         self._report, self._began = report, time.perf_counter()
-        self.ended: list[Rung] = []
+        self.ended: list[Stage] = []
 
     @property
     def seconds(self) -> float:
@@ -42,7 +42,7 @@ class Rungs:
 
     def end(self, name: str, result: str) -> None:
         """A step has ended."""
-        self.ended.append(Rung(name, result, round(self.seconds, 3)))
+        self.ended.append(Stage(name, result, round(self.seconds, 3)))
         self._report(self.ended[-1])
 
     def end_trees(self, changed_files: list[str]) -> None:
@@ -54,21 +54,21 @@ class Rungs:
 Progress: TypeAlias = Callable[[Campaign | Proof], None]
 
 
-class Ladder:
+class Pipeline:
     """Fills a campaign, a comparison and a proof. The proof works beside the runs."""
 
     def __init__(
-        self, versions: Versions, campaign: Campaign, rungs: Rungs, *, must_be_same: bool
+        self, versions: Versions, campaign: Campaign, stages: StageLog, *, must_be_same: bool
     ) -> None:
         self._versions, self._campaign = versions, campaign
-        self._must_be_same, self._rungs = must_be_same, rungs
-        self._bench = Bench(versions, stops_at_difference=must_be_same)
+        self._must_be_same, self._stages = must_be_same, stages
+        self._runner = Runner(versions, stops_at_difference=must_be_same)
         self._prover: Prover | None = None
         self.behaviour = Behaviour(versions.old_code)
-        is_provable = campaign.subject.name in PROVABLE
+        is_provable = campaign.system.name in PROVABLE
         self.proof = Proof(Status.NOT_NEEDED if is_provable else Status.MISSING)
-        self.ways = Counter[Way]()
-        self.is_unjudged = False
+        self.origins = Counter[Origin]()
+        self.is_skipped = False
         """Whether the code is the same as before, and no run was made or found in the cache."""
 
     @property
@@ -81,24 +81,24 @@ class Ladder:
         differs = self._must_be_same and self.behaviour.differing > 0
         return differs or self._campaign.failure is not None
 
-    def climb(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
+    def run(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
         """Raises KeyboardInterrupt, and then keeps the results so far.
 
         With `may_skip`, no run is made for edits that leave the syntax trees the same.
         """
         self._progress, versions = progress, self._versions
-        bench, campaign = self._bench, self._campaign
-        known = {s: bench.settle_seed(s, campaign.nodes_of(s), bench.recall) for s in seeds}
+        runner, campaign = self._runner, self._campaign
+        known = {s: runner.results_of_seed(s, campaign.nodes_of(s), runner.recall) for s in seeds}
         # Without any edit, the user asks about the revision itself.
-        is_cosmetic = versions.edited_files and not versions.changed_files and bench.runs_its_files
+        is_cosmetic = versions.edited_files and not versions.changed_files and runner.runs_its_files
         if may_skip and is_cosmetic and not all(map(_is_complete, known.values())):
-            self.is_unjudged = True
+            self.is_skipped = True
             return
         with ExitStack() as stack:
-            stack.callback(bench.cache.trim)
+            stack.callback(runner.cache.trim)
             self._begin_proof(stack)
             while not self._count_seeds(known):
-                bench.runs_its_files = False
+                runner.runs_its_files = False
             self._end_runs()
             if self._prover is not None and not self.has_failed and not campaign.stopped:
                 self._see_proof(self._prover.wait(progress))
@@ -112,10 +112,10 @@ class Ladder:
 
         A refuted proof does not end the runs, or the verdict would depend on which is faster.
         """
-        bench, campaign = self._bench, self._campaign
+        runner, campaign = self._runner, self._campaign
 
         def work(seed: int) -> SeedResult:
-            return bench.settle_seed(seed, campaign.nodes_of(seed), bench.settle)
+            return runner.results_of_seed(seed, campaign.nodes_of(seed), runner.result_of)
 
         due = [seed for seed, found in known.items() if not _is_complete(found)]
         with closing(campaign.in_workers(work, due)) as results:
@@ -124,10 +124,10 @@ class Ladder:
                 if found is None or not _is_complete(found):
                     return found is None
                 del known[seed]
-                for probes, seen in zip(bench.probes, found.sightings, strict=True):
+                for probes, seen in zip(runner.probes, found.hits, strict=True):
                     probes.learn(seen)
-                for settled in found.runs:
-                    self._count(settled, seed)
+                for result in found.runs:
+                    self._count(result, seed)
                 if self._has_failing_run:
                     break
                 if self._prover is not None:
@@ -135,23 +135,27 @@ class Ladder:
         return True
 
     def _end_runs(self) -> None:
-        campaign, kept, alike = self._campaign, self.ways[Way.KEPT], self.ways[Way.REPLAYED]
+        campaign, kept, alike = (
+            self._campaign,
+            self.origins[Origin.KEPT],
+            self.origins[Origin.REPLAYED],
+        )
         result = f"{number(kept)} runs enter no change, {number(alike)} replay alike"
-        self._rungs.end("replay", result if kept or alike else "no run in the cache fits")
-        made = counted(self.ways[Way.FRESH], "fresh run")
-        self._rungs.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
+        self._stages.end("replay", result if kept or alike else "no run in the cache fits")
+        made = counted(self.origins[Origin.FRESH], "fresh run")
+        self._stages.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
 
-    def _count(self, settled: Settled, seed: int) -> None:
-        assert settled.outcome is not None, "the run is settled"
+    def _count(self, result: RunResult, seed: int) -> None:
+        assert result.outcome is not None, "the run is settled"
         behaviour, extent = self.behaviour, self.behaviour.extent
-        self._campaign.count(settled.outcome, seed)
-        self._campaign.seconds = self._rungs.seconds
-        self.ways[settled.way] += 1
-        behaviour.differing += settled.differing
-        behaviour.obstacles += settled.obstacles
-        behaviour.add_examples(settled.examples)
-        extent.log = max(extent.log, settled.extent.log)
-        extent.lag = max(extent.lag, settled.extent.lag)
+        self._campaign.count(result.outcome, seed)
+        self._campaign.seconds = self._stages.seconds
+        self.origins[result.origin] += 1
+        behaviour.differing += result.differing
+        behaviour.obstacles += result.obstacles
+        behaviour.add_examples(result.examples)
+        extent.log = max(extent.log, result.extent.log)
+        extent.lag = max(extent.lag, result.extent.lag)
         self._progress(self._campaign)
 
     # --- The proof
@@ -163,14 +167,14 @@ class Ladder:
             nodes = self._campaign.nodes or PROOF_NODES
             nodes = nodes if nodes < PROOF_NODES else DEFAULT_NODES
             self.proof = Proof(Status.STOPPED, nodes)
-            self._prover = Prover(self._campaign.subject.name, nodes)
+            self._prover = Prover(self._campaign.system.name, nodes)
             stack.callback(self._prover.stop)
 
     def _see_proof(self, proof: Proof) -> None:
         self.proof = proof
         if proof.status is not Status.STOPPED:
             self._prover = None
-            self._rungs.end("proof", proof.status.value)
+            self._stages.end("proof", proof.status.value)
 
 
 def _is_complete(found: SeedResult) -> bool:

@@ -133,7 +133,7 @@ class Versions:
     def saved_late(self) -> dict[str, float]:
         """The files that were saved after this process began its imports, and when."""
         found = {}
-        for file in (*sorted(self.new.trees), *self.judge):
+        for file in (*sorted(self.new.trees), *self.checker_files):
             package, _, rest = file.partition("/")
             with suppress(OSError):
                 found[file] = (folder_of(package) / rest).stat().st_mtime
@@ -155,7 +155,7 @@ class Versions:
         return file in self.old.trees or file in self.new.trees
 
     @cached_property
-    def judge(self) -> Files:
+    def checker_files(self) -> Files:
         """All other files that can take part in a run, from where Python imports them."""
         found = {}
         for package in FOLDERS:
@@ -170,8 +170,8 @@ class Versions:
                     found[file] = path.read_bytes()
         return found
 
-    def judge_reads(self, name: str) -> bool:
+    def checker_reads(self, name: str) -> bool:
         """Whether the code around the nodes may use an attribute or a function of this name."""
         use = re.compile(rb"""[."']%s\b""" % name.encode())
-        around = [text for f, text in self.judge.items() if f.startswith(_AROUND)]
+        around = [text for f, text in self.checker_files.items() if f.startswith(_AROUND)]
         return any(map(use.search, around))

@@ -13,8 +13,8 @@ from typing import Any, ClassVar
 from unittest.mock import patch
 
 from ionian.conformance.oracles.elections import Elections
-from ionian.conformance.oracles.liveness import PATIENCE, Stuck, World, demand_progress, draw_world
-from ionian.conformance.oracles.liveness_adapter import RunSubject
+from ionian.conformance.oracles.liveness import PATIENCE, Stuck, World, demand_liveness, draw_world
+from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Move, Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
@@ -54,7 +54,7 @@ class ScriptedCluster:
         "partition": 0.7,
     }
     """How often each kind of event happens in a random run:
-    methods of Chaos, or of this class with a node as their argument.
+    methods of RandomEvents, or of this class with a node as their argument.
     """
     has_roles: ClassVar[bool] = True
     """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
@@ -357,15 +357,15 @@ class ScriptedCluster:
             self._note("recover", world)
             raise
 
-    def subject(self) -> RunSubject:
+    def subject(self) -> ClusterAdapter:
         """The cluster as the judge of progress sees it."""
-        return RunSubject(self)
+        return ClusterAdapter(self)
 
     def _draw_world(self, random: Random) -> World:
         return draw_world(random, self)
 
     def _serves(self, world: World) -> bool:
-        demand_progress(self, world, self._seed)
+        demand_liveness(self, world, self._seed)
         return True
 
     def _send(self, sent: list[Any]) -> None:

@@ -17,14 +17,14 @@ from typing import Any
 from unittest.mock import patch
 
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
-from ionian.conformance.oracles.violation import BrokenDuty
+from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.random_runs.situations import (
     elect_among,
     pass_time,
     rest,
     round_trip,
-    settle,
+    stabilize,
 )
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import LogHost
@@ -37,14 +37,14 @@ LONG = 60
 
 
 def demand(c: ScriptedCluster, holds: object, otherwise: str, rule: str) -> None:
-    """Raise BrokenDuty unless a duty is done. `otherwise` says what is wrong."""
+    """Raise ContractViolation unless a duty is done. `otherwise` says what is wrong."""
     if not holds:
-        raise BrokenDuty(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
+        raise ContractViolation(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
 
 
-def settled(c: ScriptedCluster) -> Sequence[int]:
+def stabilized(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
-    settle(c)
+    stabilize(c)
     leader = elect_among(c, rest(c))
     demand(
         c,
@@ -59,7 +59,7 @@ def settled(c: ScriptedCluster) -> Sequence[int]:
 @with_settings()
 def leader_stays(c: ScriptedCluster) -> None:
     """A bare majority is up. It is idle at first, then busy."""
-    leader, follower, other = settled(c)
+    leader, follower, other = stabilized(c)
     before = leadership(c)
     c.crash(other)
     for number in range(LONG + LONG // 2):
@@ -77,7 +77,7 @@ def leader_stays(c: ScriptedCluster) -> None:
 @with_settings()
 def batches_keep_their_order(c: ScriptedCluster) -> None:
     """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
-    leader, follower, _ = settled(c)
+    leader, follower, _ = stabilized(c)
     host = c.hosts[leader]
     assert isinstance(host, LogHost), "these are duties of replicated logs"
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
@@ -105,7 +105,7 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
 @with_settings(max_batch_bytes=20)
 def messages_are_limited(c: ScriptedCluster) -> None:
     """More commands arrive than fit into a message."""
-    leader, follower, _ = settled(c)
+    leader, follower, _ = stabilized(c)
     c.propose_batch(leader, 6)
     c.talk([leader])
     size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
@@ -120,7 +120,7 @@ def messages_are_limited(c: ScriptedCluster) -> None:
 @with_settings(max_batch_bytes=1)
 def no_work_is_hidden(c: ScriptedCluster) -> None:
     """Clients write and read at each node. A node that reports no work must hold back no result."""
-    for asked, request in product(settled(c), ("propose_batch", "read")):
+    for asked, request in product(stabilized(c), ("propose_batch", "read")):
         c.call([(request, asked)])
         for _, (n, host) in product(range(8), c.hosts.items()):
             for sender in c.hosts:
@@ -143,7 +143,7 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
 
     A follower's read reaches it first, and then it crashes. No client asks again.
     """
-    former, *others = settled(c)
+    former, *others = stabilized(c)
     c.propose(former)
     c.work(former)
     leader = elect_among(c, others)
@@ -186,7 +186,7 @@ def commands_in(message: Any) -> Sequence[bytes]:
 
 def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     """The leader hears from nobody. A setting leaves room for four commands. Returns the leader."""
-    leader, *_ = settled(c)
+    leader, *_ = stabilized(c)
     accepted = 0
     for _ in range(6):
         accepted += c.propose(leader)
@@ -200,7 +200,7 @@ def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     return leader
 
 
-DUTIES = (
+CONTRACT_RUNS = (
     leader_stays,
     batches_keep_their_order,
     messages_are_limited,

@@ -19,7 +19,7 @@ class Failure:
         play: The run, up to the failure.
         length: How many events the run had when the failure was found.
         minimal: Whether the run is known to need each of its events.
-        duty: Of a BrokenDuty: the function that makes the run and demands the duty.
+        duty: Of a ContractViolation: the function that makes the run and demands the duty.
         global_state: A value outside the nodes on which the run may depend, if there is one.
     """
 
@@ -27,12 +27,12 @@ class Failure:
     play: Play
     length: int
     minimal: bool = False
-    duty: Callable[..., None] | None = None
+    scenario: Callable[..., None] | None = None
     global_state: str = ""
 
     def as_code(self) -> str:
         """Python that raises the error again."""
-        return self.play.as_code(self.duty)
+        return self.play.as_code(self.scenario)
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from random import Random
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from ionian.conformance.oracles.checker import RefinementChecker
-from ionian.conformance.oracles.violation import BrokenDuty
+from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure, Outcome
@@ -26,10 +26,10 @@ from ionian.conformance.scenarios.random_runs.actions import (
     situation_kind,
 )
 from ionian.conformance.scenarios.random_runs.generator import (
-    IMPATIENT,
+    SHORT_TIMEOUTS,
     Corpus,
-    Ending,
     Focus,
+    LivenessCheck,
     Schedule,
     abstract_state,
     draw_action,
@@ -50,13 +50,18 @@ _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
 SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
-ROUTED = "runs from the explorer"
-STRAINED = "runs with lasting faults"
-_VARIATIONS = (Ending.FULL, Ending.BARE_MAJORITY, Ending.NONE, Ending.NONE)
+MODEL_BASED = "runs from the explorer"
+WITH_OUTAGE = "runs with lasting faults"
+_VARIATIONS = (
+    LivenessCheck.FULL,
+    LivenessCheck.BARE_MAJORITY,
+    LivenessCheck.NONE,
+    LivenessCheck.NONE,
+)
 """The ending of each run of a seed that continues from a rare state."""
 _CONTINUATION = 10
 """The number of actions after such a state, or after a route."""
-_LONGEST_WAY = 600
+_LONGEST_PREFIX = 600
 """A state that takes more events is too expensive to return to."""
 _ANY = Focus("propose", 1)
 
@@ -123,7 +128,7 @@ class Runs:
         optional_checks: What is checked only if the nodes show it, with the words for its absence.
         clock_bound: The setting that says how wrong the clocks of leases may be.
         featured_runs: The number of runs of a seed that mix all small actions.
-        strained_runs: The number of runs of a seed whose faults never end.
+        outage_runs: The number of runs of a seed whose faults never end.
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
         undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
@@ -146,11 +151,11 @@ class Runs:
     full_ends: int = 2
     brief_runs: int = 5
     optional_checks: Mapping[str, str] = field(default_factory=dict)
-    rivalry: Callable[[Any, Random], None] | None = None
+    diverge_logs: Callable[[Any, Random], None] | None = None
     interruption: Callable[[Any, Random], None] | None = None
     clock_bound: str = "max_drift"
     featured_runs: int = 8
-    strained_runs: int = 0
+    outage_runs: int = 0
     has_lax_callers: bool = False
     full_seeds: int = 1
     undefended_runs: int = 0
@@ -237,7 +242,7 @@ class Runs:
     def actions(self) -> dict[str, ActionKind]:
         """The table of actions, with the rows of this implementation."""
         table = ACTIONS | {happens.__name__: situation_kind(happens) for happens in self.situations}
-        if diverge := self.rivalry:
+        if diverge := self.diverge_logs:
             table["diverge_logs"] = ActionKind(lambda p: diverge(p.c, p.random), fewest_nodes=3)
         if interrupt := self.interruption:
             kind = ActionKind(lambda p: interrupt(p.c, p.random), 0, "reconfigure", fewest_nodes=2)
@@ -249,31 +254,36 @@ class Runs:
 
         def impatient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             # Lasting faults are only survivable with the defaults, such as CheckQuorum.
-            return random.choice([{}, {}, drawn]) | IMPATIENT if self.draw_features else drawn
+            return random.choice([{}, {}, drawn]) | SHORT_TIMEOUTS if self.draw_features else drawn
 
         def undefended(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-            return {**self.scenario_settings} if random.random() < 0.7 else drawn | IMPATIENT
+            return {**self.scenario_settings} if random.random() < 0.7 else drawn | SHORT_TIMEOUTS
 
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-            return drawn | IMPATIENT | {"spares": random.randrange(nodes)}
+            return drawn | SHORT_TIMEOUTS | {"spares": random.randrange(nodes)}
 
-        brief = (Ending.BARE_MAJORITY, Ending.ALL_NODES)
-        mostly_brief = (Ending.FULL, *brief * self.full_ends)
-        faulty = (Ending.BARE_MAJORITY, Ending.OUTAGE, Ending.NONE)
-        outages = (Ending.OUTAGE, Ending.OUTAGE, Ending.OUTAGE, Ending.FULL_OUTAGE)
+        brief = (LivenessCheck.BARE_MAJORITY, LivenessCheck.ALL_NODES)
+        mostly_brief = (LivenessCheck.FULL, *brief * self.full_ends)
+        faulty = (LivenessCheck.BARE_MAJORITY, LivenessCheck.OUTAGE, LivenessCheck.NONE)
+        outages = (
+            LivenessCheck.OUTAGE,
+            LivenessCheck.OUTAGE,
+            LivenessCheck.OUTAGE,
+            LivenessCheck.FULL_OUTAGE,
+        )
         mixed = self.featured_runs if self.draw_features else 0
-        short = partial(Focus, others=(0, 0, 0, 1), endings=(Ending.NONE,))
+        short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
         leaders = partial(short, "change_leader", features=0.7, settings=impatient)
         changing = partial(short, features=0, settings=with_spares)
-        diverging = partial(short, "diverge_logs", features=0, settings=undefended, settled=0)
+        diverging = partial(short, "diverge_logs", features=0, settings=undefended, stabilized=0)
         found = [
             *(Focus(happens.__name__, 1, endings=mostly_brief) for happens in self.situations),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
-            Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, settled=0.3),
+            Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, stabilized=0.3),
             Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),
-            leaders(self.strained_runs, (0, 1, 2, 2, 3), endings=outages),
+            leaders(self.outage_runs, (0, 1, 2, 2, 3), endings=outages),
             leaders(0.8 * mixed, (5,), features=1),
-            leaders(self.undefended_runs, (8,), features=0, settings=undefended, settled=0),
+            leaders(self.undefended_runs, (8,), features=0, settings=undefended, stabilized=0),
             diverging(25 if nodes >= 5 else 2),  # the logs of fewer nodes rarely can
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
@@ -295,7 +305,7 @@ class Runs:
             )
         return Schedule(nodes, random.randrange(1000), settings | self._caller(random))
 
-    def _continued(self, random: Random, start: Schedule, ending: Ending) -> Schedule:
+    def _continued(self, random: Random, start: Schedule, ending: LivenessCheck) -> Schedule:
         kinds = draw_kinds(random, weights_of(self.actions, self.cluster, start), _CONTINUATION)
         more = [draw_action(random, kind, start.nodes) for kind in kinds]
         return replace(start, actions=(*start.actions, *more), ending=ending)
@@ -322,9 +332,9 @@ class Runs:
             lambda: happens(cluster), cluster.checker, cluster.play, Counter([SCRIPTED])
         )
         if outcome.failure is not None and (
-            isinstance(outcome.failure.error, BrokenDuty) or not cluster.moves
+            isinstance(outcome.failure.error, ContractViolation) or not cluster.moves
         ):
-            return replace(outcome, failure=replace(outcome.failure, duty=happens))
+            return replace(outcome, failure=replace(outcome.failure, scenario=happens))
         return outcome
 
     def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
@@ -337,15 +347,15 @@ class Runs:
         outcome = self._followed(partial(two_clusters, cluster), cluster.checker, cluster.play)
         if outcome.failure is None:
             return outcome
-        return replace(outcome, failure=replace(outcome.failure, duty=two_clusters))
+        return replace(outcome, failure=replace(outcome.failure, scenario=two_clusters))
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and continues with random actions."""
         route, random = self.routes[number], Random(f"route {number} of {seed}")
         start = Schedule(nodes, seed, {**self._settings(random, nodes), **route.settings})
-        schedule = self._continued(random, start, Ending.BARE_MAJORITY)
+        schedule = self._continued(random, start, LivenessCheck.BARE_MAJORITY)
         outcome = self.generated(schedule, lambda cluster: route.follow(cluster, random))
-        return outcome + Outcome(0, 0, runs=0, covered=Counter([ROUTED]))
+        return outcome + Outcome(0, 0, runs=0, covered=Counter([MODEL_BASED]))
 
     def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
         """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""
@@ -358,10 +368,10 @@ class Runs:
             for count, action in enumerate(schedule.actions, 1):
                 before = spec.length
                 player.play(action)
-                if spec.length > before and cluster.calls + cluster.requests < _LONGEST_WAY:
+                if spec.length > before and cluster.calls + cluster.requests < _LONGEST_PREFIX:
                     way = replace(schedule, actions=schedule.actions[:count])
                     states.setdefault((spec.actions[-1], abstract_state(cluster)), way)
-            player.happened[STRAINED] += schedule.ending.is_outage
+            player.happened[WITH_OUTAGE] += schedule.ending.is_outage
             player.happened[UNDECIDED] += not schedule.ending.check(cluster, player.random)
 
         outcome = self._followed(go, cluster.checker, cluster.play, player.happened)

@@ -9,7 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from ionian.conformance.oracles.liveness import leader_of
-from ionian.conformance.oracles.violation import BrokenDuty
+from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.random_runs.situations import elect_among, pass_time, rest
@@ -39,7 +39,7 @@ def two_clusters(c: ScriptedCluster) -> None:
     if alone != repr(c.sent) and all(_sent_alone(c) == alone for _ in range(3)):
         wrong = "the same events cause other messages if the second cluster is absent"
         reason = Reason(wrong, "Clusters in one process do not affect each other.")
-        raise BrokenDuty(c.checker.events, "the run ends", reason=reason)
+        raise ContractViolation(c.checker.events, "the run ends", reason=reason)
 
 
 def _sent_alone(c: ScriptedCluster) -> str:

@@ -16,8 +16,8 @@ from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.random_runs import generator
 from ionian.conformance.scenarios.random_runs.actions import ACTIONS, Action, Player
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges
-from ionian.conformance.scenarios.random_runs.single_events import Chaos
-from ionian.conformance.scenarios.random_runs.situations import settle
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.conformance.scenarios.random_runs.situations import stabilize
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 
 GUIDED = "guided runs"
@@ -96,7 +96,7 @@ def chaos(runs: Runs, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Out
     random = Random(f"chaos {seed}")
     caller = runs._caller(Random(f"callers of chaos {seed}"))
     c = runs._start(nodes, seed, **runs._settings(random, nodes), **caller)
-    events = Chaos(c, random, runs.situations)
+    events = RandomEvents(c, random, runs.situations)
 
     def go() -> None:
         events.lower_limits()
@@ -139,7 +139,7 @@ class Successions(LeaderChanges):
 
 def strand_leaders(c: ScriptedCluster, random: Random) -> None:
     """Elect leaders, and cut each off."""
-    settle(c)
+    stabilize(c)
     Successions(c, random).play()
 
 

@@ -55,3 +55,18 @@ def test_the_abstract_state_is_that_of_d62713c0():
     paxos = PaxosCluster(nodes=3, seed=0)
     paxos.propose(1, b"a")
     assert state_after_talks(paxos) == ((0, False, True), (0, True, True), 0, 1)
+
+
+def test_renamed_members_keep_their_former_names():
+    from dataclasses import replace
+
+    from ionian.conformance.campaign import RAFT, Campaign
+
+    runs = replace(RAFT, strained_runs=1, rivalry=None)
+    assert (runs.outage_runs, runs.strained_runs, runs.diverge_logs) == (1, 1, None)
+    campaign = Campaign(subject=RAFT)
+    campaign.subject = runs
+    assert campaign.system is campaign.subject is runs
+    cluster = RAFT.cluster(1)
+    cluster.stand(1)
+    assert cluster.role(1) != "follower"

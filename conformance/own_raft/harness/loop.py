@@ -22,12 +22,19 @@ _SHORTEST_SLEEP = 1e-6
 _MOST_AT_ONCE = 100_000
 _CANCELLATIONS = 3
 """A task may catch its cancellation, or start another task while it ends."""
-_SLIPS = (TypeError, AttributeError, NameError, LookupError, ArithmeticError, AssertionError)
+_PROGRAMMING_ERRORS = (
+    TypeError,
+    AttributeError,
+    NameError,
+    LookupError,
+    ArithmeticError,
+    AssertionError,
+)
 
 
-def is_slip(error: BaseException) -> bool:
+def is_programming_error(error: BaseException) -> bool:
     """Whether an error is one that no Raft raises on purpose, as it does for "not the leader"."""
-    return isinstance(error, _SLIPS) and type(error).__module__ == "builtins"
+    return isinstance(error, _PROGRAMMING_ERRORS) and type(error).__module__ == "builtins"
 
 
 class Timer(NamedTuple):
@@ -62,7 +69,7 @@ class NodeLoop:
         finally:
             asyncio._set_running_loop(outer)
 
-    def settle(self) -> None:
+    def run_until_idle(self) -> None:
         """Run until all tasks wait. Raises the first error that nobody has looked at."""
         for _ in range(_MOST_AT_ONCE):
             if not self._ready:
@@ -86,7 +93,7 @@ class NodeLoop:
             error = error.exceptions[0]
         if error is None:
             return
-        if isinstance(error, IonianError) or is_slip(error):
+        if isinstance(error, IonianError) or is_programming_error(error):
             self.fail(error)
         else:  # a failed call may end its task, and another task may still await this one
             name = getattr(task.get_coro(), "__qualname__", "")
@@ -107,7 +114,7 @@ class NodeLoop:
         timer = heapq.heappop(self._timers)
         self.now = max(self.now, timer.when)
         self._ready.append(timer.handle)
-        self.settle()
+        self.run_until_idle()
 
     def cancel_all(self) -> None:
         """End all tasks."""
@@ -115,7 +122,7 @@ class NodeLoop:
             for task in list(self._tasks):
                 task.cancel()
             with suppress(Exception):  # the node has crashed already
-                self.settle()
+                self.run_until_idle()
         self._timers.clear()
 
     def _end(self, task: asyncio.Task[Any]) -> None:

@@ -16,7 +16,7 @@ from typing import Any, ClassVar, NamedTuple, NoReturn
 
 from ionian.conformance.own_raft.harness.clock import Clocks
 from ionian.conformance.own_raft.harness.fields import as_message, as_reply, fields_of, pairs_of
-from ionian.conformance.own_raft.harness.loop import NodeLoop, is_slip
+from ionian.conformance.own_raft.harness.loop import NodeLoop, is_programming_error
 from ionian.conformance.own_raft.node import Disk, Message
 from ionian.conformance.own_raft.values import OTHER, described, packed, unpacked
 from ionian.spec.language.errors import IonianError
@@ -159,7 +159,7 @@ class AsyncNode:
         self._prepare(_timings[kind])
         with self._event():
             started, end = self._spawn(self.start), self._loop.now + self._tick
-            self._loop.settle()
+            self._loop.run_until_idle()
             while not started.done() and (timer := self._loop.next_timer()) and timer.when <= end:
                 self._loop.fire()
 
@@ -197,7 +197,7 @@ class AsyncNode:
         with self._loop.running(), self._clocks.showing(self._loop.time):
             self._spawn(self.close)
             with suppress(Exception):  # the node has crashed already
-                self._loop.settle()
+                self._loop.run_until_idle()
             self._loop.cancel_all()
 
     term = property(lambda self: self._state.term)
@@ -227,7 +227,7 @@ class AsyncNode:
         self._called_at.clear()
         with self._loop.running(), self._clocks.showing(self._loop.time):
             yield
-            self._loop.settle()
+            self._loop.run_until_idle()
             self._state = self._plain(self._read_state())
 
     def _spawn(self, hook: Callable[[], object], *, may_refuse: bool = False) -> asyncio.Task[None]:
@@ -235,7 +235,7 @@ class AsyncNode:
             try:
                 await _result(hook())
             except Exception as error:
-                is_wrong = is_slip(error) and not isinstance(error, AssertionError)
+                is_wrong = is_programming_error(error) and not isinstance(error, AssertionError)
                 if is_wrong or isinstance(error, IonianError) or not may_refuse:
                     self._loop.fail(self._blamed(error))
 
@@ -246,7 +246,11 @@ class AsyncNode:
         try:
             reply = await _result(self.handle(sender, method, unpacked(envelope.data)))
         except Exception as error:
-            if request["kind"] != OTHER or is_slip(error) or isinstance(error, IonianError):
+            if (
+                request["kind"] != OTHER
+                or is_programming_error(error)
+                or isinstance(error, IonianError)
+            ):
                 raise
             return  # a node may refuse a forwarded command
         if envelope.call is not None:
@@ -263,7 +267,7 @@ class AsyncNode:
         except IonianError as error:
             self._loop.fail(error)
         except Exception as error:
-            self._loop.fail(self._slip("show", error))
+            self._loop.fail(self._adapter_error("show", error))
 
     def _shown(self, method: str, body: object, request: Message | None) -> dict[str, Any]:
         is_other = request is not None and request["kind"] == OTHER
@@ -289,7 +293,7 @@ class AsyncNode:
         except IonianError:
             raise
         except Exception as error:
-            raise self._slip("state", error) from None
+            raise self._adapter_error("state", error) from None
         try:
             term, voted_for, role, commit_index, log = found
             return State(term, voted_for, role, commit_index, list(log))
@@ -322,7 +326,7 @@ class AsyncNode:
         loop, began = self._loop, self._loop.now
         with self._event():
             self._spawn(self.start)
-            loop.settle()
+            loop.run_until_idle()
             self._outbox.clear()
             for _ in range(_MOST_TIMERS):
                 if self._outbox or loop.next_timer() is None:
@@ -350,9 +354,9 @@ class AsyncNode:
             hooks = "start(), handle(sender, method, request) and submit(command)"
             return IonianError(f"{error}; Ionian calls {hooks}")
         is_own = code.co_name in _HOOKS and frame.f_locals.get("self") is self
-        return self._slip(code.co_name, error) if is_own else error
+        return self._adapter_error(code.co_name, error) if is_own else error
 
-    def _slip(self, hook: str, error: Exception) -> IonianError:
+    def _adapter_error(self, hook: str, error: Exception) -> IonianError:
         return IonianError(f"{described(error)}; correct {type(self).__name__}.{hook}")
 
     def _lacks(self, head: str) -> NoReturn:

@@ -23,7 +23,7 @@ _ROOM = 100
 """A burst has at most one command for so many bytes of a batch, or it would need many messages."""
 
 
-class Rivalry:
+class DivergingLogs:
     """Makes the events of one such action."""
 
     def __init__(self, cluster: RaftCluster, random: Random) -> None:
@@ -52,11 +52,11 @@ class Rivalry:
         """The write begins under one leader, and ends under a later one."""
         c, random, slow = self._cluster, self._random, self._slow
         c.work(slow)
-        self._reign(commits=random.random() < 0.6)
+        self._lead_one_term(commits=random.random() < 0.6)
         c.begin(slow)
         if random.random() < 0.6:
-            self._reign(commits=random.random() < 0.15)
-        self._reign(commits=random.random() < 0.7)
+            self._lead_one_term(commits=random.random() < 0.15)
+        self._lead_one_term(commits=random.random() < 0.7)
         c.finish(slow)
         if random.random() < 0.5:
             c.compact(slow, random.choice([0, 0, 0, 1]))
@@ -70,13 +70,13 @@ class Rivalry:
         """A node that can win stands. Before it, one that must lose may try."""
         random = self._random
         hopeless = [n for n in self._former if not self._can_win(n)]
-        if hopeless and self._stand(candidate := random.choice(hopeless), 2):
+        if hopeless and self._campaign(candidate := random.choice(hopeless), 2):
             return candidate
         able = [n for n in self._rivals if self._can_win(n)]
         others = [n for n in able if [n] != self._former[-1:]] or able
         returning = [n for n in others if n in self._former]
         candidate = random.choice(returning if returning and random.random() < 0.7 else others)
-        return candidate if self._stand(candidate, _ELECTIONS) else None
+        return candidate if self._campaign(candidate, _ELECTIONS) else None
 
     def _can_win(self, candidate: int) -> bool:
         ends = {}
@@ -85,7 +85,7 @@ class Rivalry:
             ends[n] = storage.term(storage.last_index()), storage.last_index()
         return sum(end <= ends[candidate] for end in ends.values()) >= self._majority
 
-    def _stand(self, candidate: int, elections: int) -> bool:
+    def _campaign(self, candidate: int, elections: int) -> bool:
         """Only votes travel. Returns whether the candidate leads."""
         c = self._cluster
         for _ in range(elections):
@@ -103,7 +103,7 @@ class Rivalry:
 
     # --- Leaders
 
-    def _reign(self, commits: bool) -> None:
+    def _lead_one_term(self, commits: bool) -> None:
         """A new leader commits some entries or none, and leaves others behind. Then it restarts."""
         c, random = self._cluster, self._random
         leader = self._elect()

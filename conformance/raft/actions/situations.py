@@ -145,7 +145,7 @@ def terms_ahead_of_the_longest_log(c: RaftCluster, leader: int, other: int) -> N
         reboot(c, n)
     for _ in range(3):
         c.isolate(other)
-        c.stand(other)
+        c.campaign(other)
         if c.role(other) == "pre-candidate":
             round_trip(c, other, *rest(c, leader, other))
         c.work(other)

@@ -26,7 +26,7 @@ _PROBES = 6
 """After so many round trips, a leader has found where a follower's short log agrees."""
 
 
-class Cue(NamedTuple):
+class RouteStep(NamedTuple):
     """A step of the spec."""
 
     action: str
@@ -45,7 +45,7 @@ class Route(NamedTuple):
     """A behaviour of the spec."""
 
     nodes: int
-    cues: tuple[Cue, ...]
+    cues: tuple[RouteStep, ...]
     members: bool = False
     leases: bool = False
 
@@ -64,17 +64,17 @@ class Route(NamedTuple):
     def follow(self, cluster: RaftCluster, random: Random) -> None:
         """Cause the events that the steps stand for, as far as the nodes go along."""
         driver = _Driver(cluster, self.nodes, random)
-        driver.slow_disks = {cue.node for cue in self.cues if cue.action == "lose_unwritten"}
-        for cue in self.cues:
-            driver.take(cue)
+        driver.slow_disks = {step.node for step in self.cues if step.action == "lose_unwritten"}
+        for step in self.cues:
+            driver.take(step)
 
 
 def stored_routes() -> dict[str, Route]:
     """The routes that the explorer has found, by their names."""
     routes = {}
     for name, (nodes, rows, *switches) in json.loads(FILE.read_text(encoding="utf-8")).items():
-        cues = [Cue(*row) for row in rows]
-        cues = [cue._replace(voters=tuple(cue.voters)) for cue in cues]
+        cues = [RouteStep(*row) for row in rows]
+        cues = [step._replace(voters=tuple(step.voters)) for step in cues]
         routes[name] = Route(nodes, tuple(cues), *switches)
     return routes
 
@@ -91,23 +91,23 @@ class _Driver:
             doubled = self._doubles[random.randint(1, nodes)]
             random.choice([doubled, self._bystanders, self._bystanders]).append(n)
 
-    def take(self, cue: Cue) -> None:
+    def take(self, step: RouteStep) -> None:
         """Cause the events of a step. Nodes take the other steps by themselves, such as a win."""
-        c, n = self.c, cue.node
-        match cue.action:
+        c, n = self.c, step.node
+        match step.action:
             case "timeout":
-                c.stand(n)
+                c.campaign(n)
             case "restart" | "lose_unwritten":
                 reboot(c, n)
             case "change_members":
-                voters = [double for voter in cue.voters for double in self._doubles[voter]]
+                voters = [double for voter in step.voters for double in self._doubles[voter]]
                 c.change_members(n, tuple(sorted(voters)))
             case "begin_read" | "read_by_lease":
                 c.read(n)
             case "confirm_read":
                 term = c.hosts[n].disk.storage.hard_state().current_term
-                self._carry(AppendEntries, n, cue.peer, term)
-                self._carry(AppendReply, cue.peer, n, term)
+                self._carry(AppendEntries, n, step.peer, term)
+                self._carry(AppendReply, step.peer, n, term)
             case "expire_lease":
                 c.pause(2 * _LEASE)
             case "client_request":
@@ -116,16 +116,16 @@ class _Driver:
                 c.tick(n)
             case "handle_request_vote":
                 for voter in self._doubles[n] + self._bystanders:
-                    self._carry(RequestVote, cue.peer, voter, cue.term)
+                    self._carry(RequestVote, step.peer, voter, step.term)
             case "handle_vote_reply":
-                for voter in self._doubles[cue.peer] + self._bystanders:
-                    self._carry(VoteReply, voter, n, cue.term)
+                for voter in self._doubles[step.peer] + self._bystanders:
+                    self._carry(VoteReply, voter, n, step.term)
             case "handle_append_entries":
                 for follower in self._doubles[n]:
-                    self._replicate(cue, follower)
+                    self._replicate(step, follower)
             case "handle_append_reply":
-                for follower in self._doubles[cue.peer]:
-                    self._carry(AppendReply, follower, n, cue.term)
+                for follower in self._doubles[step.peer]:
+                    self._carry(AppendReply, follower, n, step.term)
         self._work(n)
 
     def _work(self, n: int) -> None:
@@ -133,20 +133,20 @@ class _Driver:
         if n not in self.slow_disks or self.c.role(n) != "leader":
             self.c.finish(n)
 
-    def _replicate(self, cue: Cue, follower: int) -> None:
+    def _replicate(self, step: RouteStep, follower: int) -> None:
         """The leader replicates until the follower has all entries up to the step's last term."""
-        if not cue.last_term:
-            self._carry(AppendEntries, cue.peer, follower, cue.term)
+        if not step.last_term:
+            self._carry(AppendEntries, step.peer, follower, step.term)
             return
-        leader = self.c.hosts[cue.peer].disk.storage
+        leader = self.c.hosts[step.peer].disk.storage
         indices = range(1, leader.last_index() + 1)
-        last = sum(leader.term(index) <= cue.last_term for index in indices)
+        last = sum(leader.term(index) <= step.last_term for index in indices)
         storage = self.c.hosts[follower].disk.storage
         for _ in range(_PROBES):
-            self._carry(AppendEntries, cue.peer, follower, cue.term)
+            self._carry(AppendEntries, step.peer, follower, step.term)
             if storage.last_index() >= last and storage.term(last) == leader.term(last):
                 return
-            self._carry(AppendReply, follower, cue.peer, cue.term)
+            self._carry(AppendReply, follower, step.peer, step.term)
 
     def _carry(self, kind: type, sender: int, receiver: int, term: int) -> None:
         """The waiting messages of a kind and a term arrive, and the receiver writes."""

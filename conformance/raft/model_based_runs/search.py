@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable
 from functools import partial
 
-from ionian.conformance.raft.model_based_runs.follow import FILE, Cue, Route, stored_routes
+from ionian.conformance.raft.model_based_runs.follow import FILE, Route, RouteStep, stored_routes
 from ionian.conformance.raft.model_based_runs.goals import Goals
 from ionian.model_check.checking.check import check
 from ionian.model_check.rule_removal.experiments import Experiment, experiments_for, run_experiment
@@ -38,7 +38,7 @@ def searches() -> dict[str, Callable[[], Trace | None]]:
         search = partial(_counterexample, DeployedRaft, experiment)
         found.setdefault(f"without: {experiment.rule}", search)
     for goal in _GOALS:
-        found[goal.replace("_", " ")] = partial(_way_to, goal)
+        found[goal.replace("_", " ")] = partial(_path_to, goal)
     return found
 
 
@@ -47,37 +47,39 @@ def find(name: str) -> Route:
     trace = searches()[name]()
     assert trace is not None, f"the scope is large enough for: {name}"
     sizes = trace.origin.scope.sizes
-    cues = tuple(_cue(step) for step, _ in trace.steps)
-    return Route(sizes["node"], cues, bool(sizes.get("members")), bool(sizes.get("leases")))
+    steps = tuple(_route_step(step) for step, _ in trace.steps)
+    return Route(sizes["node"], steps, bool(sizes.get("members")), bool(sizes.get("leases")))
 
 
 def _counterexample(spec: type[Protocol], experiment: Experiment) -> Trace | None:
     return run_experiment(spec, experiment).result.trace
 
 
-def _way_to(goal: str) -> Trace | None:
+def _path_to(goal: str) -> Trace | None:
     spec = Goals(_GOALS[goal])
     return check(spec, symmetry=True, properties=(goal,), constraints=_PLAIN_ELECTIONS).trace
 
 
-def _cue(step: Step) -> Cue:
+def _route_step(step: Step) -> RouteStep:
     arguments = dict(step.arguments)
-    cue = Cue(step.action, _number(arguments["n"]))
+    found = RouteStep(step.action, _number(arguments["n"]))
     if "p" in arguments:
-        return cue._replace(peer=_number(arguments["p"]))
+        return found._replace(peer=_number(arguments["p"]))
     if "voters" in arguments:
-        return cue._replace(voters=tuple(sorted(map(_number, arguments["voters"]))))
+        return found._replace(voters=tuple(sorted(map(_number, arguments["voters"]))))
     match arguments.get("m"):
         case (
             RequestVote(term=term, candidate=peer)
             | VoteReply(term=term, voter=peer)
             | AppendReply(term=term, follower=peer)
         ):
-            return cue._replace(peer=_number(peer), term=int(term))
+            return found._replace(peer=_number(peer), term=int(term))
         case AppendEntries() as m:
             last_term = max((entry.term for entry in m.entries.entries), default=0)
-            return cue._replace(peer=_number(m.leader), term=int(m.term), last_term=int(last_term))
-    return cue
+            return found._replace(
+                peer=_number(m.leader), term=int(m.term), last_term=int(last_term)
+            )
+    return found
 
 
 def _number(node: object) -> int:

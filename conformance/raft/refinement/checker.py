@@ -21,7 +21,7 @@ from ionian.conformance.oracles.violation import (
     RefinementViolation,
     sent_before_written,
 )
-from ionian.conformance.raft.refinement import auxiliary_events as asides
+from ionian.conformance.raft.refinement import auxiliary_events
 from ionian.conformance.raft.refinement.comparison import Comparison
 from ionian.conformance.raft.refinement.crashes import count_finished, explain_crash
 from ionian.conformance.raft.refinement.mapping import (
@@ -32,7 +32,7 @@ from ionian.conformance.raft.refinement.mapping import (
     view_of,
 )
 from ionian.conformance.raft.refinement.reasons import Append, explain_differences
-from ionian.conformance.raft.refinement.rules.monitor import Rules, Watch
+from ionian.conformance.raft.refinement.rules.monitor import NodeMonitor, Rules
 from ionian.conformance.raft.refinement.sendable_messages import UNMADE
 from ionian.conformance.raft.refinement.steps import HANDLERS, NodeEvent, RaftSearch
 from ionian.conformance.raft.refinement.translation import Translation
@@ -105,7 +105,7 @@ class Checker(RefinementChecker):
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.rules = Rules(run, hosts)
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
-        self._watches = {n: self._watch(s) for n, s in self.nodes.items()}
+        self._monitors = {n: self._new_monitor(s) for n, s in self.nodes.items()}
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
         self._empty = 0
@@ -118,9 +118,9 @@ class Checker(RefinementChecker):
             events.Restart: self._restart,
             events.Compact: self._compact,
             events.Read: self._read,
-            asides.Refusal: self._refusal,
-            asides.NoSnapshot: self._no_snapshot,
-            asides.Offer: self._offer,
+            auxiliary_events.Refusal: self._refusal,
+            auxiliary_events.NoSnapshot: self._no_snapshot,
+            auxiliary_events.Offer: self._offer,
         }
 
     def __call__(self, event: events.Event) -> None:
@@ -164,7 +164,7 @@ class Checker(RefinementChecker):
         appended = None
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = entries_of(node, t.view.last_index + 1, view.last_index)
-        belief = self._watches[event.host].observe(event, view, appended)
+        belief = self._monitors[event.host].observe(event, view, appended)
         if (
             not changed
             and belief is None
@@ -202,13 +202,13 @@ class Checker(RefinementChecker):
         self.reads.asked(event.context, len(self.run.peek("committed")), event.host)
         self._queue(t, event)
 
-    def _refusal(self, t: TrackedNode, event: asides.Refusal) -> None:
-        self._watches[event.host].options.refuses(event, t.view, view_of(_node(t.state.host)))
+    def _refusal(self, t: TrackedNode, event: auxiliary_events.Refusal) -> None:
+        self._monitors[event.host].options.refuses(event, t.view, view_of(_node(t.state.host)))
 
-    def _no_snapshot(self, _: TrackedNode, event: asides.NoSnapshot) -> None:
-        self._watches[event.host].flow.lacks_snapshot()
+    def _no_snapshot(self, _: TrackedNode, event: auxiliary_events.NoSnapshot) -> None:
+        self._monitors[event.host].flow.lacks_snapshot()
 
-    def _offer(self, t: TrackedNode, event: asides.Offer) -> None:
+    def _offer(self, t: TrackedNode, event: auxiliary_events.Offer) -> None:
         """The spec must allow the message, as if the leader had sent it."""
         if not event.messages:
             self._off.add(CHECK_OFF + UNMADE)
@@ -223,7 +223,7 @@ class Checker(RefinementChecker):
         """
         s, ready = t.state, t.state.host.writing
         assert ready is not None, "begin_write has queued a Ready"
-        self._watches[event.host].timer.hands_out(ready)
+        self._monitors[event.host].timer.hands_out(ready)
         self._queue(t, event)  # the node may do work in `ready`
         t.writing, t.pending, t.handed_out = t.pending, [], (ready, t.view)
         mark, leads = self._begin(), t.view.role is Role.LEADER
@@ -259,7 +259,7 @@ class Checker(RefinementChecker):
         if self._empty >= ENDLESS:
             raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
         self.reads.check_answers(event.host, ready)
-        self._watches[event.host].hands_out(ready)
+        self._monitors[event.host].hands_out(ready)
 
     def _finish_write(self, t: TrackedNode, event: events.FinishWrite) -> None:
         """The last Ready is on disk, and its replies leave."""
@@ -306,11 +306,11 @@ class Checker(RefinementChecker):
         t.view = t.state.view = view_of(_node(t.state.host))
         self._show_to_monitor(event.host, _node(t.state.host), t.view)
         self._compare(t, self._begin(), event, [])
-        self._watches[event.host] = self._watch(t.state)
+        self._monitors[event.host] = self._new_monitor(t.state)
         self._queue(t, event)
 
-    def _watch(self, s: NodeState) -> Watch:
-        return Watch(self.rules, s.host, _node(s.host), s.view)
+    def _new_monitor(self, s: NodeState) -> NodeMonitor:
+        return NodeMonitor(self.rules, s.host, _node(s.host), s.view)
 
     def _compact(self, t: TrackedNode, event: events.Compact) -> None:
         mark = self._begin()

@@ -9,13 +9,13 @@ from unittest.mock import patch
 
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.contract import DUTIES as OF_LOGS
+from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
 from ionian.conformance.scenarios.contract import (
     LONG,
     commands_in,
     demand,
     demand_backpressure,
-    settled,
+    stabilized,
 )
 from ionian.conformance.scenarios.random_runs.situations import (
     elect_among,
@@ -121,7 +121,7 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
 @with_settings()
 def leader_without_a_majority(c: RaftCluster) -> None:
     """The leader hears from one node too few."""
-    leader, *followers = settled(c)
+    leader, *followers = stabilized(c)
     pass_time(c, [leader, *followers[: len(followers) // 2 - 1]], LONG)
     rule = "With check_quorum, such a leader steps down (dissertation, section 6.2)."
     demand(
@@ -135,7 +135,7 @@ def leader_without_a_majority(c: RaftCluster) -> None:
 @with_settings()
 def follower_without_a_leader(c: RaftCluster) -> None:
     """A follower does not hear the leader for a long time. All other links work."""
-    leader, follower, other = settled(c)
+    leader, follower, other = stabilized(c)
     before = leadership(c)
     for _ in range(LONG):
         if leadership(c) != before:
@@ -158,7 +158,7 @@ def follower_without_a_leader(c: RaftCluster) -> None:
 @with_settings()
 def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     """The successor lacks an entry, and a client sends one more."""
-    leader, follower, other = settled(c)
+    leader, follower, other = stabilized(c)
     c.propose(leader)
     c.talk([leader, follower])
     c.cut(leader, other)
@@ -186,7 +186,7 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
 @with_settings()
 def slow_transfer(c: RaftCluster) -> None:
     """The successor's snapshot is on its way for a long time."""
-    leader, *followers, other = settled(c)
+    leader, *followers, other = stabilized(c)
     c.propose(leader)
     pass_time(c, [leader, *followers], 2)
     c.compact(leader)
@@ -239,7 +239,7 @@ def silent_followers(c: RaftCluster) -> None:
 @with_settings(heartbeat_ticks=2, max_inflight=1)
 def losses_under_load(c: RaftCluster) -> None:
     """A command arrives before each tick. The first AppendEntries are lost, and no others."""
-    leader, *_ = settled(c)
+    leader, *_ = stabilized(c)
     before = leadership(c)
     c.propose(leader, b"first")
     c.work(leader)
@@ -259,7 +259,7 @@ def losses_under_load(c: RaftCluster) -> None:
 @with_settings()
 def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     """A node starts from a storage that still holds the entries which its snapshot covers."""
-    host = c.hosts[settled(c)[0]]
+    host = c.hosts[stabilized(c)[0]]
     storage, index = host.disk.storage, host.applied_index
     with patch.object(
         MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")
@@ -302,7 +302,7 @@ def values_of_a_replica(c: RaftCluster) -> None:
         demand(c, False, str(stuck), rule)
 
 
-DUTIES = {
+CONTRACT_RUNS = {
     3: (
         own_copy_is_not_written,
         leader_without_a_majority,

@@ -57,7 +57,7 @@ def quorum_waits_for_a_snapshot(c: RaftCluster) -> None:
 @timed
 def votes_are_slow(c: RaftCluster) -> None:
     """The votes, and then the first replies to the leader, take nearly a timeout."""
-    c.stand(1)
+    c.campaign(1)
     for rounds in (3, 1):
         c.calm(rounds)
         pass_time(c, [1], TIMEOUT - 1)

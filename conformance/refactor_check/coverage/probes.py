@@ -45,7 +45,7 @@ class _Swap:
     probed: CodeType
 
 
-class Sightings(NamedTuple):
+class ProbeHits(NamedTuple):
     """What the probes have seen, in runs without and with optional features."""
 
     plain: set[tuple[int, bool | None]]
@@ -76,8 +76,8 @@ class Probes:
         self._bounds = {self._numbers[t.bound]: t.bound for t in targets if t.bound}
         # Each is a stack, because an operand may call the same function again.
         self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
-        self.sightings = Sightings(set(), set())
-        self._plain, self._featured = self.sightings
+        self.hits = ProbeHits(set(), set())
+        self._plain, self._featured = self.hits
         self._seen = self._plain
         self._trees: dict[tuple[str, Small], ast.Module] = {}
         self._prepared: list[_File] = []
@@ -89,7 +89,7 @@ class Probes:
         self._seen = self._featured if has_features else self._plain
         self.insert()
 
-    def learn(self, others: Sightings) -> None:
+    def learn(self, others: ProbeHits) -> None:
         """Add what the same probes have seen in another process."""
         self._plain |= others.plain
         self._featured |= others.featured
@@ -193,41 +193,41 @@ class Probes:
 
     def _with_probes(self, node: ast.AST, small: dict[int, int]) -> list[ast.AST]:
         """A copy of a node with its probes. That of a statement stands before it."""
-        twin = self._with_inner_probes(node, small)
-        if isinstance(twin, ast.expr):
-            return [ast.copy_location(self._watched(node, twin), node)]
+        probed = self._with_inner_probes(node, small)
+        if isinstance(probed, ast.expr):
+            return [ast.copy_location(self._watched(node, probed), node)]
         if node in self._entered:
-            return [ast.copy_location(ast.Expr(_call("enter", self._numbers[node])), node), twin]
-        return [twin]
+            return [ast.copy_location(ast.Expr(_call("enter", self._numbers[node])), node), probed]
+        return [probed]
 
     def _with_inner_probes(self, node: ast.AST, small: dict[int, int]) -> ast.AST:
         if (number := value_of(node)) in small:
             return ast.Constant(small[number])
         inner = small if number is None else {}  # `4 * 1024` is one number
-        twin = copy.copy(node)
+        probed = copy.copy(node)
         for name, value in ast.iter_fields(node):
             if isinstance(value, ast.AST):
-                setattr(twin, name, *self._with_probes(value, inner))
+                setattr(probed, name, *self._with_probes(value, inner))
             elif isinstance(value, list):
                 parts = [
                     self._with_probes(v, inner) if isinstance(v, ast.AST) else [v] for v in value
                 ]
-                setattr(twin, name, [item for part in parts for item in part])
-        if isinstance(twin, ast.FunctionDef) and node in self._marked:
+                setattr(probed, name, [item for part in parts for item in part])
+        if isinstance(probed, ast.FunctionDef) and node in self._marked:
             marks = ast.Attribute(ast.Constant(_SELF), "marks", ast.Load())
             byte = ast.Subscript(marks, ast.Constant(self._marked[node]), ast.Store())
-            twin.body.insert(0, ast.copy_location(ast.Assign([byte], ast.Constant(1)), node))
-        return twin
+            probed.body.insert(0, ast.copy_location(ast.Assign([byte], ast.Constant(1)), node))
+        return probed
 
-    def _watched(self, node: ast.AST, twin: ast.expr) -> ast.expr:
+    def _watched(self, node: ast.AST, probed: ast.expr) -> ast.expr:
         for number, bound in self._bounds.items():
             if node in bound.operands:
-                twin = _call("weigh" if node is bound.operands[-1] else "hold", number, twin)
+                probed = _call("weigh" if node is bound.operands[-1] else "hold", number, probed)
         if node in self._conditions:
-            twin = _call("decide", self._numbers[node], twin)
+            probed = _call("decide", self._numbers[node], probed)
         if node in self._entered:
-            twin = ast.BoolOp(ast.Or(), [_call("enter", self._numbers[node]), twin])
-        return twin
+            probed = ast.BoolOp(ast.Or(), [_call("enter", self._numbers[node]), probed])
+        return probed
 
     def _linked(self, code: CodeType) -> CodeType:
         constants = list(code.co_consts)

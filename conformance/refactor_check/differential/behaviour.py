@@ -16,7 +16,7 @@ from ionian.conformance.refactor_check.differential.paired_hosts import (
     Difference,
     Obstacle,
     OldCode,
-    Twins,
+    PairedHosts,
 )
 from ionian.conformance.refactor_check.recordings.recorded_run import Extent
 from ionian.conformance.refactor_check.recordings.recorder import Recording
@@ -28,7 +28,7 @@ from ionian.impl.host import Host
 from ionian.impl.host.events import Event
 from ionian.impl.raft.messages import Message
 
-HASTE = 8
+SHRINK_SPEEDUP = 8
 """The search for a shorter run gets only a part of its usual events."""
 _CANDIDATES = 5
 """So many of the shortest differing runs are kept, because a scripted one may not be repeatable."""
@@ -58,14 +58,14 @@ class Behaviour:
     extent: Extent = field(default_factory=Extent)
     examples: list[Example] = field(default_factory=list)
     """The shortest first."""
-    has_twins: bool = True
+    is_paired: bool = True
     recording: Recording | None = None
 
-    def twins(
+    def pair(
         self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
-    ) -> Twins:
+    ) -> PairedHosts:
         """The twins for the hosts of a new run."""
-        return Twins(self.old, hosts if self.has_twins else {}, play, end)
+        return PairedHosts(self.old, hosts if self.is_paired else {}, play, end)
 
     @contextmanager
     def probed(self) -> Iterator[None]:
@@ -90,18 +90,18 @@ class Behaviour:
     def watching(self, runs: Runs) -> Runs:
         """The same runs, with twins."""
         given = {part.name: getattr(runs, part.name) for part in fields(runs)}
-        given["cluster"] = _with_twins(runs.cluster, self)
+        given["cluster"] = _paired(runs.cluster, self)
         return _WatchedRuns(**given, behaviour=self, plain=runs.cluster)
 
     def shorten_example(self, runs: Runs) -> None:
         """Replace the examples by one short run. Ctrl-C ends the search early."""
-        make = _with_twins(runs.cluster, _Search(self.old))
+        make = _paired(runs.cluster, _Search(self.old))
         make.hurried = True  # the search needs no checker
         for example in self.examples:
             play = replace(example.play, make=make)
             error, _ = play.replay()
             if isinstance(error, _Differs):
-                found = shorten(Failure(error, play, example.length), runs, HASTE)
+                found = shorten(Failure(error, play, example.length), runs, SHRINK_SPEEDUP)
                 assert isinstance(found.error, _Differs), "the shorter run fails in the same way"
                 self.examples = [Example(found.error.difference, found.play, example.length, True)]
                 return
@@ -137,7 +137,7 @@ class _Search(Behaviour):
             raise _Differs(reason)
 
 
-class _WithTwins(ScriptedCluster):
+class _Paired(ScriptedCluster):
     behaviour: ClassVar[Behaviour]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
@@ -145,7 +145,7 @@ class _WithTwins(ScriptedCluster):
         self._enter: Callable[[Event], None] = super()._handle
         if self._recording is not None:
             self._recording.note_outside()
-            vars(self)["checker_class"] = partial(self._recording.make_judge, self.checker_class)
+            vars(self)["checker_class"] = partial(self._recording.make_checker, self.checker_class)
         super().__init__(nodes, seed, **settings)
         if self._recording is not None:
             self._recording.begin(self.hosts, self.play())
@@ -153,10 +153,10 @@ class _WithTwins(ScriptedCluster):
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
         end = partial(self.behaviour.end_run, self.play)
-        self._twins = self.behaviour.twins(self.hosts, self.play(), end)
+        self._pairs = self.behaviour.pair(self.hosts, self.play(), end)
 
     def _handle(self, event: Event) -> None:
-        self._twins.follow(event, self._enter)
+        self._pairs.follow(event, self._enter)
         self.behaviour.extent.note(self.hosts, event)
 
     def _observe(self, event: Event) -> None:
@@ -167,23 +167,23 @@ class _WithTwins(ScriptedCluster):
     def limit(self, name: str, value: int) -> None:
         with self.behaviour.unprobed():
             super().limit(name, value)
-            self._twins.limit(name, value)
+            self._pairs.limit(name, value)
         if self._recording is not None:
             self._recording.limit(name, value)
 
 
-class _RaftWithTwins(_WithTwins, raft.RaftCluster):
+class _PairedRaft(_Paired, raft.RaftCluster):
     def begin_without_snapshot(self, n: int) -> None:
-        with self._twins.without_snapshot():
+        with self._pairs.without_snapshot():
             super().begin_without_snapshot(n)
 
     def _send_offer(self, message: Message) -> None:
-        self._twins.offer(message)
+        self._pairs.offer(message)
         super()._send_offer(message)
 
 
-def _with_twins(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
-    bases = (_RaftWithTwins,) if plain is raft.RaftCluster else (_WithTwins, plain)
+def _paired(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
+    bases = (_PairedRaft,) if plain is raft.RaftCluster else (_Paired, plain)
     # A run that is printed as Python imports its class from that module's package.
     return type(plain.__name__, bases, {"behaviour": behaviour, "__module__": plain.__module__})
 

@@ -21,7 +21,7 @@ _ADDRESS = ("sender", "receiver")
 
 
 @dataclass(frozen=True)
-class Contrast:
+class OutputDiff:
     """The first output that differs, in words."""
 
     old: str
@@ -74,7 +74,7 @@ def outputs_of(host: Host, kind: type[Event], event: Event, applied: int, answer
     return found
 
 
-def contrast(old: Outputs, new: Outputs, renamed: Callable[[str], str]) -> Contrast | None:
+def contrast(old: Outputs, new: Outputs, renamed: Callable[[str], str]) -> OutputDiff | None:
     """How two outputs differ, apart from new names of classes and fields; None if they do not."""
     if _are_plainly_equal(old, new):
         return None
@@ -143,16 +143,16 @@ def _plain(thing: object, renamed: Callable[[str], str]) -> object:
 # --- Describing
 
 
-def _contrast(verb: str, before: list[object], after: list[object]) -> Contrast:
+def _contrast(verb: str, before: list[object], after: list[object]) -> OutputDiff:
     only_old, only_new = _without(before, after), _without(after, before)
     if not only_old and not only_new:
         first = next(pair for pair in zip(before, after, strict=True) if pair[0] != pair[1])
-        return Contrast(f"first {verb} {first[0]!r}", f"first {verb} {first[1]!r}")
+        return OutputDiff(f"first {verb} {first[0]!r}", f"first {verb} {first[1]!r}")
     if only_old and only_new:
         only_old[0], only_new[0] = _narrowed(only_old[0], only_new[0])
     else:
         only_old, only_new = [*map(_abridged, only_old)], [*map(_abridged, only_new)]
-    return Contrast(_in_words(verb, only_old), _in_words(verb, only_new))
+    return OutputDiff(_in_words(verb, only_old), _in_words(verb, only_new))
 
 
 def _without(things: list[object], others: list[object]) -> list[object]:

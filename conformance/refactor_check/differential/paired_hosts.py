@@ -14,7 +14,7 @@ from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.outputs import (
-    Contrast,
+    OutputDiff,
     Outputs,
     contrast,
     fields_of,
@@ -38,7 +38,7 @@ class Difference:
     """The first event of a run after which the outputs differ."""
 
     event: str
-    contrast: Contrast
+    contrast: OutputDiff
 
 
 @dataclass(frozen=True)
@@ -116,7 +116,7 @@ def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
     return patch.object(storage, "snapshot", lambda _: None)
 
 
-class Twins:
+class PairedHosts:
     """The twins of one run.
 
     Args:
@@ -135,18 +135,18 @@ class Twins:
         end: Callable[[Difference | Obstacle], None],
     ) -> None:
         self._old, self._hosts, self._on_end = old, hosts, end
-        self._twins: Mapping[int, Host] = {}
+        self._old_hosts: Mapping[int, Host] = {}
         self._messages: dict[int, tuple[object, object]] = {}
         """Each message with its twin, by its id. The entry keeps that id in use."""
         self._new_limit = ""
         try:
-            self._twins = old.hosts(play, tuple(hosts)) if hosts else {}
+            self._old_hosts = old.hosts(play, tuple(hosts)) if hosts else {}
         except Exception as error:
             end(Obstacle(f"the old code does not start: {type(error).__name__}: {error}"))
 
     def limit(self, name: str, value: int) -> None:
         """Make a limit of the old code as small as that of the new code."""
-        if not self._twins:
+        if not self._old_hosts:
             return
         if old_name := self._old.limits.get(name):
             set_limit(self._old.package.__name__, old_name, value)
@@ -159,7 +159,7 @@ class Twins:
 
     def offer(self, message: object) -> None:
         """The run has made a message for the new code. Make the same for the old code."""
-        if not self._twins:
+        if not self._old_hosts:
             return
         try:
             self._messages[id(message)] = message, self._old.rebuilt(message)
@@ -168,7 +168,7 @@ class Twins:
 
     def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
         """Let `handle` pass an event to its host. Then pass it to the twin, and compare."""
-        if not self._twins:
+        if not self._old_hosts:
             return handle(event)
         host = self._hosts[event.host]
         applied, answered = len(host.completed), len(host.answered)
@@ -189,15 +189,15 @@ class Twins:
         except (AttributeError, KeyError, TypeError):
             self._end(Obstacle(f"the old code has no such event: {type(event).__name__}"))
             return
-        twin = self._twins[event.host]
+        old_host = self._old_hosts[event.host]
         try:
-            twin.handle(translated)
-            old = outputs_of(twin, type(event), translated, 0, 0)
+            old_host.handle(translated)
+            old = outputs_of(old_host, type(event), translated, 0, 0)
         except Exception as error:
             old = {"raises": [error]}
         if old:
-            twin.completed.clear()
-            twin.answered.clear()
+            old_host.completed.clear()
+            old_host.answered.clear()
         # Most events put out nothing, or only numbers and bytes.
         found = None if old == new else contrast(old, new, self._old.new_name)
         if found is None:
@@ -224,5 +224,5 @@ class Twins:
         return translated
 
     def _end(self, reason: Difference | Obstacle) -> None:
-        self._twins = {}
+        self._old_hosts = {}
         self._on_end(reason)

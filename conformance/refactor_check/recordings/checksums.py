@@ -28,7 +28,7 @@ _OF_THE_RUN = ("observer", "on_failure", "completed", "answered")
 _GIVEN = (FunctionType, MethodType, partial, Random, type)
 
 
-class States:
+class HostChecksums:
     """The hosts of one run, before its first event. Its methods raise whatever `pickle` raises."""
 
     def __init__(self, hosts: Mapping[int, Host], modules: tuple[str, ...]) -> None:

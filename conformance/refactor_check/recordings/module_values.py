@@ -14,7 +14,7 @@ _ATOMS = (int, float, str, bytes, bytearray, range, Enum, type(None))
 _DEEPEST = 6
 
 
-class Shared:
+class ModuleValues:
     """The values of some imported modules, before any run."""
 
     def __init__(self, modules: tuple[str, ...]) -> None:

@@ -71,7 +71,7 @@ class Script:
 
 
 @dataclass
-class Tape:
+class RecordedRun:
     """A run without a failure. Versions of the code are named by `Digests.whole`."""
 
     version: str

@@ -7,7 +7,7 @@ import zlib
 from collections.abc import Callable, Mapping
 from typing import Any, TypeVar
 
-from ionian.conformance.refactor_check.recordings.checksums import States
+from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
 from ionian.conformance.refactor_check.recordings.recorded_run import Call, Limit, Marks, Script
 from ionian.conformance.scenarios.replay import Play
 from ionian.impl.host import Host
@@ -51,7 +51,7 @@ class Recording:
         """All functions since the last event were called by the judge or by the run."""
         self.outside |= self._take_marks()
 
-    def make_judge(self, make: Callable[[Mapping[int, Host]], T], hosts: Mapping[int, Host]) -> T:
+    def make_checker(self, make: Callable[[Mapping[int, Host]], T], hosts: Mapping[int, Host]) -> T:
         """A replay repeats the start of the hosts, but not the judge's first look at them."""
         self.inside |= self._take_marks()
         return make(hosts)
@@ -62,7 +62,7 @@ class Recording:
         self._script = None
         if self._clusters == 1:
             try:
-                self._states = States(hosts, self._modules)
+                self._states = HostChecksums(hosts, self._modules)
             except _UNPICKLABLE:
                 return
             first = self._states.first
@@ -115,7 +115,7 @@ class Recording:
             self._sent.append(message)
 
     def finish(self) -> bytes:
-        """The run has ended. Returns `Tape.script`."""
+        """The run has ended. Returns `RecordedRun.script`."""
         self.note_outside()
         if self._script is None:
             return b""

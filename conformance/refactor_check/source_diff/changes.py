@@ -72,8 +72,8 @@ class _Edit:
     def cases(self) -> Cases:
         return Cases(self.function, self.renamed)
 
-    def spellings(self, condition: ast.expr) -> set[str]:
-        forms = condition, self.cases.spelled_out(condition)
+    def forms_of(self, condition: ast.expr) -> set[str]:
+        forms = condition, self.cases.expanded(condition)
         return {self.renamed(positive(form)) for form in (*forms, *map(mirrored, forms))}
 
 
@@ -179,7 +179,7 @@ class _Targets:
             for s in edit.statements:
                 bounded = [p for p in s.parts if isinstance(p, ast.expr) and any(bounds_of(p))]
                 for part in (*tests_of(s), *operands_of(s), *comparisons_of(s), *bounded):
-                    self._moved |= edit.spellings(part)
+                    self._moved |= edit.forms_of(part)
 
     def __iter__(self) -> Iterator[Target]:
         for edit in self._own.edits.values():
@@ -233,7 +233,7 @@ class _Targets:
         return replace(whole, node=node, text=text, exemption=exemption, has_new_threshold=is_new)
 
     def _is_new(self, edit: _Edit, part: ast.expr) -> bool:
-        return self._has_new_threshold(edit, part) or not edit.spellings(part) & self._moved
+        return self._has_new_threshold(edit, part) or not edit.forms_of(part) & self._moved
 
     def _has_new_threshold(self, edit: _Edit, part: ast.expr) -> bool:
         numbers = self._own.thresholds.of(part) - self._moved_numbers
@@ -245,7 +245,7 @@ class _Targets:
         """Whether the other version does the same whenever an `if` takes one of its branches."""
         if edit.other is None or not isinstance(statement.node, ast.If):
             return False
-        if self._has_new_threshold(edit, edit.cases.spelled_out(statement.node.test)):
+        if self._has_new_threshold(edit, edit.cases.expanded(statement.node.test)):
             return False
         return edit.cases.of(statement, outcome) <= edit.other.cases.all
 

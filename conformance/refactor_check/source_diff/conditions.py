@@ -129,7 +129,7 @@ class Cases:
         self._function, self._renamed = function, renamed
         self._meanings = _meanings(function)
 
-    def spelled_out(self, condition: ast.expr) -> ast.expr:
+    def expanded(self, condition: ast.expr) -> ast.expr:
         """A condition without the function's own abbreviations, such as `log` for `self.log`."""
         try:
             return ast.parse(self._meanings(ast.unparse(condition)), mode="eval").body
@@ -140,7 +140,7 @@ class Cases:
         """The cases in which the condition of an `if`, or a returned one, has a value."""
         match statement.node:
             case ast.If(test=test, body=body, orelse=orelse):
-                after = [*_way_out(body if outcome else orelse, statement)]
+                after = [*_continuation(body if outcome else orelse, statement)]
             case ast.Return(
                 value=(ast.BoolOp() as test) | ast.Call(func=ast.Name(id="bool"), args=[test])
             ):
@@ -151,7 +151,7 @@ class Cases:
         # Guards that only leave in the same way may stand in any order.
         before = [s.text for s in earlier if _acts(s) and [s.text] != after]
         texts = [tuple(map(self._renamed, part)) for part in (before, after)]
-        causes = _causes(self.spelled_out(test), outcome)
+        causes = _causes(self.expanded(test), outcome)
         return {Case(self._renamed(cause), *texts) for cause in causes}
 
     @cached_property
@@ -198,7 +198,7 @@ def _causes(test: ast.expr, outcome: bool) -> list[str]:
     return [f"({text}) is {outcome == (text == ast.unparse(test))}"]
 
 
-def _way_out(block: list[ast.stmt], owner: Statement) -> Iterator[str]:
+def _continuation(block: list[ast.stmt], owner: Statement) -> Iterator[str]:
     """All that runs from a block on, until its function or one round of its loop ends."""
     for node in (*block, *owner.rest[1:]):
         yield ast.unparse(node)
@@ -208,7 +208,7 @@ def _way_out(block: list[ast.stmt], owner: Statement) -> Iterator[str]:
     if parent is None:
         yield "return"
     elif isinstance(parent.node, ast.If | ast.Match):
-        yield from _way_out([], parent)
+        yield from _continuation([], parent)
     elif isinstance(parent.node, ast.For | ast.While) and owner.node in parent.node.body:
         yield "continue"
     else:

@@ -61,7 +61,7 @@ class Exemptions:
         if _needs_tracer(node.test) or _lacks_tracer(node.test):
             return TRACING
         branches = node.body, otherwise(statement)
-        is_check = any(map(self._rejects, branches)) or self._for_strangers(statement)
+        is_check = any(map(self._rejects, branches)) or self._for_non_members(statement)
         return INVALID_INPUT if is_check else ""
 
     def may_reject_peers(self, function: Function) -> bool:
@@ -75,7 +75,7 @@ class Exemptions:
         errors &= self._errors
         return not errors or not errors <= _OF_THE_CALLER
 
-    def _for_strangers(self, statement: Statement) -> list[ast.stmt]:
+    def _for_non_members(self, statement: Statement) -> list[ast.stmt]:
         """The branch of an `if` that only counts a message and drops it, because of its sender."""
         node = statement.node
         if not isinstance(node, ast.If):
@@ -151,7 +151,7 @@ class Exemptions:
             is_guard = isinstance(earlier.node, ast.If) and _lacks_tracer(earlier.node.test)
             if is_guard and node in otherwise(earlier):
                 return TRACING
-            if node in self._for_strangers(earlier):
+            if node in self._for_non_members(earlier):
                 return INVALID_INPUT
         return INVALID_INPUT if self._rejects(statement.rest) else ""
 

@@ -15,14 +15,14 @@ from typing import NamedTuple
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges, reach_next_stage
-from ionian.conformance.scenarios.random_runs.single_events import Chaos, Situation
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents, Situation
 from ionian.conformance.scenarios.random_runs.situations import (
     MOST_TICKS,
     propose_many,
     rest,
-    settle,
+    stabilize,
 )
-from ionian.conformance.scenarios.random_runs.stale_messages import echo
+from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 
 
 class Action(NamedTuple):
@@ -60,7 +60,7 @@ class Player:
     ) -> None:
         self.c, self.random = cluster, Random(seed)
         self.node, self.group = 1, [1]
-        self.chaos = Chaos(cluster, self.random)
+        self.chaos = RandomEvents(cluster, self.random)
         self.happened: Counter[str] = self.chaos.happened
         self.leaders = LeaderChanges(cluster, self.random)
         self._table = table or ACTIONS
@@ -171,16 +171,18 @@ ACTIONS = {
     "reboot": ActionKind(Player._reboot, 1.5),
     "old_messages": ActionKind(Player._old_messages, 4),
     "old_message": ActionKind(Player._old_message, 2),
-    "echo": ActionKind(lambda p: echo(p.c, p.node, p.random), 3, "write"),
+    "echo": ActionKind(lambda p: deliver_stale(p.c, p.node, p.random), 3, "write"),
     "stall": ActionKind(Player._stall, 1, "write"),
     "silence": ActionKind(Player._silence, 1, "read"),
     "poll": ActionKind(Player._poll, 2, "write"),
-    "transfer": ActionKind(lambda p: p.c.call([("transfer", p.node, p.group[-1])]), 1, "hand_over"),
+    "transfer": ActionKind(
+        lambda p: p.c.call([("transfer", p.node, p.group[-1])]), 1, "transfer_to_next"
+    ),
     "next_stage": ActionKind(Player._next_stage, 5, "reconfigure"),
     "few_events": ActionKind(lambda p: p.chaos.events(20), 5),
     "many_events": ActionKind(lambda p: p.chaos.events(200)),
     "change_leader": ActionKind(lambda p: p.leaders.change(), 0.3, fewest_nodes=3),
-    "settle": ActionKind(lambda p: settle(p.c), 0.3),
+    "stabilize": ActionKind(lambda p: stabilize(p.c), 0.3),
     "lower_limits": ActionKind(lambda p: p.chaos.lower_limits()),
 }
 """The table of actions. `Runs.actions` adds the rows of an implementation."""

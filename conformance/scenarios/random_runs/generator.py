@@ -13,18 +13,18 @@ from enum import Enum
 from random import Random
 from typing import Any, NamedTuple
 
-from ionian.conformance.oracles.liveness import World, bare_majority, draw_strain
+from ionian.conformance.oracles.liveness import World, bare_majority, draw_permanent_faults
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.random_runs.actions import Action, ActionKind
 from ionian.conformance.scenarios.random_runs.swarm import varied
 
-IMPATIENT = {"election_ticks": 3, "heartbeat_ticks": 1}
+SHORT_TIMEOUTS = {"election_ticks": 3, "heartbeat_ticks": 1}
 """Settings with which elections take few events."""
 _TOURNAMENT = 16
 """A variation starts from the rarest of so many random states."""
 
 
-class Ending(Enum):
+class LivenessCheck(Enum):
     """The liveness check at the end of a run. The last two cost more than most runs.
 
     Where members can change, the checks with faults also demand a membership change.
@@ -40,23 +40,23 @@ class Ending(Enum):
     @property
     def is_outage(self) -> bool:
         """Whether faults last. Clients may then write faster than small limits can bear."""
-        return self in (Ending.OUTAGE, Ending.FULL_OUTAGE)
+        return self in (LivenessCheck.OUTAGE, LivenessCheck.FULL_OUTAGE)
 
     def check(self, cluster: ScriptedCluster, random: Random) -> bool:
         """Returns False if liveness stays undecided. Raises Stuck."""
-        if self is Ending.NONE:
+        if self is LivenessCheck.NONE:
             return True
-        if self is Ending.FULL:
+        if self is LivenessCheck.FULL:
             return cluster.recover()
-        if self is Ending.ALL_NODES:
+        if self is LivenessCheck.ALL_NODES:
             world = World()
-        elif self is Ending.BARE_MAJORITY:
+        elif self is LivenessCheck.BARE_MAJORITY:
             world = bare_majority(random, cluster)
         else:
-            world = draw_strain(random, cluster)
-        if self is not Ending.FULL_OUTAGE:
+            world = draw_permanent_faults(random, cluster)
+        if self is not LivenessCheck.FULL_OUTAGE:
             world = replace(world, busy=world.busy and random.random() < 0.3)
-            world = replace(world, brief=True, same_members=self is Ending.ALL_NODES)
+            world = replace(world, brief=True, same_members=self is LivenessCheck.ALL_NODES)
         return cluster.recover(world)
 
 
@@ -69,12 +69,12 @@ class Focus(NamedTuple):
     repeats: Sequence[int] = (1,)
     others: Sequence[int] = (0, 0, 1, 3)
     """The number of other actions before each repetition."""
-    endings: Sequence[Ending] = (Ending.BARE_MAJORITY,)
+    endings: Sequence[LivenessCheck] = (LivenessCheck.BARE_MAJORITY,)
     features: float = 0.15
     """The share of runs with optional features."""
     settings: Callable[[Random, dict[str, Any]], dict[str, Any]] = lambda _, drawn: drawn
     """Adapts the drawn settings to the action."""
-    settled: float = 1
+    stabilized: float = 1
     """The share of runs that begin with a leader."""
 
 
@@ -86,7 +86,7 @@ class Schedule:
     seed: int
     settings: Mapping[str, Any]
     actions: tuple[Action, ...] = ()
-    ending: Ending = Ending.NONE
+    ending: LivenessCheck = LivenessCheck.NONE
 
 
 class Corpus:
@@ -158,8 +158,8 @@ def draw_focused(
 
     ending = random.choice(focus.endings)
     actions = [] if ending.is_outage else [without_hops("lower_limits")]
-    if random.random() < focus.settled:
-        actions.append(without_hops("settle"))
+    if random.random() < focus.stabilized:
+        actions.append(without_hops("stabilize"))
     repeats, others = random.choice(focus.repeats), random.choice(focus.others)
     kinds = draw_kinds(random, weights, repeats * others)
     for _ in range(repeats):

@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.limits import limits_of
-from ionian.conformance.scenarios.random_runs.stale_messages import echo
+from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 from ionian.conformance.scenarios.random_runs.swarm import varied
 
 _NEEDED = ("message", "write", "tick", "propose")
@@ -30,7 +30,7 @@ Its arguments: the cluster, its leader, another node.
 """
 
 
-class Chaos:
+class RandomEvents:
     """Samples the events of a run.
 
     Each run has other kinds of faults, so that together they cover all (swarm testing: Groce et
@@ -139,7 +139,7 @@ class Chaos:
         return role not in (before, "follower", "")
 
     def _echo(self, n: int) -> None:
-        echo(self.cluster, n, self.random)
+        deliver_stale(self.cluster, n, self.random)
 
     def _write(self, n: int) -> None:
         c, random = self.cluster, self.random

@@ -82,7 +82,7 @@ def elect_among(c: ScriptedCluster, group: Sequence[int], first: int | None = No
     return group[0]
 
 
-def settle(c: ScriptedCluster) -> None:
+def stabilize(c: ScriptedCluster) -> None:
     """One node leads, and a command is committed everywhere."""
     leader = elect_among(c, list(c.hosts))
     c.propose(leader)

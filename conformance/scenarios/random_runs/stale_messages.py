@@ -12,7 +12,7 @@ from ionian.conformance.scenarios.cluster import ScriptedCluster
 _KINDS_AT_ONCE = 3
 
 
-def echo(cluster: ScriptedCluster, n: int, random: Random) -> None:
+def deliver_stale(cluster: ScriptedCluster, n: int, random: Random) -> None:
     """A node receives old messages of a few kinds. Rare kinds are as likely as heartbeats.
 
     Every node that has ever sent it such a message repeats one, so that together they are a quorum.

@@ -32,9 +32,9 @@ from ionian.conformance.campaign import (
 )
 from ionian.conformance.oracles.invariant_sampling import HELD
 from ionian.conformance.oracles.liveness import Stuck
-from ionian.conformance.oracles.violation import BrokenDuty, RefinementViolation
+from ionian.conformance.oracles.violation import ContractViolation, RefinementViolation
 from ionian.conformance.own_raft.harness.skeleton import write_skeleton
-from ionian.conformance.scenarios.runs import ROUTED, SCRIPTED, STRAINED
+from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
@@ -189,7 +189,7 @@ def refine_impl(
     else:
         with live(console(stderr=True), partial(_progress, seeds)) as campaign.progress:
             campaign.go(chosen)
-    click.get_current_context().with_resource(campaign.subject.surroundings())
+    click.get_current_context().with_resource(campaign.system.surroundings())
     result = campaign if refactor is None else refactor
     write_json(json_file, result.to_json())
     _write_run(itf_file, html_file, campaign)
@@ -267,7 +267,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     put(
         out,
-        f"covered: {campaign.subject.place} against {Path(campaign.spec_file).name}, "
+        f"covered: {campaign.system.place} against {Path(campaign.spec_file).name}, "
         f"{counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
         0,
     )
@@ -285,7 +285,7 @@ def _print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
     if kinds := [
         f"{number(campaign.covered[kind])} {kind}"
-        for kind in (SCRIPTED, ROUTED, STRAINED)
+        for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
         if campaign.covered[kind]
     ]:
         put(out, f"including {listed(kinds)}", 2)
@@ -323,7 +323,7 @@ def _print_counts(out: Console, campaign: Campaign) -> None:
         0,
     )
     if held := campaign.covered[HELD]:
-        invariant = f"the invariant of `ionian prove impl {campaign.subject.name}`"
+        invariant = f"the invariant of `ionian prove impl {campaign.system.name}`"
         put(out, f"{invariant} held in {counted(held, 'sampled run')}", 0)
     for head, counts in (
         ("situations", campaign.situations),
@@ -346,10 +346,10 @@ def _words(name: str) -> str:
 def _command(campaign: Campaign) -> str:
     """The command for this implementation and cluster."""
     nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
-    name = campaign.subject.name
+    name = campaign.system.name
     if ":" not in name:
         return f"ionian refine impl {name.replace('_', '-')}{nodes}"
-    liveness = " --liveness" if campaign.subject.strained_runs else ""
+    liveness = " --liveness" if campaign.system.outage_runs else ""
     return f"ionian refine impl {name}{nodes}{liveness}"
 
 
@@ -372,11 +372,11 @@ def _fault(campaign: Campaign) -> str:
         return ""
     words: dict[type, str] = {
         RefinementViolation: f"does not follow {campaign.spec_file}",
-        BrokenDuty: "breaks a duty beyond the spec",
+        ContractViolation: "breaks a duty beyond the spec",
         Stuck: "gets stuck",
     }
     what = words.get(type(campaign.failure.error), "fails")
-    return f"{campaign.subject.place} {what} (seed {campaign.seed})"
+    return f"{campaign.system.place} {what} (seed {campaign.seed})"
 
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:
@@ -389,4 +389,4 @@ def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign
                 err=True,
             )
         elif file is not None and campaign.failure is not None:
-            write_file(file, write(recording_of(campaign.failure, campaign.subject.place)))
+            write_file(file, write(recording_of(campaign.failure, campaign.system.place)))

@@ -10,6 +10,7 @@ from importlib.machinery import ModuleSpec
 from types import ModuleType
 
 from ionian.folders import source_of
+from ionian.former.names.members import MEMBERS, add_former_members
 from ionian.former.names.modules import CALLABLE, RENAMED, SPLIT, present_module, remains_of
 
 _NEWER_NAMES = ("ThoroughScope", "column", "liveness")
@@ -23,7 +24,7 @@ def is_importable(name: str) -> bool:
 
 def has_former_names(name: str) -> bool:
     """Whether a present module needs `add_former_names`."""
-    return name in RENAMED or name in SPLIT or name in CALLABLE
+    return name in RENAMED or name in SPLIT or name in CALLABLE or name in MEMBERS
 
 
 def add_former_names(module: ModuleType) -> None:
@@ -35,6 +36,7 @@ def add_former_names(module: ModuleType) -> None:
     vars(module)["__getattr__"] = partial(_former_value, module, renamed, SPLIT.get(name, ()))
     if name == "ionian.spec.language":
         vars(module)["__exported__"] = vars(module).pop("__all__")  # see `star_names`
+    add_former_members(module)
     if name in CALLABLE:
         module.__class__ = _CallableModule
 

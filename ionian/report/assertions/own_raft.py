@@ -30,7 +30,7 @@ def assert_conforms(
     if not isinstance(reference, str) or ":" not in reference:
         raise IonianError(f'pass the class of your node, or "adapter.py:Node"; got {make_node!r}')
     campaign = Campaign(runs_of(reference, liveness or progress), nodes)
-    with campaign.subject.surroundings():
+    with campaign.system.surroundings():
         campaign.go(range(seeds))
         report = campaign.objection if campaign.failure is None else text(campaign.failure)
     if campaign.stopped:

@@ -121,12 +121,12 @@ def print_failure(
     """
     error = failure.error
     _print_output(out, output_of(failure.play), full=full)
-    if failure.duty is not None:
-        code = failure.duty.__code__
+    if failure.scenario is not None:
+        code = failure.scenario.__code__
         put(
             out,
             f"A scripted run, at {shown_place(code.co_filename, code.co_firstlineno)}: "
-            f"{summary_of(failure.duty.__doc__ or '')}",
+            f"{summary_of(failure.scenario.__doc__ or '')}",
             0,
         )
     if failure.global_state:
@@ -206,7 +206,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         if length < failure.length
         else counted(length, "event")
     )
-    whole += " (fewer may do)" if failure.duty is None and not failure.minimal else ""
+    whole += " (fewer may do)" if failure.scenario is None and not failure.minimal else ""
     part = (
         f", of which {number(events)} {'is' if events == 1 else 'are'} shown"
         if events < length

@@ -17,8 +17,8 @@ from ionian.conformance.refactor_check.coverage.reach import Gap
 from ionian.conformance.refactor_check.differential.behaviour import Example
 from ionian.conformance.refactor_check.proof import Proof, Status
 from ionian.conformance.refactor_check.refactor import LEFT_OUT_OF_PROOF, OTHER_FILES, Refactor
-from ionian.conformance.refactor_check.runner import Way
-from ionian.conformance.refactor_check.stages import Rung
+from ionian.conformance.refactor_check.runner import Origin
+from ionian.conformance.refactor_check.stages import Stage
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import abridged, counted, duration, listed, number
 from ionian.report.implementations.code_proof import line_ranges
@@ -58,21 +58,21 @@ def check_refactor(
             return progress_of_runs(now)
         return Text(f"the runs are done; {now.proved} of {now.obligations} obligations are proved")
 
-    def report(now: Rung) -> None:
+    def report(now: Stage) -> None:
         put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
 
     err = console(stderr=True)
     with live(err, line, "reading both versions") as progress:
-        refactor = Refactor(campaign, revision, must_be_same=must_be_same, on_rung=report)
+        refactor = Refactor(campaign, revision, must_be_same=must_be_same, on_stage=report)
         refactor.go(seeds, progress, may_skip=may_skip)
     return refactor
 
 
 def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: bool) -> None:
     """Print the four answers and the verdict. Without `full`, they fit a small terminal."""
-    if refactor.ladder.is_unjudged:
+    if refactor.pipeline.is_skipped:
         put(out, f"not covered: {'; '.join(uncovered(refactor.caveats))}", 0)
-        same = f"{refactor.campaign.subject.place} has the same code as {refactor.revision}"
+        same = f"{refactor.campaign.system.place} has the same code as {refactor.revision}"
         out.print(verdict_line(refactor.verdict, f"{same} ({duration(refactor.seconds)})"))
         return
     # Lists give way, so that the verdict and all four answers stay on the screen.
@@ -175,7 +175,7 @@ class _Report:
     # --- Proof
 
     def _proof(self) -> Iterator[str]:
-        proof, place = self._refactor.proof, self._campaign.subject.place
+        proof, place = self._refactor.proof, self._campaign.system.place
         obligations = counted(proof.obligations, "obligation")
         size = "any size" if proof.any_size else counted(proof.nodes, "node")
         match proof.status:
@@ -219,7 +219,7 @@ class _Report:
         else:
             match = "matches" if campaign.runs == 1 else "match"
             yield f"{runs} {match} {campaign.spec_file}, {counted(campaign.events, 'event')}"
-        if earlier := campaign.runs - self._refactor.ladder.ways[Way.FRESH]:
+        if earlier := campaign.runs - self._refactor.pipeline.origins[Origin.FRESH]:
             yield f"{number(earlier)} of them were checked earlier, and are the same with this code"
         for caveat in self._caveats:
             if caveat.kind == "assumed":
@@ -231,7 +231,7 @@ class _Report:
         refactor, reach = self._refactor, self._refactor.reach
         gaps = refactor.counted_gaps
         exempt = [gap for gap in reach.gaps if gap.exemption]
-        if refactor.ladder.has_failed:
+        if refactor.pipeline.has_failed:
             yield "not measured, because the runs have ended early"
             return
         if gaps:
@@ -258,7 +258,7 @@ class _Report:
 
     def _without_new_statements(self) -> str:
         if not self._refactor.changed_files:
-            return f"no code of {self._campaign.subject.place} has changed"
+            return f"no code of {self._campaign.system.place} has changed"
         renames = len(self._refactor.changes.renames.names)
         return "no statement is new" + (f"; {counted(renames, 'name')} changed" if renames else "")
 
@@ -289,7 +289,7 @@ class _Report:
         yield from uncovered(self._caveats)
 
     def _conclusion(self) -> str:
-        refactor, place = self._refactor, self._campaign.subject.place
+        refactor, place = self._refactor, self._campaign.system.place
         match refactor.verdict:
             case "diverges":
                 return self._context.divergence
@@ -312,7 +312,7 @@ class _Report:
             return f"{context.command} --seed {self._campaign.seed} --full (this run as Python)"
         if refactor.proof.status in (Status.REFUTED, Status.OPEN):
             option = "" if refactor.proof.any_size else f" --nodes {refactor.proof.nodes}"
-            return f"ionian prove impl {self._campaign.subject.name}{option} (shows the details)"
+            return f"ionian prove impl {self._campaign.system.name}{option} (shows the details)"
         if self._room < _MOST_EVENTS or refactor.behaviour.examples:
             return "add --full to see all, and each run as Python"
         if refactor.counted_gaps and not self._campaign.stopped:

@@ -18,7 +18,7 @@ from typing import Any
 from tests.conformance.mutants import rare_mutants as rare
 from tests.conformance.mutants import recovery_mutants as strain
 from tests.conformance.mutants import reported_mutants as reported
-from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, planted
+from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, write_mutant
 from tests.conformance.mutants.lease_mutants import LEASES
 from tests.conformance.mutants.paxos_mutants import MERGED_FROM_THE_END, MULTI_PAXOS, PAXOS
 from tests.conformance.mutants.raft_mutants import BEYOND_TRACES, MUTANTS
@@ -49,7 +49,7 @@ def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
     """Run `ionian refine impl` with a mistake; None if it is not found. Raises NotApplicable."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        planted(mutant, folder)
+        write_mutant(mutant, folder)
         command = [sys.executable, "-m", "ionian", "refine", "impl", mutant.package, "--workers=1"]
         # The folder comes first, so its `impl` is the one that is run.
         environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{REPOSITORY}"}

@@ -73,7 +73,7 @@ class Replacement:
             function.__code__, function.__kwdefaults__ = original.__code__, original.__kwdefaults__
 
 
-def planted(mutant: Replacement, folder: Path) -> None:
+def write_mutant(mutant: Replacement, folder: Path) -> None:
     """Write a copy of `impl` with the mistake to a folder. Raises NotApplicable."""
     shutil.copytree(
         REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__")

@@ -17,7 +17,7 @@ from ionian.conformance.oracles.liveness import Clients, Stuck, World, draw_worl
 from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.multi_paxos import Node
 from ionian.impl.multi_paxos import node as multi_paxos_node
 from ionian.impl.paxos.acceptor import Acceptor
@@ -64,7 +64,7 @@ def disturbed(name: str, nodes: int, seed: int):
     runs, random = IMPLEMENTATIONS[name], Random(f"progress {seed}")
     c = runs.cluster(nodes, seed, **runs.draw_settings(random))
     c.checker = lambda event: None
-    chaos = Chaos(c, random)
+    chaos = RandomEvents(c, random)
     for _ in range(random.choice([10, 100, 1_000])):
         chaos.event()
     return c

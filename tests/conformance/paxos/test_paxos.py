@@ -23,7 +23,7 @@ from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS_RUNS
 from ionian.conformance.paxos.translation import Translation
-from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.multi_paxos.leadership import Leadership
 from ionian.impl.paxos import weighted
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
@@ -280,7 +280,7 @@ def test_what_changes_is_all_that_changes(runs, compare):
     missed.
     """
     cluster = runs.cluster(3, 1)
-    chaos = Chaos(cluster, Random("full"))
+    chaos = RandomEvents(cluster, Random("full"))
     for number in range(1500):
         chaos.event()
         if number % 25 == 0:

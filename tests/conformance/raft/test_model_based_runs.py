@@ -9,9 +9,9 @@ from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.model_based_runs.search import find, searches
 from ionian.conformance.raft.scenarios import RUNS
-from ionian.conformance.scenarios.random_runs.single_events import Chaos
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.random_runs.situations import pass_time, rest
-from ionian.conformance.scenarios.random_runs.stale_messages import echo
+from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.impl.raft.messages import Message
 from tests.conformance.mutants.catalogue import named
@@ -70,13 +70,13 @@ def test_routes_lead_the_code_through_changes_and_leases():
 
 def test_messages_of_every_kind_come_back():
     c, random = RaftCluster(3, election_ticks=3), Random(0)
-    chaos = Chaos(c, random, RUNS.situations)
+    chaos = RandomEvents(c, random, RUNS.situations)
     for situation in RUNS.situations:
         pass_time(c, rest(c), 8)  # a situation needs a leader that the others know
         chaos.situation(situation)
         for n in c.hosts:
             c.restart(n)
-            echo(c, n, random)
+            deliver_stale(c, n, random)
     again = [effect.message for effect in c.play().effects() if effect.move[0] == "redeliver"]
     assert {*map(type, again)} == {*get_args(Message)}
 

@@ -101,7 +101,7 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
     c.elect(1)
     c.propose(1)
     c.calm(4)
-    c.stand(2)
+    c.campaign(2)
     round_trip(c, 2, 1)
     c.work(2)
     c.cut(2, 3)
@@ -117,11 +117,11 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
 
 def test_a_follower_may_ignore_entries_that_would_replace_as_many():
     c = RaftCluster(5, election_ticks=2, pre_vote=False, check_quorum=False)
-    c.stand(1)
+    c.campaign(1)
     round_trip(c, 1, 2, 3)
     round_trip(c, 1, 5)
     c.isolate(1)
-    c.stand(2)
+    c.campaign(2)
     round_trip(c, 2, 3, 4, 5)
     c.work(2)
     with Replacement("ignores", "replication.handle_append_entries", lambda *_: None).in_place():
@@ -176,7 +176,7 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
 def test_a_read_may_be_answered_before_the_commit_index_rises():
     """The leader has the acknowledgement that commits, but steps down before it uses it."""
     c = RaftCluster(3, election_ticks=2, pre_vote=False)
-    c.stand(1)
+    c.campaign(1)
     round_trip(c, 1, 2)
     c.read(1)
     commits_later = Replacement("later", "replication.handle_append_reply", keeping("commit_index"))

@@ -23,7 +23,7 @@ from ionian.conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from ionian.conformance.scenarios.random_runs.single_events import Chaos, Recorder
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents, Recorder
 from ionian.impl.raft import MessageError
 from ionian.impl.raft.messages import VoteReply
 from ionian.impl.simulation.cluster import SimulatedCluster
@@ -71,7 +71,7 @@ def test_the_comparison_of_what_changed_misses_nothing():
     for seed in range(6):
         random = Random(f"chaos {seed}")
         cluster = RaftCluster(3, seed, **draw_settings(random))
-        chaos = Chaos(cluster, random)
+        chaos = RandomEvents(cluster, random)
         for number in range(1_000):
             chaos.event()
             if number % 10 == 0:
@@ -86,7 +86,7 @@ def test_one_seed_is_one_run():
 def test_a_run_is_a_value_that_happens_again():
     random = Random(3)
     cluster = RaftCluster(3, 3, election_ticks=3)
-    chaos = Chaos(cluster, random)
+    chaos = RandomEvents(cluster, random)
     for _ in range(500):
         chaos.event()
     error, moves = cluster.play().replay()
@@ -243,7 +243,7 @@ def test_together_the_runs_take_every_step_that_the_spec_has():
     for seed in range(300):
         random = Random(f"chaos {seed}")
         cluster = RaftCluster(3, seed, **draw_settings(random))
-        chaos = Chaos(cluster, random)
+        chaos = RandomEvents(cluster, random)
         for _ in range(2_000):
             chaos.event()
         found += taken(cluster)

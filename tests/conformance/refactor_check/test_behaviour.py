@@ -9,7 +9,7 @@ import pytest
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.differential.loading import Copy
-from ionian.conformance.refactor_check.differential.outputs import Contrast, contrast
+from ionian.conformance.refactor_check.differential.outputs import OutputDiff, contrast
 from ionian.conformance.refactor_check.differential.paired_hosts import OldCode
 from ionian.conformance.refactor_check.source_diff.renames import renames_between
 from ionian.conformance.refactor_check.source_diff.revision import read_working_tree
@@ -189,13 +189,13 @@ def test_messages_differ_by_their_kind_and_their_order():
     )
     found = contrast({"sends": [accept, accepted]}, {"sends": [accepted, accept]}, str)
     assert found.old.startswith("first sends Accept(")
-    assert contrast({}, {"applies": [b"x"]}, str) == Contrast("does not", "applies b'x'")
+    assert contrast({}, {"applies": [b"x"]}, str) == OutputDiff("does not", "applies b'x'")
 
 
 def test_a_message_that_one_side_lacks_is_shown_without_its_empty_fields():
     heartbeat = AppendEntries(2, 1, 3, 0, 0, Entries(1, [], []), 5, 0)
     found = contrast({"sends": [heartbeat]}, {"sends": []}, str)
-    assert found == Contrast("sends AppendEntries(term=2, leader_commit=5) to n3", "does not")
+    assert found == OutputDiff("sends AppendEntries(term=2, leader_commit=5) to n3", "does not")
 
 
 @pytest.mark.parametrize("value", [None, 0, False, [], 7])

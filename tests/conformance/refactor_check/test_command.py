@@ -62,7 +62,7 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
             f"refine impl paxos --against HEAD --seed 2 --nodes 2 --json {file}"
         )
         result = json.loads(file.read_text())
-        assert all(rung["name"] in found.errors for rung in result["against"]["rungs"])
+        assert all(stage["name"] in found.errors for stage in result["against"]["rungs"])
         return found.status, result["verdict"], {*result["against"]["settled"]}
 
     repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
@@ -73,8 +73,8 @@ def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
     head = re.search(r"def _put.*\n", (repository.folder / host).read_text())[0]
     repository.edit(host, head, f"def _helper():\n    abs(0)\n{head}    _helper()\n")
     assert check() == (0, "conforms", {"replayed", "fresh"})
-    settled = json.loads(file.read_text())["against"]["settled"]
-    assert settled["fresh"] == 1, "only the run with two clusters has no recording"
+    result = json.loads(file.read_text())["against"]["settled"]
+    assert result["fresh"] == 1, "only the run with two clusters has no recording"
     repository.edit(host, "    _helper()", "    return")
     assert check()[:2] == (1, "diverges")
     repository.commit()

@@ -5,8 +5,8 @@ from functools import cache, partial
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
-from ionian.conformance.refactor_check.recordings.module_values import Shared
-from ionian.conformance.refactor_check.runner import Bench, Way
+from ionian.conformance.refactor_check.recordings.module_values import ModuleValues
+from ionian.conformance.refactor_check.runner import Origin, Runner
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.folders import path_of
@@ -21,21 +21,21 @@ def benches_of(tmp_path_factory):
     def benches(name):
         files = read_working_tree(root())
         versions = Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
-        return Bench(versions), Bench(versions)
+        return Runner(versions), Runner(versions)
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("IONIAN_CACHE_DIR", str(tmp_path_factory.mktemp("cache")))
         yield benches
 
 
-def take_as_edited(bench, function):
+def take_as_edited(runner, function):
     """A planted mistake changes no file, so no digest shows it."""
     name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
-    same = bench._measure(bench._new)
+    same = runner._measure(runner._new)
     distance = same._replace(new=1 << 8 * same.places[name]) if name in same.places else None
-    bench._distance = lambda _: distance
-    bench.cache.keep = lambda *_: None
-    bench.runs_its_files = True
+    runner._distance = lambda _: distance
+    runner.cache.keep = lambda *_: None
+    runner.runs_its_files = True
 
 
 def first_failure(outcomes):
@@ -62,11 +62,13 @@ def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, be
 
     def cached(run):
         own = partial(getattr(correct.watched, run.func.__name__), *run.args)
-        correct.settle(own)
-        assert correct.recall(own).way is Way.KEPT
+        correct.result_of(own)
+        assert correct.recall(own).origin is Origin.KEPT
         with mutant.in_place():
-            wrong._shared = Shared(wrong._versions.modules)  # the mutant is no global state
-            return wrong.settle(run).outcome
+            wrong._module_values = ModuleValues(
+                wrong._versions.modules
+            )  # the mutant is no global state
+            return wrong.result_of(run).outcome
 
     for seed in range(SEEDS):
         nodes = Campaign(runs).nodes_of(seed)

@@ -15,11 +15,11 @@ import pytest
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.recordings.cache import Cache
-from ionian.conformance.refactor_check.recordings.checksums import States
-from ionian.conformance.refactor_check.recordings.module_values import Shared
-from ionian.conformance.refactor_check.recordings.recorded_run import Tape
+from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
+from ionian.conformance.refactor_check.recordings.module_values import ModuleValues
+from ionian.conformance.refactor_check.recordings.recorded_run import RecordedRun
 from ionian.conformance.refactor_check.replay import Replay
-from ionian.conformance.refactor_check.runner import Bench, Way, name_of
+from ionian.conformance.refactor_check.runner import Origin, Runner, name_of
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.impl.raft import Entries
@@ -38,25 +38,25 @@ def versions_of(name):
     return Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
 
 
-def first_run(bench):
-    return next(run for run in bench.watched.plan(2, 3) if run.func.__name__ == "generated")
+def first_run(runner):
+    return next(run for run in runner.watched.plan(2, 3) if run.func.__name__ == "generated")
 
 
 def record(versions):
-    bench = Bench(versions)
-    bench.settle(first_run(bench))
-    return bench
+    runner = Runner(versions)
+    runner.result_of(first_run(runner))
+    return runner
 
 
-def way_of(versions):
-    bench = Bench(versions)
-    return bench.recall(first_run(bench)).way
+def origin_of(versions):
+    runner = Runner(versions)
+    return runner.recall(first_run(runner)).origin
 
 
-def replays_alike(name, bench, run, mistake=None):
+def replays_alike(name, runner, run, mistake=None):
     versions = versions_of(name)
-    script = pickle.loads(zlib.decompress(bench.cache.find(name_of(run), Tape).script))
-    behaviour = Behaviour(versions.old_code, has_twins=False)
+    script = pickle.loads(zlib.decompress(runner.cache.find(name_of(run), RecordedRun).script))
+    behaviour = Behaviour(versions.old_code, is_paired=False)
     with mistake.in_place() if mistake else nullcontext():
         return Replay(script, versions.runs, behaviour, versions.modules).is_alike(-1)
 
@@ -64,27 +64,27 @@ def replays_alike(name, bench, run, mistake=None):
 @pytest.mark.parametrize("name", IMPLEMENTATIONS)
 def test_the_same_code_replays_alike_after_every_event(name):
     """This fails if the judge, or a kind of run, changes a host between its events."""
-    bench = Bench(versions_of(name))
-    _, *runs = bench.watched.plan(2, 3)  # the first has two clusters
+    runner = Runner(versions_of(name))
+    _, *runs = runner.watched.plan(2, 3)  # the first has two clusters
     kinds = {getattr(run.args[0], "actions", ["route"])[-1][0]: run for run in runs}
     for kind, run in kinds.items():
-        fresh = bench.settle(run)
-        assert replays_alike(name, bench, run), kind
-        kept = bench.recall(run)
-        assert (kept.way, kept.outcome) == (Way.KEPT, fresh.outcome)
+        fresh = runner.result_of(run)
+        assert replays_alike(name, runner, run), kind
+        kept = runner.recall(run)
+        assert (kept.origin, kept.outcome) == (Origin.KEPT, fresh.outcome)
 
 
 def test_a_replay_sees_a_field_that_no_output_shows():
-    bench = record(versions_of("raft"))
-    run = first_run(bench)
-    assert replays_alike("raft", bench, run)
+    runner = record(versions_of("raft"))
+    run = first_run(runner)
+    assert replays_alike("raft", runner, run)
     hidden = setting("votes", lambda node: node.votes | {9: False} if node.leader else node.votes)
-    assert not replays_alike("raft", bench, run, Replacement("", "core.Raft.advance", hidden))
+    assert not replays_alike("raft", runner, run, Replacement("", "core.Raft.advance", hidden))
 
 
 def test_a_checksum_sees_shared_lists_and_drawn_numbers():
     hosts = IMPLEMENTATIONS["raft"].cluster(3).hosts
-    states, node = States(hosts, versions_of("raft").modules), hosts[1].node
+    states, node = HostChecksums(hosts, versions_of("raft").modules), hosts[1].node
     found = [states.of_all(), states.of_all()]
     node.outbox = node.outbox_after_write
     found.append(states.of_all())
@@ -93,7 +93,7 @@ def test_a_checksum_sees_shared_lists_and_drawn_numbers():
 
 
 def test_a_checksum_sees_a_message_that_changes_on_its_way():
-    states = States(IMPLEMENTATIONS["raft"].cluster(3).hosts, versions_of("raft").modules)
+    states = HostChecksums(IMPLEMENTATIONS["raft"].cluster(3).hosts, versions_of("raft").modules)
     sent = [Entries(1, [1], [b"a"])]
     before = states.of_all(sent)
     sent[0].commands.clear()
@@ -127,7 +127,7 @@ def sharing(source, monkeypatch):
     module = ModuleType("ionian.impl.sharing")
     monkeypatch.setitem(sys.modules, module.__name__, module)
     exec(source, vars(module))
-    return vars(module), Shared((module.__name__,))
+    return vars(module), ModuleValues((module.__name__,))
 
 
 @pytest.mark.parametrize(
@@ -178,35 +178,35 @@ def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, v
     with monkeypatch.context() as earlier:
         earlier.setattr(name, value)
         record(versions)
-    assert way_of(versions) is Way.UNKNOWN
+    assert origin_of(versions) is Origin.UNKNOWN
 
 
 def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
     versions = versions_of("paxos")
     record(versions)
-    assert way_of(versions) is Way.KEPT
+    assert origin_of(versions) is Origin.KEPT
     for files, file, content in [
-        (versions.judge, "spec/paxos.py", b""),
+        (versions.checker_files, "spec/paxos.py", b""),
         (versions.new.trees, "impl/paxos/ballot.py", ast.parse("from helpers import majority")),
     ]:
         with monkeypatch.context() as changed:
             changed.setitem(files, file, content)
-            assert way_of(versions) is Way.UNKNOWN
+            assert origin_of(versions) is Origin.UNKNOWN
 
 
 def test_no_tape_speaks_for_a_replaced_function():
     versions = versions_of("raft")
     record(versions)
     with Replacement("any", "core.Raft.tick", print).in_place():
-        assert way_of(versions) is Way.UNKNOWN
+        assert origin_of(versions) is Origin.UNKNOWN
 
 
 def test_recordings_lead_to_the_same_runs_as_the_plain_command():
     """The last runs of a seed depend on the coverage of the earlier ones."""
-    bench, plain = Bench(versions_of("paxos")), IMPLEMENTATIONS["paxos"]
+    runner, plain = Runner(versions_of("paxos")), IMPLEMENTATIONS["paxos"]
     expected = [outcome.portable() for outcome in plain.outcomes(6, 2, plain.make)]
-    for settle in (bench.settle, bench.recall):
-        assert [run.outcome for run in bench.settle_seed(6, 2, settle).runs] == expected
+    for result_of in (runner.result_of, runner.recall):
+        assert [run.outcome for run in runner.results_of_seed(6, 2, result_of).runs] == expected
 
 
 def test_planning_calls_nothing_that_a_recording_would_miss(monkeypatch):

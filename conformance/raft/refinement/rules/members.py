@@ -24,7 +24,7 @@ def votes_in(members: Members, n: int) -> bool:
     return n in members.voters or n in members.old_voters
 
 
-def stands_in(members: Members, n: int) -> bool:
+def may_campaign_in(members: Members, n: int) -> bool:
     """Whether a node counts for a quorum, or may in the next configuration."""
     return votes_in(members, n) or n in members.next_voters
 

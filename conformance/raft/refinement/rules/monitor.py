@@ -12,7 +12,7 @@ from ionian.conformance.raft.refinement.rules.members import Changes
 from ionian.conformance.raft.refinement.rules.options import Options
 from ionian.conformance.raft.refinement.rules.peer_state import KINDS, READ_FROM, Belief, Beliefs
 from ionian.conformance.raft.refinement.rules.reads import Acknowledgements, Reads
-from ionian.conformance.raft.refinement.rules.replies import Answers, OwnReads
+from ionian.conformance.raft.refinement.rules.replies import OwnReads, Replies
 from ionian.conformance.raft.refinement.rules.timers import RESTARTS, ElectionTimer
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, Raft, Ready, removal
@@ -48,7 +48,7 @@ class Rules:
         self.reads = Reads(run, hosts)
 
 
-class Watch:
+class NodeMonitor:
     """Follows one node from its start to its crash."""
 
     def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
@@ -64,7 +64,7 @@ class Watch:
         self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
         self.options = Options(host, node)
         self.flow = Flow(host.config, 0)
-        self._answers = Answers(host.id)
+        self._answers = Replies(host.id)
         self._own_reads = OwnReads(host.id)
         rules.reads.waiting[host.id].clear()
 
@@ -86,8 +86,8 @@ class Watch:
         if self._config.lease_ticks and event.now is not None:
             self._lease.observe(event.now, before, view)
         self.timer.observe(event)
-        stands = view.current_term > before.current_term and view.role is Role.CANDIDATE
-        if stands and self._config.pre_vote and type(message) is not TimeoutNow:
+        campaigns = view.current_term > before.current_term and view.role is Role.CANDIDATE
+        if campaigns and self._config.pre_vote and type(message) is not TimeoutNow:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
         if type(event) is events.Read:
             rules.reads.arrive(n, event.context)

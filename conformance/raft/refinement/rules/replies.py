@@ -19,7 +19,7 @@ _ANSWERS: dict[type, type] = {
 }
 
 
-class Answers:
+class Replies:
     """Follows one node from its start to its crash."""
 
     def __init__(self, n: int) -> None:

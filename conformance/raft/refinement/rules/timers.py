@@ -23,7 +23,7 @@ A leader whose removal is committed steps down within two timeouts.
 from __future__ import annotations
 
 from ionian.conformance.oracles.checker import WrongEvent
-from ionian.conformance.raft.refinement.rules.members import Change, stands_in
+from ionian.conformance.raft.refinement.rules.members import Change, may_campaign_in
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import decides
 from ionian.impl.raft import Config, Raft, Ready, Role, messages, removal
@@ -45,7 +45,7 @@ RESTARTS = "restarts of the election timer"
 
 _APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
 _OF_LEADERS = (*_APPENDS, messages.ReadReply, messages.TimeoutNow)
-_STANDING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
+_CAMPAIGNING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
 
 
 class ElectionTimer:
@@ -60,7 +60,7 @@ class ElectionTimer:
         self._config = config
         self._node = node
         self._shortest = config.election_ticks
-        self._standing = node.role, node.current_term, node.voted_for
+        self._election_state = node.role, node.current_term, node.voted_for
         self._now = 0
         self._allowed = 0
         """When the timer was last allowed to restart."""
@@ -82,8 +82,8 @@ class ElectionTimer:
         self._index = change.index
         self._removed: int | None = None
         """When it first handed out a Ready as a leader whose removal is committed."""
-        self._is_named = stands_in(change.members, self._config.id)
-        self._may_stand = self._is_named or stands_in(change.before, self._config.id)
+        self._is_named = may_campaign_in(change.members, self._config.id)
+        self._may_campaign = self._is_named or may_campaign_in(change.before, self._config.id)
         self._allowed = self._now
 
     def observe(self, event: events.Event) -> None:
@@ -93,10 +93,10 @@ class ElectionTimer:
             self._now += 1
         elif type(event) is events.Deliver:
             self._receive(event.message)
-        standing = node.role, node.current_term, node.voted_for
-        if standing != self._standing:
+        election_state = node.role, node.current_term, node.voted_for
+        if election_state != self._election_state:
             self._change(event)
-            self._standing = standing
+            self._election_state = election_state
         elif node.role is Role.PRE_CANDIDATE and type(event) is events.Tick and self._may_end():
             self._allowed = self._now  # it may have asked for pre-votes again
         if node.role is Role.LEADER:
@@ -104,16 +104,16 @@ class ElectionTimer:
                 self._check_leader()
             elif type(event) is events.Transfer:
                 self._removed = None
-        elif self._must_stand():
+        elif self._must_campaign():
             self._check()
         else:
             self._allowed = self._now
 
-    def _must_stand(self) -> bool:
+    def _must_campaign(self) -> bool:
         log = self._node.log
         if (log.last_term, log.last_index) < self._told_removal:
             return False
-        return self._is_named or (self._may_stand and self._node.commit_index < self._index)
+        return self._is_named or (self._may_campaign and self._node.commit_index < self._index)
 
     def hands_out(self, ready: Ready) -> None:
         """Follow a Ready. A node may ignore a message; only its answer shows that it has not."""
@@ -147,12 +147,12 @@ class ElectionTimer:
     def _change(self, event: events.Event) -> None:
         """The node has another role, term or vote."""
         node = self._node
-        role, term, _ = self._standing
+        role, term, _ = self._election_state
         message = event.message if type(event) is events.Deliver else None
         if role is Role.LEADER and (type(event) is events.Tick or node.current_term == term):
             self._check_step_down()
         self._answers = dict.fromkeys(self._members.nodes, self._now)
-        if node.role in _STANDING and (node.role is not role or type(event) is events.Tick):
+        if node.role in _CAMPAIGNING and (node.role is not role or type(event) is events.Tick):
             self._check_election(event, role, term)
             self._require("stood for election")
         elif type(message) is messages.RequestVote and node.voted_for == message.sender:
@@ -161,7 +161,7 @@ class ElectionTimer:
             self._allowed = self._now
 
     def _check_election(self, event: events.Event, role: Role, term: int) -> None:
-        if not self._may_stand:
+        if not self._may_campaign:
             raise WrongEvent(f"{self._name} stands for election, but is no voter", ONLY_VOTERS)
         if type(event) is events.Tick and not self._may_end():
             wrong = f"{self._name} stands for election, but {self._last_required()}"

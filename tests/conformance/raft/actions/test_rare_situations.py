@@ -9,7 +9,7 @@ from ionian.conformance.campaign import MIX, SEEDS, Campaign
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
-from ionian.conformance.raft.refinement import sendable_messages as offers
+from ionian.conformance.raft.refinement import sendable_messages
 from ionian.conformance.raft.refinement.rules import flow_control as flow
 from ionian.conformance.raft.refinement.rules import leases, options, timers
 from ionian.conformance.raft.refinement.rules import replies as answers
@@ -199,7 +199,7 @@ def test_a_late_compaction_stores_the_earlier_state():
 
 def test_a_heartbeat_that_is_due_outlives_the_report_of_a_snapshot():
     c = RaftCluster(3, pre_vote=False)
-    c.stand(1)
+    c.campaign(1)
     c.talk([1, 2], 6)
     c.compact(1)
     c.tick(1)
@@ -212,8 +212,8 @@ def test_a_heartbeat_that_is_due_outlives_the_report_of_a_snapshot():
 
 
 def test_offers_that_cannot_be_made_are_listed_as_off(monkeypatch):
-    monkeypatch.setattr(offers, "AppendEntries", lambda: None)
-    monkeypatch.setattr(offers, "InstallSnapshot", lambda: None)
+    monkeypatch.setattr(sendable_messages, "AppendEntries", lambda: None)
+    monkeypatch.setattr(sendable_messages, "InstallSnapshot", lambda: None)
     outcome = RUNS.rivalries(0, 1, 5)
     assert outcome.failure is None
-    assert offers.UNMADE in Campaign(RUNS, covered=outcome.covered).checks_off
+    assert sendable_messages.UNMADE in Campaign(RUNS, covered=outcome.covered).checks_off

@@ -22,7 +22,7 @@ def hears_nobody(c: RaftCluster, n: int) -> None:
 
 
 def elected(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
-    c.stand(n)
+    c.campaign(n)
     round_trip(c, n, *voters)
     assert c.role(n) == "leader"
 
@@ -52,7 +52,7 @@ def is_deposed_by_a_vote() -> RaftCluster:
     """The disk gets the later term before the entries of the old one."""
     c = RaftCluster(3, election_ticks=2, pre_vote=False, check_quorum=False)
     c.elect(1)
-    c.stand(2)
+    c.campaign(2)
     c.work(2)
     c.propose_batch(1, 2)
     c.deliver_all(2, 1)

@@ -108,7 +108,7 @@ def test_a_vote_that_comes_later_is_still_the_only_one(monkeypatch):
     alter(monkeypatch, "send_after_write", later)
     c = RaftCluster(3, pre_vote=False)
     for candidate in (1, 2):
-        c.stand(candidate)
+        c.campaign(candidate)
         tell(c, candidate, 3)
     c.redeliver(2, 3, 0)
     with pytest.raises(RefinementViolation) as refused:

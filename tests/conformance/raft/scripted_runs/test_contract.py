@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from ionian.conformance.oracles.violation import BrokenDuty
+from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.raft.scripted_runs.contract import (
-    DUTIES,
+    CONTRACT_RUNS,
     MATCH_IS_HIGHEST,
     values_of_a_replica,
 )
@@ -21,15 +21,15 @@ from tests.conformance.mutants.injection import Replacement
 def broken_rules() -> dict[str, str]:
     """The duties that are not fulfilled, each with the rule that the report cites."""
     found = {}
-    for nodes, duties in DUTIES.items():
-        for duty in duties:
-            failure = RUNS.scenario(duty, nodes).failure
+    for nodes, scenarios in CONTRACT_RUNS.items():
+        for scenario in scenarios:
+            failure = RUNS.scenario(scenario, nodes).failure
             if failure is not None:
-                assert isinstance(failure.error, BrokenDuty)
+                assert isinstance(failure.error, ContractViolation)
                 assert failure.error.reason is not None
-                with pytest.raises(BrokenDuty):
+                with pytest.raises(ContractViolation):
                     exec(failure.as_code(), {})
-                found[duty.__name__] = failure.error.reason.rule
+                found[scenario.__name__] = failure.error.reason.rule
     return found
 
 

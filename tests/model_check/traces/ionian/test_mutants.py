@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.conformance.mutants.catalogue import MUTANTS, REPOSITORY, planted
+from tests.conformance.mutants.catalogue import MUTANTS, REPOSITORY, write_mutant
 
 
 @dataclass(frozen=True)
@@ -114,7 +114,7 @@ NOT_SHOWN = {
 
 def _first_invalid_line(name: str, folder: Path) -> dict[str, object]:
     mutant, shows = next(m for m in MUTANTS if m.name == name), SHOWN[name]
-    planted(mutant, folder)
+    write_mutant(mutant, folder)
     command = [
         sys.executable,
         "-m",

@@ -100,7 +100,7 @@ def test_the_spec_ends_the_lease_of_a_deposed_leader_before_the_next_commit():
     c = RaftCluster(3, lease_ticks=50, pre_vote=False, check_quorum=False)
     c.elect(1)
     c.calm(2)
-    c.stand(2)
+    c.campaign(2)
     c.talk([2, 3], 5)
     c.read(1)
     c.pause(60)

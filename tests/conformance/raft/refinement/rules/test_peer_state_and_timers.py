@@ -39,7 +39,7 @@ def test_a_mistake_is_named_with_its_rule(mutant, sentence):
 
 def test_a_vote_that_nobody_granted_is_found_without_a_majority():
     c = RaftCluster(5, pre_vote=False)
-    c.stand(1)
+    c.campaign(1)
     c.hosts[1].node.votes[2] = True
     with pytest.raises(Exception, match="n1 counts a vote of n2 in term 1"):
         c.work(1)
