@@ -17,7 +17,7 @@ class Channel(Protocol):
     default_scope = Scope(node=2, number=3, channel_slot=2)
 
     net: Channels[tuple[Node, Node], Number]
-    """What is on its way from the first node to the second."""
+    """The messages in flight from the first node to the second."""
     sent: Map[tuple[Node, Node], Number]
     """The last number that the first node has sent to the second."""
     got: Map[tuple[Node, Node], Number]
@@ -37,13 +37,13 @@ class Channel(Protocol):
 
     @action
     def receive(self, n: Node, m: Node) -> None:
-        """The first message on its way from n arrives at m."""
+        """The first message in flight from n arrives at m."""
         number = self.net.receive(n, m)
         self.got[n, m] = number
 
     @invariant
     def none_is_skipped(self) -> bool:
-        """What has arrived and what is on its way are all that was sent."""
+        """Every number that was sent has arrived or is in flight."""
         return all(
             int(self.got[n, m]) + len(self.net[n, m]) == self.sent[n, m] for n in Node for m in Node
         )

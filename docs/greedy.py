@@ -1,4 +1,4 @@
-"""Tickets that nobody counts."""
+"""A variant that does not check how many tickets are free."""
 
 from tickets import Count, Node, Tickets
 

@@ -43,5 +43,5 @@ class Tickets(Protocol):
 
     @invariant
     def no_ticket_is_lost(self) -> bool:
-        """The free tickets and those of the nodes are all that there are."""
+        """The free tickets and the nodes' tickets add up to the total."""
         return int(self.free) + sum(self.held[n] for n in Node) == self.tickets

@@ -32,11 +32,11 @@ def now():
 
 
 class Refused(Exception):
-    """There was no connection, so the request has not left."""
+    """There was no connection, so the request was not sent."""
 
 
 class Unanswered(Exception):
-    """The request has left, and may still take effect."""
+    """The request was sent, and may still take effect."""
 
 
 def ask(server, method, path, body=None, timeout=1.0):
@@ -101,13 +101,15 @@ class Cluster:
             except (Refused, Unanswered):
                 pass
             time.sleep(0.1)
-        sys.exit(f"The servers agree on no leader:\n{(self.folder / 's1.log').read_text()[-999:]}")
+        sys.exit(
+            f"The servers disagree on the leader:\n{(self.folder / 's1.log').read_text()[-999:]}"
+        )
 
 
 def client(number, mode, history, stop):
     """Each client stays with one server. No value is written twice.
 
-    Consul's compare-and-set compares ModifyIndex. With unique values, an index stands for a value.
+    Consul's compare-and-set compares ModifyIndex. With unique values, an index identifies a value.
     """
     server, chance = SERVERS[number % len(SERVERS)], random.Random(number)
     seen = dict.fromkeys(KEYS, (None, 0))
@@ -185,7 +187,8 @@ def main():
     arguments = parser.parse_args()
     if [name for _, name in socket.if_nameindex()] != ["lo"]:
         parser.error(
-            "run this in a network namespace that has only loopback (docs/how-to/check-linearizability.md)"
+            "run this in a network namespace that has only loopback "
+            "(docs/how-to/check-linearizability.md)"
         )
     if shutil.which("consul") is None:
         parser.error("`consul` is not on the PATH; install it, for example from conda-forge")

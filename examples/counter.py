@@ -1,4 +1,4 @@
-"""A counter on three processes that survives the kill of any one.
+"""A counter on three processes that survives the loss of any one of them.
 
 Start `python counter.py 1`, `... 2` and `... 3` in three terminals, and type into any of them.
 """

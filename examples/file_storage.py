@@ -1,4 +1,4 @@
-"""A small storage for impl/raft that keeps StorageContract. For real data, use `ionian.Replica`.
+"""A small storage for impl/raft that meets StorageContract. For real data, use `ionian.Replica`.
 
 The journal is one file. Each record has its length and checksum, and names a method of
 MemoryStorage with its arguments. It uses pickle, so open only journals that you wrote.
@@ -126,7 +126,7 @@ def record(method, *arguments):
 def begins_whole(data, checksum):
     """Whether a whole payload is there after all.
 
-    Then its length is damaged. A pickle ends with a dot.
+    If so, its length field is damaged. A pickle ends with a dot.
     """
     found = 0
     for piece in data.split(b".")[:-1]:

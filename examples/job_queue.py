@@ -47,7 +47,7 @@ async def main():
     async with replica, asyncio.TaskGroup() as tasks:
         tasks.create_task(uvicorn.Server(uvicorn.Config(app, HOST, int(PORT))).serve())
         while True:
-            with suppress(ClaimLost):  # another worker gets the job, as after a kill
+            with suppress(ClaimLost):  # another worker gets the job, as after a crash
                 async with jobs.take(seconds=5) as job:
                     await asyncio.sleep(1)  # the work
                     await results.set(str(job.id), job.text.upper())

@@ -1,6 +1,4 @@
-"""PySyncObj, a Raft from PyPI, held to the spec: ionian refine impl
-examples/pysyncobj_node.py:Node.
-"""
+"""An adapter for the library PySyncObj: ionian refine impl examples/pysyncobj_node.py:Node."""
 
 from pysyncobj import SyncObj, SyncObjConf, syncobj
 from pysyncobj.node import Node as Address

@@ -1,6 +1,6 @@
 """A whole Raft in 100 lines.
 
-Ionian holds it to its spec: ionian refine impl examples/small_raft.py:Node.
+Test that it refines the spec: ionian refine impl examples/small_raft.py:Node.
 """
 
 import random
@@ -14,7 +14,7 @@ class Node:
         self.role, self.commit_index = "follower", 0
         self.start_timer()
 
-    # --- What happens to a node. Each method returns the messages to send.
+    # --- Event handlers. Each method returns the messages to send.
 
     def tick(self):
         self.timer -= 1
@@ -117,7 +117,7 @@ class Node:
         if agreed > self.commit_index and self.term_at(agreed) == self.term:
             self.commit_index = agreed
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def start_timer(self):
         self.timer = random.randint(5, 10)

@@ -1,8 +1,8 @@
-"""The protocols, each written once, beside its paper.
+"""The protocol specs. Each is written once, and cites the paper that it follows.
 
 Begin with `raft.py` or `paxos.py`.
 
-- `raft_family/`, `paxos_family/`: the specs closer to real systems, and those of liveness.
+- `raft_family/`, `paxos_family/`: specs closer to real systems, and specs for checking liveness.
 - `abstract/`: the specs that they *refine*. Every step is a step of such a spec, or a stutter.
 - `rules/`: each named rule, with its place in the paper and the reason for it.
 - `quorums.py`: the quorum systems. Proofs assume only that any two quorums intersect.

@@ -1,4 +1,4 @@
-"""Quorum systems: from the number of members, the minimal quorums.
+"""Quorum systems: functions from the number of members to the minimal quorums.
 
 Proofs assume only that any two quorums intersect; majorities are the default.
 """

@@ -3,8 +3,8 @@
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014); sections and figures below are those of this paper. Messages form grow-only sets: any of
 them may be delivered any number of times, in any order, or never. A step is one event at one node,
-handled to its end as Figure 2 says. Where the paper leaves room, or this text takes some,
-`docs/reference/specs.md` says so.
+handled to completion as Figure 2 says. `docs/reference/specs.md` lists where the paper leaves a
+choice, and where this spec differs from it.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ class Node(Sort):
 
 
 class Role(Enum):
-    """What a node is in its current term (section 5.1, Figure 4)."""
+    """A node's role in its current term (section 5.1, Figure 4)."""
 
     FOLLOWER = 0
     CANDIDATE = 1
@@ -101,7 +101,7 @@ class AppendReply:
 
 @record
 class Leadership:
-    """That a node was elected in a term."""
+    """Records that a node was elected in a term."""
 
     term: Term
     node: Node
@@ -161,17 +161,17 @@ class Raft(Protocol):
     vote_requests: Set[RequestVote]
     """All RequestVote requests ever sent."""
     vote_replies: Set[VoteReply]
-    """All answers to them."""
+    """All RequestVote replies ever sent."""
     append_requests: Set[AppendEntries]
     """All AppendEntries requests ever sent."""
     append_replies: Set[AppendReply]
-    """All answers to them."""
+    """All AppendEntries replies ever sent."""
     leaders: History[Set[Leadership]]
     """Every election ever won."""
     committed: History[Seq[Index, Entry]]
     """The entries in the order in which leaders first committed them."""
     commit_terms: History[Seq[Index, Term]]
-    """For each of them, the term of the leader that committed it."""
+    """For each committed entry, the term of the leader that committed it."""
 
     def init(self) -> None:
         """All nodes start as followers with an empty log, and no message has been sent."""
@@ -193,14 +193,14 @@ class Raft(Protocol):
 
     # --- Leader election (section 5.2)
 
-    @action("{n} stands for election in term {self.current_term[n]}")
+    @action("{n} starts an election in term {self.current_term[n]}")
     def timeout(self, n: Node) -> None:
         """Node n times out and starts an election (section 5.2; Figure 2, Candidates).
 
         It has not heard from a leader for too long.
         """
-        # A leader has nobody to wait for;
-        # a candidate whose election came to nothing starts another.
+        # A leader has no election timeout. A candidate whose election has failed times out
+        # again, and starts another one.
         require(self.role[n] != Role.LEADER)
         self.current_term[n] = self.current_term[n] + 1
         self.role[n] = Role.CANDIDATE
@@ -233,8 +233,8 @@ class Raft(Protocol):
         require(m.candidate == n)
         # A vote cast in an earlier term is not for this election.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it;
-        # otherwise only a vote granted to a candidate has an effect.
+        # A later term makes any receiver step down. Otherwise a reply has an effect only if it
+        # grants a vote to a candidate.
         require(
             m.term > self.current_term[n] or (self.role[n] == Role.CANDIDATE and m.vote_granted)
         )
@@ -249,7 +249,7 @@ class Raft(Protocol):
         It sets up what Figure 2 calls the volatile state on leaders.
         """
         require(self.role[n] == Role.CANDIDATE)
-        # Two majorities share a node, and a node votes once in a term: so a term has one leader.
+        # Two majorities share a node, and a node votes once per term, so a term has one leader.
         require(self.has_quorum(n, self.votes_granted[n]), rule="leader needs a majority of votes")
         self.role[n] = Role.LEADER
         self.votes_granted[n] = Set()
@@ -263,7 +263,7 @@ class Raft(Protocol):
     @action("client -> {n}  {v} (term {self.current_term[n]})")
     def client_request(self, n: Node, v: Value) -> None:
         """Leader n appends a client's command to its log (section 5.3; Figure 2, Leaders)."""
-        # Followers refer clients to the leader.
+        # Followers redirect clients to the leader.
         require(self.role[n] == Role.LEADER)
         self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
 
@@ -278,10 +278,10 @@ class Raft(Protocol):
         The request carries the entries from next_index up to last, or none.
         """
         require(self.role[n] == Role.LEADER)
-        # Its own log is complete.
+        # A leader does not replicate to itself.
         require(peer != n)
         prev = self.next_index[n, peer] - 1
-        # No entry to send is a heartbeat; more than the log holds cannot be sent.
+        # A request without entries is a heartbeat. No request goes past the end of the log.
         require(prev <= last)
         require(last <= self.log[n].last)
         prev_term = self.term_at(n, prev)
@@ -332,17 +332,17 @@ class Raft(Protocol):
         After a refusal, it tries an earlier entry next.
         """
         require(m in self.append_replies)
-        # No node answers itself.
+        # A node does not reply to itself.
         require(n != m.follower)
         # What a follower held in an earlier term may be overwritten by now.
         require(m.term >= self.current_term[n], rule="ignore stale-term messages")
-        # A later term deposes whoever hears of it;
-        # otherwise the reply is for the leader of its term.
+        # A later term makes any receiver step down. Otherwise only the leader of the reply's term
+        # handles the reply.
         require(m.term > self.current_term[n] or self.role[n] == Role.LEADER)
         self.observe_term(n, m.term)
         if self.role[n] == Role.LEADER:
             if m.success:
-                # A reply that was overtaken by another one takes nothing back.
+                # An old reply that arrives late must not lower the indices.
                 self.match_index[n, m.follower] = max(
                     self.match_index[n, m.follower], m.match_index
                 )
@@ -350,7 +350,7 @@ class Raft(Protocol):
                     self.next_index[n, m.follower], m.match_index + 1
                 )
             else:
-                # Try one entry earlier, but nothing that the follower is known to hold.
+                # Retry one entry earlier, but never resend what the follower is known to hold.
                 self.next_index[n, m.follower] = max(
                     self.next_index[n, m.follower] - 1, self.match_index[n, m.follower] + 1
                 )
@@ -365,7 +365,7 @@ class Raft(Protocol):
         It may do so because a majority holds entry i, which is this entry or a later one.
         """
         require(self.role[n] == Role.LEADER)
-        # There is something to commit, up to an entry of the log.
+        # Entry i exists, and is not yet committed.
         require(self.commit_index[n] < i)
         require(i <= self.log[n].last)
         # Any later leader needs a vote from a node that holds entry i.
@@ -392,7 +392,7 @@ class Raft(Protocol):
 
         It keeps current_term, voted_for and the log.
         """
-        # A follower that knows of nothing committed has nothing to lose.
+        # A follower with commit index 0 has no volatile state to lose.
         require(
             self.role[n] != Role.FOLLOWER
             or self.commit_index[n] > 0
@@ -400,13 +400,13 @@ class Raft(Protocol):
         )
         self.step_down(n)
         self.commit_index[n] = Index(0)
-        # Figure 2 has both on stable storage before a node answers:
-        # a forgotten vote could be cast again.
+        # Figure 2 puts the term and the vote on stable storage before a node answers: a forgotten
+        # vote could be cast again.
         if not in_force("votes and terms survive a restart"):
             self.current_term[n] = Term(0)
             self.voted_for[n] = None
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def observe_term(self, n: Node, t: Term) -> None:
         """A message of a later term makes n a follower (section 5.1; Figure 2, All Servers)."""
@@ -431,11 +431,11 @@ class Raft(Protocol):
             if i <= self.log[n].last and self.log[n][i].term != m.entries[i].term
         )
         if conflict is not None and in_force("truncate on conflict"):
-            # An entry of another term, and all that follow it, give way to the leader's (rule 3).
+            # Replace the conflicting entry, and all that follow it, with the leader's (rule 3).
             self.log[n] = self.log[n].splice(conflict, m.entries)
         else:
-            # Only entries that are not there yet: an old request must not remove later entries
-            # (rule 4).
+            # Append only entries that are not there yet: an old request must not remove later
+            # entries (rule 4).
             self.log[n] = self.log[n].extend(m.entries)
         # Beyond the last entry that the request covers, the log may still differ from the leader's
         # (rule 5).
@@ -472,7 +472,7 @@ class Raft(Protocol):
 
         This is the consistency check (AppendEntries RPC, receiver rule 2).
         """
-        # A log has no gaps, whatever the rules.
+        # A log has no gaps, even if the rule below is removed.
         gapless = m.prev_log_index <= self.log[n].last
         # Equal terms at one position mean equal logs up to it
         # (section 5.3, Log Matching, by induction).
@@ -486,10 +486,10 @@ class Raft(Protocol):
         return Term(0) if i == 0 else self.log[n][i].term
 
     def last_term(self, n: Node) -> Term:
-        """The term of the last entry of node n's log, 0 where it is empty."""
+        """The term of the last entry of node n's log, or 0 if the log is empty."""
         return self.term_at(n, self.log[n].last)
 
-    # --- In a counterexample
+    # --- How counterexamples show a node
 
     @column
     def summary(self, n: Node) -> str:
@@ -581,11 +581,11 @@ class Raft(Protocol):
             for i in self.committed.indices()
         )
 
-    # --- Coherence of the state
+    # --- Consistency of a node's state
 
     @invariant
     def commit_within_log(self) -> bool:
-        """A node's commit index never lies beyond the end of its log."""
+        """A node's commit index is never beyond the end of its log."""
         return all(self.commit_index[n] <= self.log[n].last for n in Node)
 
     @invariant
@@ -617,7 +617,7 @@ class Raft(Protocol):
             for n in Node
         )
 
-    # --- What must be possible
+    # --- Witnesses: what must be reachable
 
     @witness
     def a_leader_is_elected(self) -> bool:
@@ -636,7 +636,7 @@ class Raft(Protocol):
 
     @witness
     def a_conflicting_suffix_is_truncated(self, after: Raft) -> bool:
-        """A follower replaces an entry by the leader's (section 5.3, Figure 7)."""
+        """A follower replaces an entry with the leader's (section 5.3, Figure 7)."""
         return any(
             i > after.log[n].last or after.log[n][i] != self.log[n][i]
             for n in Node
@@ -656,8 +656,8 @@ class Raft(Protocol):
             for n in Node
         )
 
-    # --- Bounds on a search: each may hide violations and is in force only where the command line
-    # names it
+    # --- Constraints that bound a search. Each may hide violations, and applies only if the command
+    # line names it.
 
     @constraint
     def one_candidate_per_term(self) -> bool:

@@ -1,6 +1,6 @@
 /* A node votes twice in a term, so the term has two leaders, and a committed command is lost.
  *
- * Nodes a, b and c are real. The program stands for their clocks, disks and network: connections keep messages in order. */
+ * Nodes a, b and c are real. The program simulates their clocks, disks and network: connections keep messages in order. */
 
 #include <raft.h>
 #include <stdio.h>

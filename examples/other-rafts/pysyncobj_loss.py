@@ -29,12 +29,12 @@ class Wire(Transport):
         self.me = me
 
     def send(self, node, message):
-        """Put a message on its way."""
+        """Queue a message."""
         LINKS[self.me, node].append(pickle.dumps(message))
         return True
 
     def receive(self, sender):
-        """Hand over the next message of a connection."""
+        """Deliver the next message of a connection."""
         self._onMessageReceived(sender, pickle.loads(LINKS[sender, self.me].pop(0)))
 
     def connect(self, node):
@@ -63,7 +63,7 @@ STORES = {node: Store(node) for node in (A, B, C)}
 
 
 def deliver(sender, receiver, count=None):
-    """Hand over the next messages, or all."""
+    """Deliver the next few messages, or all of them."""
     for _ in range(len(LINKS[sender, receiver]) if count is None else count):
         STORES[receiver].wire.receive(sender)
 
@@ -92,7 +92,7 @@ def exchange(leader, follower, rounds=4):
 
 
 def main():
-    """Let b receive entries again that it has, and then lead."""
+    """Let b receive entries that it already has, and then become leader."""
     logging.disable(logging.CRITICAL)
     acknowledged = []
     elect(A, B)

@@ -4,8 +4,8 @@ both acknowledge commands, and one of them will be lost.
 pip install pysyncobj==0.3.17
 python pysyncobj_members_loss.py
 
-The messages of a connection wait in LINKS until `talk` hands them over, in order. Connections
-between the two groups are cut.
+The messages of a connection wait in LINKS until `talk` delivers them, in order. Connections between
+the two groups are cut.
 """
 
 import collections
@@ -31,7 +31,7 @@ class Wire(Transport):
         self.name, self.new = name, []
 
     def send(self, node, message):
-        """Put a message on its way."""
+        """Queue a message."""
         LINKS[self.name, node.id].append(pickle.dumps(message))
         return True
 
@@ -46,7 +46,7 @@ class Wire(Transport):
         store.doTick()
 
     def receive(self, sender):
-        """Hand over all messages of a connection."""
+        """Deliver all messages of a connection."""
         while LINKS[sender, self.name]:
             self._onMessageReceived(NODES[sender], pickle.loads(LINKS[sender, self.name].pop(0)))
 

@@ -2,7 +2,7 @@
 
 Source: Bartlett, Scantlebury and Wilkinson, "A note on reliable full-duplex transmission over
 half-duplex links", 1969. Put `Reordering[...]` around the type of `net`, and a value arrives twice.
-With `Duplicating[...]` the protocol stays safe, but copies of an old frame can arrive for ever in
+With `Duplicating[...]` the protocol stays safe, but copies of an old frame can arrive forever in
 place of the new one.
 """
 
@@ -83,7 +83,7 @@ class AlternatingBit(Protocol):
 
     @invariant
     def once_and_in_order(self) -> bool:
-        """The delivered values are the first of the accepted ones."""
+        """The delivered values are a prefix of the accepted ones."""
         return len(self.delivered) <= len(self.accepted) and self.delivered == self.accepted.part(
             1, self.delivered.last
         )

@@ -79,5 +79,5 @@ class CausalBroadcast(Protocol):
 
     @leads_to
     def every_message_arrives(self, sender: Node, k: Count) -> tuple[bool, bool]:
-        """No message is held back for ever."""
+        """No message is held back forever."""
         return self.clock[sender, sender] >= k, all(self.clock[n, sender] >= k for n in Node)

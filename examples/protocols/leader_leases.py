@@ -46,7 +46,7 @@ class Time(Ordered):
 
 
 class Role(Enum):
-    """What a node does in its term."""
+    """A node's role in its term."""
 
     FOLLOWER = auto()
     CANDIDATE = auto()
@@ -167,7 +167,7 @@ class LeaderLeases(Protocol):
             self.lease[n] = self.unexpired(self.lease[n])
 
     def unexpired(self, end: Time) -> Time:
-        """A time, or 0 if it has come."""
+        """The given time, or 0 if the clock has reached it."""
         return end if end > self.now else 0
 
     @action("{n} steps down")
@@ -191,7 +191,7 @@ class LeaderLeases(Protocol):
         old, new = self.config[leader], Config(voters)
         require(self.role[leader] == Role.LEADER and leader in voters and are_adjacent(old, new))
         require(decides(old, self.backers(leader)))
-        # The majority behind the lease meets those of the next configuration, but no later ones.
+        # The lease's majority intersects those of the next configuration, but not of later ones.
         require(self.is_supported(leader, self.lease[leader]), rule="let support catch up")
         self.previous, self.newest, self.config[leader] = old, new, new
 

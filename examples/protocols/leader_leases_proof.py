@@ -33,7 +33,7 @@ class LeaderLeasesProof(LeaderLeases):
         return not (are_adjacent(old, new) and decides(old, a) and decides(new, b)) or bool(a & b)
 
     def adjacent_to_itself(self, config: Config) -> bool:
-        """So two majorities of one configuration meet, too."""
+        """So two majorities of one configuration intersect, too."""
         return are_adjacent(config, config)
 
     def blocks_elections(self, nodes: set[Node]) -> bool:

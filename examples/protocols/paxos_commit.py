@@ -1,8 +1,8 @@
 """Two-phase commit over Paxos: a silent participant blocks nobody.
 
-Source: Gray and Lamport, "Consensus on transaction commit", 2006.
-An acceptor does not vote below its promise, so its earlier votes stand for its phase 1b message.
-A real system has three acceptors or more: try `--acceptors 3`.
+Source: Gray and Lamport, "Consensus on transaction commit", 2006. An acceptor does not vote below
+its promise, so its earlier votes represent its phase 1b message. A real system has three acceptors
+or more: try `--acceptors 3`.
 """
 
 from ionian import Option, Ordered, Protocol, Quorum, Scope, Sort
@@ -22,7 +22,7 @@ class Ballot(Ordered):
 
 
 class PaxosCommit(Protocol):
-    """The transaction commits if every instance chooses "prepared", and else it aborts."""
+    """The transaction commits if every instance chooses "prepared", and aborts otherwise."""
 
     default_scope = Scope(participant=2, acceptor=2, ballot=2)
     weakly_fair = ("promise", "take_over", "accept", "learn(p)")  # a participant need not vote

@@ -1,7 +1,7 @@
 """A replicated register with majority reads and writes (ABD).
 
-Source: Attiya, Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", 1995.
-There is one writer, so a version stands for its value. A request and its reply are one step.
+Source: Attiya, Bar-Noy and Dolev, "Sharing memory robustly in message-passing systems", 1995. There
+is one writer, so a version identifies its value. A request and its reply are one step.
 """
 
 from enum import Enum, auto
@@ -93,5 +93,5 @@ class Register(Protocol):
 
     @infinitely_often
     def every_operation_ends(self, c: Client) -> bool:
-        """No client waits for ever."""
+        """No client waits forever."""
         return self.phase[c] == Phase.IDLE

@@ -16,7 +16,7 @@ class RegisterProof(Register):
 
     @lemma("writer")
     def the_writer_is_ahead(self) -> bool:
-        """Every version stems from the writer, so none is newer than the writer's."""
+        """Every version comes from the writer, so none is newer than the writer's."""
         newest = self.version[Client(0)]
         at_nodes = all(self.stored[n] <= newest for n in Node)
         return (
@@ -70,7 +70,7 @@ class RegisterProof(Register):
             if self.phase[c] == Phase.STORE
         )
 
-    # --- Progress
+    # --- Liveness
 
     def silent(self, c: Client) -> set[Node]:
         """The nodes that have not answered in this phase."""

@@ -66,7 +66,7 @@ class RingElection(Protocol):
 
     @eventually_always
     def a_leader_is_elected(self) -> bool:
-        """In the end, the highest node is leader and stays leader."""
+        """Eventually, the highest node is leader and stays leader."""
         return self.role[max(Node)] == Role.LEADER
 
     @may_end

@@ -1,4 +1,4 @@
-"""A ring that repairs itself: from any state, it comes to have exactly one token.
+"""A self-stabilizing ring: from any state, it eventually has exactly one token.
 
 Source: Dijkstra, "Self-stabilizing systems in spite of distributed control", 1974 (EWD 426).
 """
@@ -30,7 +30,7 @@ FIRST = Node(0)
 
 
 class TokenRing(Protocol):
-    """Each node has a counter, and sees that of the node before it. Who can move has a token."""
+    """Each node has a counter, and sees its predecessor's. A node that can move has a token."""
 
     default_scope = Scope(node=6, value=6)
     weakly_fair = ("count or copy",)
@@ -41,7 +41,7 @@ class TokenRing(Protocol):
         """A fault may have left any values in the counters."""
         self.counter = counter
 
-    @action("the first node counts on")
+    @action("the first node increments its counter")
     def count(self) -> None:
         last = self.counter[previous_in_ring(FIRST)]
         require(self.counter[FIRST] == last, rule="wait for the last node")
@@ -68,5 +68,5 @@ class TokenRing(Protocol):
 
     @eventually_always
     def stabilizes(self) -> bool:
-        """In the end, there is exactly one token for ever."""
+        """Eventually, there is always exactly one token."""
         return self.tokens() == 1

@@ -1,4 +1,4 @@
-"""A wrong Paxos. `ionian check` finds two chosen values, and the earlier step that is to blame."""
+"""A buggy Paxos. `ionian check` finds two chosen values, and the earlier step that causes this."""
 
 from ionian import Quorum
 from ionian.spec.abstract.consensus import Value
@@ -7,7 +7,7 @@ from ionian.spec.paxos import Paxos
 
 
 class CarelessPaxos(Paxos, variant=True):
-    """Paxos whose leader feels free as soon as one promise reports no vote."""
+    """Paxos whose leader proposes any value as soon as one promise reports no vote."""
 
     def safe_by_reports(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> bool:
         """Whether v may be proposed. All members of q would have to report no vote."""

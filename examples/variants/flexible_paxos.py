@@ -13,7 +13,7 @@ class Choosing(Quorum[Acceptor]):
 
 
 class FlexiblePaxos(Paxos, variant=True):
-    """Paxos in which only the quorums of different phases meet."""
+    """Paxos in which only the quorums of different phases intersect."""
 
     default_scope = Scope(acceptor=4, ballot=2, value=2, choosing=2)
     default_quorums = Choosing

@@ -108,7 +108,7 @@ def _is_overwritten(state: State) -> bool:
 def _elected(node: str, voter: str, term: int) -> tuple[str, ...]:
     """The steps of an election that a node wins with one other vote."""
     return (
-        f"{node} stands for election in term {term}",
+        f"{node} starts an election in term {term}",
         f"{node} → {voter} RequestVote, term {term}",
         f"{voter} → {node} vote granted, term {term}",
         f"{node} WINS the election of term {term}",
@@ -138,12 +138,12 @@ _RAFT = (
     Level(
         "Elect a leader",
         "Three computers, the nodes n1, n2 and n3, keep copies of the same data. "
-        "One of them must lead. A node that hears of no leader stands for election "
+        "One of them must lead. A node that hears of no leader starts an election "
         "and asks the others for their votes (RequestVote). Two votes of three are enough, "
         "and its own vote counts. "
         "This candidate collects votes under “votes granted” until it wins. "
         "Elections are numbered: term 1, 2, …",
-        "Make one node the leader. Choose “n1 stands for election” below. "
+        "Make one node the leader. Choose “n1 starts an election” below. "
         "Deliver its message to another node, deliver the answer, and let n1 win.",
         "a_leader_is_elected",
         _ONE_TERM,
@@ -214,9 +214,9 @@ _RAFT = (
         "So each message carries its term, and nodes ignore those of earlier terms.",
         "ignore stale-term messages",
         (
-            "n1 stands for election in term 1",
+            "n1 starts an election in term 1",
             "n1 → n2 RequestVote, term 1",
-            "n1 stands for election in term 2",
+            "n1 starts an election in term 2",
         ),
     ),
     Level(

@@ -1,7 +1,7 @@
 """Consensus itself: at most one value is ever chosen.
 
-The top of Lamport's ladder (`Consensus.tla` in the TLA+ examples): no processes, no messages, only
-the set of chosen values. Everything below it is correct because it refines this.
+This is the most abstract of Lamport's three specs (`Consensus.tla` in the TLA+ examples). It has no
+processes or messages, only the set of chosen values. Voting and Paxos refine it.
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ from ionian.spec.language import (
 
 
 class Slot(Sort):
-    """A place in the log.
+    """A position in the log.
 
     Slots are interchangeable, because the order of the instances does not matter.
     """

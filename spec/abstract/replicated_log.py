@@ -3,7 +3,7 @@
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), section 2: consensus keeps one log of commands on which all nodes agree. Here that log is a
 single sequence to which agreed entries are added, one at a time, and from which nothing is ever
-taken. `spec/raft.py` refines it.
+removed. `spec/raft.py` refines it.
 """
 
 from __future__ import annotations
@@ -62,13 +62,13 @@ class ReplicatedLog(Protocol):
     @action
     def append(self, t: Term, v: Value) -> None:
         """Agree on the next entry."""
-        # No leader serves in term 0, so no entry stems from it.
+        # Term 0 has no leader, so no entry has that term.
         require(t > 0)
         self.log = self.log.append(Entry(t, v))
 
     @invariant
     def entries_have_a_leader(self) -> bool:
-        """Every entry has a term from 1 on, in which there can be a leader."""
+        """Every entry has a term of at least 1, because term 0 has no leader."""
         return all(self.log[i].term > 0 for i in self.log.indices())
 
     @action_property

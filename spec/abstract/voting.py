@@ -1,8 +1,8 @@
 """Voting: how a quorum of acceptors chooses a value in a ballot, still without messages.
 
-The middle of Lamport's ladder (`Voting.tla` in the TLA+ examples). A vote is cast only where it is
+Lamport's intermediate spec (`Voting.tla` in the TLA+ examples). A vote is cast only where it is
 safe: where no lower ballot can still choose another value. Acceptors look at each other's votes
-directly; `spec/paxos.py` replaces that by messages.
+directly; `spec/paxos.py` replaces that with messages.
 """
 
 from __future__ import annotations
@@ -72,9 +72,9 @@ class Voting(Protocol):
     @action("{a} votes for {v} in ballot {b}")
     def vote_for(self, a: Acceptor, b: Ballot, v: Value, q: Quorum[Acceptor]) -> None:
         """Acceptor a votes for v in ballot b; the votes of quorum q show that this is safe."""
-        # The promise.
+        # The acceptor has not promised a higher ballot.
         require(self.at_most(self.max_bal[a], b), rule="keep the promise")
-        # One vote in a ballot.
+        # An acceptor votes at most once in a ballot.
         require(not self.voted_in(a, b))
         # All votes in a ballot are for one value.
         require(all(w.ballot != b or w.value == v for w in self.votes), rule="one value per ballot")

@@ -3,17 +3,17 @@
 Ballots and promises hold for all slots at once.
 
 Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each
-command is one step of phase 2a in a slot of its choice, in any order and as many side by side as it
+command is one step of phase 2a in a slot of its choice, in any order and as many concurrently as it
 likes. What a new leader proposes in a gap, a no-op, is a value like any other. Batches,
-retransmissions and the news of what is chosen are matters of an implementation: they add no state
-that safety depends on.
+retransmissions and commit notifications are left to the implementation: they add no state that
+safety depends on.
 
 The switch `leases` adds leader leases, in the second half of the class: the holder of a lease
-answers reads and asks nobody. Corbett et al., "Spanner" (2012), section 4.1.1 and appendix A.
-A clock shows an interval that contains the true time. A leader judges its lease by the late end of
-the interval, and an acceptor by the early end. So a wide interval costs time, but never safety.
+answers reads locally. Corbett et al., "Spanner" (2012), section 4.1.1 and appendix A. A clock shows
+an interval that contains the true time. A leader checks its lease against the late end of the
+interval, and an acceptor against the early end. So a wide interval costs time, but never safety.
 
-A ballot stands for its leader; a leader that restarts takes a new ballot. The leader names the end
+A ballot identifies its leader; a leader that restarts takes a new ballot. The leader names the end
 of the lease in its request, so the spec needs no durations.
 """
 
@@ -50,7 +50,7 @@ from ionian.spec.paxos import Prepare, Proposal
 
 @record
 class Promise:
-    """Phase 1b, as far as one slot is concerned: the acceptor's highest vote there."""
+    """Phase 1b for one slot: the acceptor's highest vote in that slot."""
 
     acceptor: Acceptor
     ballot: Ballot
@@ -156,9 +156,9 @@ class MultiPaxos(Protocol):
     """All 2b messages ever sent."""
 
     leases: Switch
-    """Leader leases, and reads by them."""
+    """Leader leases and lease reads."""
     true_time: Time
-    """A node sees it only through its clock."""
+    """The true time. A node sees it only through its clock."""
     bound_to: Map[Acceptor, Option[Ballot]]
     """The ballot of the acceptor's last lease vote."""
     bound_until: Map[Acceptor, Time]
@@ -166,7 +166,7 @@ class MultiPaxos(Protocol):
     lease_grants: Set[LeaseGrant]
     """All lease votes ever sent."""
     announcements: Set[Announcement]
-    """All news of chosen slots ever sent."""
+    """All announcements of chosen slots ever sent."""
     leader_applied: Set[AppliedSlot]
     """The slots that a read at each ballot's leader sees."""
     read_was_stale: History[bool]
@@ -180,7 +180,7 @@ class MultiPaxos(Protocol):
         self.promises = Set()
         self.accepts = Set()
         self.accepteds = Set()
-        # Only leases use the rest. Another `a` would change the digests of subclasses.
+        # Only leases use the remaining variables. Reusing `a` would change subclasses' digests.
         self.true_time = Time(0)
         self.bound_to = Map({grantor: None for grantor in Acceptor})
         self.bound_until = Map({grantor: Time(0) for grantor in Acceptor})
@@ -364,7 +364,7 @@ class MultiPaxos(Protocol):
 
     @action("{a} restarts")
     def restart_lease_voter(self, a: Acceptor) -> None:
-        """Acceptor a crashes and restarts. It has written its lease vote before it sent it."""
+        """Acceptor a crashes and restarts. It persisted its lease vote before sending it."""
         require(self.leases)
         if not in_force("lease votes survive a restart"):
             self.bound_to[a] = None
@@ -383,14 +383,14 @@ class MultiPaxos(Protocol):
 
     @action("ballot {b} applies slot {m.slot}")
     def apply_announced(self, b: Ballot, m: Announcement) -> None:
-        """The leader of ballot b hears that a slot is chosen, perhaps while it still follows."""
+        """The leader of ballot b learns that a slot is chosen, perhaps while still a follower."""
         require(self.leases)
         require(m in self.announcements)
         self.leader_applied |= {AppliedSlot(b, m.slot)}
 
-    @action("ballot {b} ANSWERS a read by its lease; its clock says {latest}")
+    @action("ballot {b} ANSWERS a lease read; its clock says {latest}")
     def read_by_lease(self, b: Ballot, q: Quorum[Acceptor], latest: Time) -> None:
-        """The leader of ballot b answers a read alone. Its clock shows `latest` or earlier."""
+        """The leader of ballot b answers a read locally. Its clock shows `latest` or earlier."""
         require(self.leases)
         require(self.true_time <= latest, rule="a leader uses the late end of its clock")
         require(self.lease_lasts(b, latest), rule="read only while the lease lasts")

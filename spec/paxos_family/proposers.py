@@ -1,11 +1,11 @@
 """Does Paxos ever choose a value?
 
-Two proposers can stop each other for ever; one that is left alone succeeds.
+Two proposers can preempt each other forever; a single proposer succeeds.
 
-In Paxos, ballots grow without end, so no state ever returns, and a finite search finds no endless
+In Paxos, ballots grow without bound, so no state repeats, and a finite search finds no infinite
 run. But proposers and acceptors only compare ballots. This spec keeps the order of the proposers'
-present ballots, and for each acceptor which of them it still accepts. So its states are few, and a
-duel of two proposers is a loop.
+current ballots, and for each acceptor which of them it still accepts. So it has few states, and
+dueling proposers form a cycle.
 
 Lamport, "Paxos Made Simple" (2001), section 2.4, describes the duel. Values are left out:
 `paxos.py` shows that they are safe.
@@ -38,7 +38,7 @@ class Proposer(Sort):
 
 
 class Answer(enum.Enum):
-    """What an acceptor has to do with a proposer's present ballot."""
+    """How an acceptor has responded to a proposer's current ballot."""
 
     OPEN = 0
     PROMISED = 1
@@ -47,24 +47,24 @@ class Answer(enum.Enum):
 
 
 class Proposers(Protocol):
-    """Proposers compete with ever higher ballots, until one of them is left alone."""
+    """Proposers compete with ever higher ballots, until only one of them remains."""
 
     default_scope = Scope(acceptor=3, proposer=2)
     weakly_fair = ("promise(a, p)", "propose(p)", "accept(a, p)", "begin(p)", "choose_leader")
 
     answer: Map[tuple[Acceptor, Proposer], Answer]
-    """What each acceptor did for each proposer's present ballot; REFUSED if it promised higher."""
+    """What each acceptor did for each proposer's current ballot; REFUSED if it promised higher."""
     proposed: Map[Proposer, bool]
-    """Whether the proposer has sent its value in its present ballot (phase 2a)."""
+    """Whether the proposer has sent its value in its current ballot (phase 2a)."""
     newer: Map[tuple[Proposer, Proposer], bool]
     """Whether the first proposer's ballot is higher than the second one's."""
     leader: Option[Proposer]
-    """The proposer that is left alone, once the others have given up."""
+    """The only remaining proposer, once the others have given up."""
     chosen: bool
     """Whether a majority has accepted a value in one ballot."""
 
     def init(self) -> None:
-        """Nobody has begun a ballot: as if all had been refused."""
+        """No ballot has begun. Each proposer starts as if its ballot had been refused."""
         self.answer = Map({(a, p): Answer.REFUSED for a in Acceptor for p in Proposer})
         self.proposed = Map({p: False for p in Proposer})
         self.newer = Map({(p, q): False for p in Proposer for q in Proposer})
@@ -112,17 +112,17 @@ class Proposers(Protocol):
             {b for b in Acceptor if self.answer[b, p] == Answer.ACCEPTED}, Acceptor
         )
 
-    @action("only {p} goes on")
+    @action("only {p} continues")
     def choose_leader(self, p: Proposer) -> None:
-        """The proposers agree that p goes on alone.
+        """The proposers agree that only p continues.
 
-        For example, the others have waited for a random time.
+        For example, the others back off for a random time.
         """
         require(self.leader is None)
         self.leader = p
 
     def one_is_left(self) -> bool:
-        """One proposer is left alone."""
+        """Only one proposer remains."""
         return self.leader is not None
 
     @column
@@ -149,13 +149,13 @@ class Proposers(Protocol):
 
     @leads_to
     def the_last_one_succeeds(self) -> tuple[bool, bool]:
-        """Once one proposer is left alone, a value is chosen."""
+        """Once only one proposer remains, a value is chosen."""
         return self.one_is_left(), self.chosen
 
     @eventually
     def a_value_is_chosen(self) -> bool:
-        """A value is chosen in the end, given fairness of `choose_leader`.
+        """A value is eventually chosen, given fairness of `choose_leader`.
 
-        Without this fairness, two proposers may stop each other for ever.
+        Without this fairness, two proposers may preempt each other forever.
         """
         return self.chosen

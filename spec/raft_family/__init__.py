@@ -1,8 +1,8 @@
-"""The specs around `../raft.py`.
+"""The specs related to `../raft.py`.
 
-Three Rafts form a ladder. Each has all steps of the one above it, and `ionian prove` proves each.
+Each of these three specs has all steps of the one above it, and `ionian prove` proves each.
 
-| spec | its question |
+| spec | the question that it answers |
 |---|---|
 | `../raft.py` | What does Figure 2 say? |
 | `deployed_raft.py` | What does `impl/raft` add? `members.py` and `reads.py` are parts of it. |
@@ -12,8 +12,8 @@ Also in this folder:
 
 - `durable_raft.py`: `deployed_raft` with writes in flight; proved.
 - `etcd_raft/`: Raft as etcd's library runs it; checked, not proved.
-- `pre_vote.py`: the switch of `raft` for PreVote and the entry that opens a term.
+- `pre_vote.py`: the switch of `raft` for PreVote and a new leader's no-op entry.
 - `elections.py`: does Raft ever elect a leader that commits?
-- `candidates.py`: who must stand for election while the members change; checked, not proved.
-- `comparison.py`: how replicas compare what their commands did; checked, not proved.
+- `candidates.py`: who may start an election during membership changes; checked, not proved.
+- `comparison.py`: how replicas compare the results of their commands; checked, not proved.
 """

@@ -1,7 +1,7 @@
-"""Raft as anybody may write it: what correct implementations say and do although Figure 2 does not.
+"""A permissive Raft, with the steps that correct implementations take although Figure 2 does not.
 
-None of it can do harm: every property of Raft holds with these steps. `ionian refine impl` uses
-this spec for Rafts that are not Ionian's own, and `ionian trace validate` uses it for traces.
+These steps are safe: every property of Raft holds with them. `ionian refine impl` uses this spec
+for third-party implementations, and `ionian trace validate` uses it for traces.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 
 class AnyRaft(DeployedRaft):
-    """DeployedRaft, and what other correct implementations say and do."""
+    """DeployedRaft, plus the steps that other correct implementations take."""
 
     default_scope = Scope(node=3, term=2, index=1, value=1)
 
@@ -61,7 +61,7 @@ class AnyRaft(DeployedRaft):
     def restart_with_commit_index(self, n: Node, i: Index) -> None:
         """Node n crashes and restarts with its commit index i, which was on the disk.
 
-        A real node may find an earlier one there: it then knows less.
+        A real node may find an earlier commit index on its disk, and then only knows less.
         """
         require(i == self.commit_index[n])
         self.forget(n)
@@ -96,7 +96,7 @@ class AnyRaft(DeployedRaft):
             )
         }
 
-    @action("{n} stands for election in term {self.current_term[n]}, without its own vote")
+    @action("{n} starts an election in term {self.current_term[n]}, without its own vote")
     def stand_without_vote(self, n: Node) -> None:
         """Node n starts an election, and does not count itself.
 
@@ -119,10 +119,11 @@ class AnyRaft(DeployedRaft):
 
     @action("{n} learns that entry {m.prev_log_index} is committed")
     def learn_commit(self, n: Node, m: AppendEntries) -> None:
-        """Node n learns that an entry of its log is committed, otherwise than by handling m.
+        """Node n learns that an entry of its log is committed, without handling m itself.
 
-        The news may come with a vote request, the answer to a read, or from its own disk. It always
-        began at a leader, so m stands for it: m names the entry, and says that it is committed.
+        The node may learn this from a vote request, the reply to a read, or its own disk. The
+        information always comes from a leader, so m represents it: m names the entry, and says that
+        it is committed.
         """
         require(m in self.append_requests)
         require(self.role[n] != Role.LEADER)

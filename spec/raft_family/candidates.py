@@ -1,12 +1,13 @@
-"""Who must stand for election while the members change?
+"""Which nodes must be allowed to start an election during a membership change?
 
-Safety does not depend on the answer, so `deployed_raft.py` lets every node stand. Progress does. A
-node with the newest log refuses its vote to all others. If they need that vote, and the node may
-not stand itself, then a connected quorum never gets a leader.
+Safety does not depend on the answer, so `deployed_raft.py` lets every node start one. Liveness does
+depend on it. A node with the newest log refuses its vote to all others. If they need that vote, and
+the node may not start an election itself, then a connected quorum never gets a leader.
 
-This spec has the changes of `impl/raft`: new voters first catch up, and until they have, another
-change can call them off. It has no messages: an election or a commit is one step. Each node knows
-at once which of its entries are committed, so it stops standing as early as it ever could.
+This spec has the membership changes of `impl/raft`: new voters first catch up, and until they have,
+another change can cancel theirs. It has no messages: an election or a commit is one step. Each node
+knows at once which of its entries are committed, so it stops starting elections as early as it ever
+could.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from ionian.spec.raft import Node
 
 @record
 class Entry:
-    """An entry, with the configuration from it on."""
+    """An entry, and the configuration that applies from this entry on."""
 
     term: Term
     voters: Set[Node]
@@ -60,7 +61,7 @@ def is_same(a: Entry, b: Entry) -> bool:
 
 
 class Candidates(Protocol):
-    """Leaders change the members, and every quorum keeps a node that it can elect."""
+    """Leaders change the membership, and every quorum keeps a node that it can elect."""
 
     default_scope = Scope(node=4, term=2, index=2)
 
@@ -91,7 +92,7 @@ class Candidates(Protocol):
 
     @action
     def elect(self, n: Node, t: Term, supporters: Set[Node]) -> None:
-        """Node n wins an election. After a restart it may stand more freely, so any node can."""
+        """Node n wins an election. Any node can, since a restart relaxes who may start one."""
         require(n in supporters and decides(supporters, self.latest(n)))
         require(all(self.current_term[p] < t and self.is_up_to_date(n, p) for p in supporters))
         for p in Node:
@@ -107,7 +108,7 @@ class Candidates(Protocol):
 
     @action
     def change_members(self, n: Node, goal: Set[Node]) -> None:
-        """Leader n begins a change. It calls off one whose new voters still catch up."""
+        """Leader n begins a change. This cancels a change whose new voters are catching up."""
         e = self.latest(n)
         require(n in self.leaders and self.is_settled(n))
         require(goal != Set() and e.old_voters == Set())
@@ -149,10 +150,10 @@ class Candidates(Protocol):
         require(decides(holders, self.latest(n)))
         self.committed = self.committed.splice(Index(1), self.log[n].window(Index(0), i))
 
-    # --- Who may stand
+    # --- Who may start an election
 
     def may_stand(self, n: Node) -> bool:
-        """Whether node n stands when its timer ends."""
+        """Whether node n starts an election when it times out."""
         if is_named(n, self.latest(n)):
             return True
         # The committed configuration is the one before, because changes come one at a time.
@@ -173,7 +174,7 @@ class Candidates(Protocol):
 
     @invariant
     def every_quorum_can_elect(self) -> bool:
-        """Each set of nodes that is promised service has a node that may stand and can win."""
+        """Each set of nodes that must stay available has a node that may campaign and can win."""
         return all(
             any(self.may_stand(n) and self.can_win(n, nodes) for n in nodes)
             for nodes in subsets(Node)
@@ -182,12 +183,12 @@ class Candidates(Protocol):
 
     @witness
     def a_joint_configuration_is_committed(self) -> bool:
-        """A change gets beyond the point at which it can be called off."""
+        """A change gets beyond the point at which it can be cancelled."""
         return self.last_committed().old_voters != Set()
 
     @may_end
     def has_begun(self) -> bool:
-        """A run may end anywhere, because the property speaks of the next election."""
+        """A run may end anywhere, because the property is about the next election."""
         return self.founders != Set()
 
     # --- Logs
@@ -197,7 +198,7 @@ class Candidates(Protocol):
         self.log[n] = self.log[n].append(Entry(self.current_term[n], voters, old, coming))
 
     def start(self) -> Entry:
-        """What stands for an entry at index 0."""
+        """The placeholder entry at index 0."""
         return Entry(Term(0), self.founders, Set(), Set())
 
     def entry(self, n: Node, i: Index) -> Entry:

@@ -1,11 +1,13 @@
-"""Comparison: replicas compare what their commands did, and agree on versions of `apply`.
+"""Replicas compare the results of their commands, and agree on versions of `apply`.
 
-This is the protocol of `impl/runtime/replica/divergence/tally.py` and `versions.py`. It begins where Raft
+This is the protocol of `impl/runtime/replica/divergence/tally.py` and `versions.py`.
+It begins where Raft
 ends: there is one log, and all its entries are committed.
 
-A faulty node may get any command wrong, in any of its lives. At most half of the nodes are faulty.
-All wrong states have the same digest, which is the worst case: faulty nodes confirm each other.
-Reports stay in a set, so each may arrive late, also from an earlier life of its sender.
+A faulty node may get any command wrong, in any of its incarnations. At most half of the nodes are
+faulty. All wrong states have the same digest, which is the worst case: faulty nodes confirm each
+other. Reports stay in a set, so each may arrive late, also from an earlier incarnation of its
+sender.
 """
 
 from __future__ import annotations
@@ -47,7 +49,7 @@ class Digest:
 
 @record
 class State:
-    """The state of a node's object. Only the properties know whether it is right."""
+    """The state of a node's object. Only the properties know whether it is correct."""
 
     digest: Digest
     is_right: bool
@@ -55,7 +57,7 @@ class State:
 
 @record
 class Report:
-    """A node says that it has had a digest."""
+    """A node reports that its state has had this digest."""
 
     node: Node
     digest: Digest
@@ -65,7 +67,7 @@ class Comparison(Protocol):
     """Nodes report running digests. A state spreads only once a majority has had its digest."""
 
     default_scope = Scope(node=3, index=2)
-    leaves_out = "changes of members, and nodes of releases without digests"
+    leaves_out = "membership changes, and nodes of releases without digests"
 
     last: Index
     """The end of the log."""
@@ -74,13 +76,13 @@ class Comparison(Protocol):
     upgraded: Set[Node]
     """The nodes that run the new version."""
     rolled_back: Set[Node]
-    """The nodes that have gone back to the old version after the first new command."""
+    """The nodes that have rolled back to the old version after the first new command."""
     faulty: Set[Node]
     """The nodes that may get commands wrong."""
     state: Map[Node, State]
     """The object of each node."""
     stopped: Set[Node]
-    """The nodes that have stopped because they differ."""
+    """The nodes that have stopped because their state has diverged."""
     reports: Set[Report]
     """All reports ever sent."""
     confirmed: Set[Digest]
@@ -126,7 +128,7 @@ class Comparison(Protocol):
 
     @action("{n} starts with the old version")
     def roll_back(self, n: Node) -> None:
-        """Node n starts anew with the old code, as a new member might."""
+        """Node n starts from scratch with the old code, as a new member might."""
         require(n in self.upgraded and self.first_new is not None)
         self.upgraded -= {n}
         self.rolled_back |= {n}
@@ -141,7 +143,7 @@ class Comparison(Protocol):
 
     @action("{n} applies the next command")
     def apply(self, n: Node, succeeds: bool) -> None:
-        """Node n applies a command, rightly or not, and reports its digest."""
+        """Node n applies a command, correctly or not, and reports its digest."""
         before = self.state[n]
         require(n not in self.stopped and before.digest.index < self.last)
         require(succeeds or n in self.faulty)
@@ -171,7 +173,7 @@ class Comparison(Protocol):
 
     @action("{n} stops")
     def stop(self, n: Node) -> None:
-        """Node n differs from others, and stops with an error."""
+        """Node n has diverged from the others, and stops with an error."""
         require(n not in self.stopped and len(self.rivals(n)) > 0)
         require(self.is_outvoted(n), rule="stop only when outvoted")
         self.stopped |= {n}
@@ -207,12 +209,12 @@ class Comparison(Protocol):
 
     @invariant
     def no_wrong_state_spreads(self) -> bool:
-        """Every snapshot, backup and linearizable read has a right state."""
+        """Every snapshot, backup and linearizable read has a correct state."""
         return all(state.is_right for state in self.shown)
 
     @invariant
     def no_silent_difference(self) -> bool:
-        """A wrong node can stop as soon as the sound nodes have reported its index."""
+        """A diverged node can stop as soon as the correct nodes have reported its index."""
         return all(
             self.state[n].is_right or self.is_outvoted(n)
             for n in Node
@@ -224,7 +226,7 @@ class Comparison(Protocol):
 
     @invariant
     def no_false_alarm(self) -> bool:
-        """While the sound nodes are a majority, only wrong nodes stop."""
+        """While the correct nodes are a majority, only diverged nodes stop."""
         has_majority = is_quorum(Set(Node) - self.faulty, Node)
         return not has_majority or all(not self.state[n].is_right for n in self.stopped)
 
@@ -235,7 +237,7 @@ class Comparison(Protocol):
 
     @invariant
     def no_member_is_left_behind(self) -> bool:
-        """Only a node that went back to the old version is unable to run the whole log."""
+        """Only a node that rolled back to the old version is unable to run the whole log."""
         return all(self.can_run(n, self.last) or n in self.rolled_back for n in Node)
 
     @witness

@@ -4,12 +4,12 @@ They add snapshots, for example, and writes that a crash interrupts.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), and Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014). All actions of
-`spec/raft.py` stay as they are, though three note what a leader has counted; the ones below are
-added, and every property of Raft has to hold with them. `docs/how-to/compare-with-a-revision.md` says which
-feature of an implementation comes to which of them, and which (leadership transfer, PreVote) come
-to nothing at all.
+`spec/raft.py` stay as they are, though three also record what a leader has counted; the ones below
+are added, and every property of Raft has to hold with them.
+`docs/how-to/compare-with-a-revision.md` says which action each feature of an implementation maps
+to, and which features (leadership transfer, PreVote) need no action.
 
-Two further parts stand in `members.py` and `reads.py`. A scope turns them on with `members=1`,
+Two further parts are in `members.py` and `reads.py`. A scope turns them on with `members=1`,
 `reads=1` and `leases=1`. `ionian prove deployed-raft` covers every setting.
 """
 
@@ -34,11 +34,11 @@ from ionian.spec.raft_family.reads import RaftWithReads
 
 
 class DeployedRaft(RaftWithReads):
-    """Raft as deployed: with pipelining, snapshots, torn writes, members, reads and leases."""
+    """Raft with pipelining, snapshots, torn writes, membership changes, reads and leases."""
 
     default_scope = Scope(node=3, term=2, index=1, value=1)
     leaves_out = ""
-    thorough_scopes = (  # type: ignore[assignment]  # mypy expects as many rungs as Raft has
+    thorough_scopes = (  # type: ignore[assignment]  # mypy expects as many scopes as Raft has
         ThoroughScope(
             Scope(term=2),
             shows=(
@@ -88,7 +88,7 @@ class DeployedRaft(RaftWithReads):
     """The last index of the node's snapshot, on stable storage; 0 if it has none."""
 
     counted: Volatile[Map[Node, Index]]
-    """On leaders: the highest entry of which a commit needed the node's own copy, 0 if none did."""
+    """On leaders: the highest entry whose commit needed the node's own copy, or 0 if none did."""
 
     def init(self) -> None:
         """There are no snapshots, and nothing is committed."""
@@ -120,12 +120,12 @@ class DeployedRaft(RaftWithReads):
     def choose_next_index(self, n: Node, peer: Node, i: Index) -> None:
         """Leader n changes next_index for a peer.
 
-        It sends more before an answer (dissertation, 10.2.1), or goes back a whole term (section
-        5.3).
+        It pipelines more entries before a reply (dissertation, 10.2.1), or goes back a whole term
+        (section 5.3).
         """
         require(self.role[n] == Role.LEADER)
         require(peer != n)
-        # What is known to agree is not sent again, and beyond its log a leader has nothing to send.
+        # Entries that are known to match are not resent, and there are none beyond the log.
         require(self.match_index[n, peer] < i)
         require(i <= self.log[n].last + 1)
         self.next_index[n, peer] = i
@@ -146,8 +146,8 @@ class DeployedRaft(RaftWithReads):
         The term comes with a denied vote, or with a message that Figure 2 does not have.
         """
         require(t > self.current_term[n])
-        # Nobody speaks of a term that no node has reached; PreVote asks about one, but moves nobody
-        # (dissertation, 9.6).
+        # No message has a term that no node has reached. PreVote asks about such a term, but
+        # changes no node's term (dissertation, 9.6).
         require(any(t <= self.current_term[p] for p in Node))
         self.observe_term(n, t)
 
@@ -157,12 +157,12 @@ class DeployedRaft(RaftWithReads):
         super().restart(n)
         self.counted[n] = Index(0)
 
-    # --- Log compaction (section 7). The log itself stays whole here: a snapshot is another form of
-    # its beginning.
+    # --- Log compaction (section 7). The spec keeps the whole log, and treats a snapshot as another
+    # form of a prefix of that log.
 
     @action("{n} takes a snapshot up to entry {i}")
     def compact(self, n: Node, i: Index) -> None:
-        """Node n replaces its log up to index i by a snapshot (Figure 12)."""
+        """Node n replaces its log up to index i with a snapshot (Figure 12)."""
         require(self.snapshot_index[n] < i)
         # A snapshot is the state after applying committed entries.
         require(i <= self.commit_index[n])
@@ -194,12 +194,12 @@ class DeployedRaft(RaftWithReads):
         """
         require(self.role[n] == Role.FOLLOWER)
         require(self.commit_index[n] > 0)
-        # Of the leader that it answers: one that serves in its term.
+        # The node answers a leader of its own term.
         require(any(m.term == self.current_term[n] for m in self.append_requests))
         self.append_replies |= {AppendReply(self.current_term[n], n, True, self.commit_index[n])}
 
-    # --- Crashes in the middle of a write. A Figure 2 node writes, then answers; these leave a part
-    # of the write, and no answer.
+    # --- Crashes in the middle of a write. A Figure 2 node writes, then answers; these steps
+    # complete only part of the write, and send no answer.
 
     @action("{n} votes for {candidate} in term {t}, and crashes")
     def vote_in_silence(self, n: Node, t: Term, candidate: Node) -> None:
@@ -235,7 +235,7 @@ class DeployedRaft(RaftWithReads):
         require(n != m.leader)
         require(m.term >= self.current_term[n])
         require(m.term > self.current_term[n] or self.role[n] != Role.LEADER)
-        # A call from the first entry on, all of it committed, is a snapshot.
+        # A request that starts at the first entry, and is entirely committed, is a snapshot.
         require(m.prev_log_index == 0)
         require(self.snapshot_index[n] < m.entries.last)
         require(m.entries.last <= m.leader_commit)
@@ -249,9 +249,9 @@ class DeployedRaft(RaftWithReads):
         """Leader n crashes before it writes entries that it has sent (dissertation, 10.2.1)."""
         require(self.role[n] == Role.LEADER)
         require(last < self.log[n].last)
-        # What a snapshot covers is written.
+        # The entries that a snapshot covers are on disk.
         require(self.snapshot_index[n] <= last)
-        # All it had before its election is written, or it could not have told others of it.
+        # Its entries from before its election are on disk, or it could not have asked for votes.
         require(self.log[n][last + 1].term == self.current_term[n])
         # It counts itself only for what it has written.
         require(self.counted[n] <= last, rule="leader counts what it has written")
@@ -300,7 +300,7 @@ class DeployedRaft(RaftWithReads):
             if n != p
         )
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def cut(self, n: Node, last: Index) -> None:
         """Keep the log up to a position."""
@@ -311,7 +311,7 @@ class DeployedRaft(RaftWithReads):
         )
 
     def forget(self, n: Node) -> None:
-        """Lose what a crash loses."""
+        """Reset the volatile state, as a crash does."""
         self.step_down(n)
         self.commit_index[n] = Index(0)
         self.counted[n] = Index(0)

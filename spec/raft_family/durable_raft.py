@@ -4,8 +4,8 @@ The variables of DeployedRaft are the nodes' memory, and its own methods change 
 two more copies of its term, vote and log: those of its last Ready, and those on its disk. The
 write from one to the other takes several steps. A crash may come between any two of them.
 
-The inherited sets hold all messages that a node has made. A leader's AppendEntries leave at once.
-All others first go into a Ready, and are released when that Ready is written.
+The inherited sets hold all messages that a node has created. A leader's AppendEntries are sent at
+once. All others first go into a Ready, and are released when that Ready is written.
 
 ReadIndex (`reads=1`) has messages here, so that each step reads only one node and one message.
 With `members=1`, a node uses the latest configuration in its memory, and a crash brings back that
@@ -15,8 +15,8 @@ Leases (`leases=1`) have timers here, so a new leader waits without knowing the 
 a moment *old* once lease / (1 - drift) of true time has passed since. Clocks may run as they like
 within two bounds, which `proofs/raft/deployed/drift.py` derives from their rates:
 
-- A lease ends at the latest when the moment of its beginning is old (`let_time_pass`).
-- A wait ends at the earliest when the moment of its beginning is old (`old_leases_have_ended`).
+- A lease ends no later than when its start time becomes old (`let_time_pass`).
+- A wait ends no earlier than when its start time becomes old (`old_leases_have_ended`).
 """
 
 from __future__ import annotations
@@ -53,7 +53,7 @@ class Moment(Ordered, zero=True):
 
 @record
 class Probe:
-    """A leader asks whether it still leads: what a heartbeat says about reads."""
+    """A leader asks whether it still leads. This is the part of a heartbeat that reads use."""
 
     term: Term
     leader: Node
@@ -75,7 +75,7 @@ class DurableRaft(DeployedRaft, variant=True):
     default_scope = Scope(node=2, term=2, index=1, value=1, round=1)
     leaves_out = "the loss of a disk"
     optional_parts = (Scope(members=1, term=1), Scope(leases=1, term=1, moment=1))
-    # These steps stand for a disk in DeployedRaft. The write and `restart` replace them.
+    # These steps model the disk in DeployedRaft. The write and `restart` replace them.
     dropped_actions = (
         "compact",
         "recall_snapshot",
@@ -88,21 +88,21 @@ class DurableRaft(DeployedRaft, variant=True):
     ready_term: Map[Node, Term]
     """The term at the node's last Ready."""
     ready_vote: Map[Node, Option[Node]]
-    """The vote at that time."""
+    """The vote at the node's last Ready."""
     ready_log: Map[Node, Seq[Index, Entry]]
-    """The log at that time."""
+    """The log at the node's last Ready."""
     ready_commit: Map[Node, Index]
-    """The commit index at that time."""
+    """The commit index at the node's last Ready."""
     disk_term: Map[Node, Term]
     """The term on the node's disk."""
     disk_vote: Map[Node, Option[Node]]
     """The vote on the disk."""
     disk_log: Map[Node, Seq[Index, Entry]]
-    """The log on the disk. Up to `snapshot_index`, a snapshot stands for it."""
+    """The log on the disk. Up to `snapshot_index`, it is stored as a snapshot."""
     unchanged: Map[Node, Index]
-    """Up to where the log in memory has not changed since the last Ready."""
+    """The index up to which the log in memory has not changed since the last Ready."""
     written: Map[Node, Index]
-    """The last position that the present write will not touch, or not again."""
+    """The index up to which the rest of the current write leaves the log untouched."""
     ready_requests: Set[RequestVote]
     """The requests for votes that were in a Ready."""
     ready_votes: Set[VoteReply]
@@ -110,31 +110,31 @@ class DurableRaft(DeployedRaft, variant=True):
     ready_acks: Set[AppendReply]
     """The acknowledgements that were in a Ready."""
     released_requests: Set[RequestVote]
-    """The requests for votes that the network has."""
+    """The requests for votes that were released to the network."""
     released_votes: Set[VoteReply]
-    """The votes that the network has."""
+    """The votes that were released to the network."""
     released_acks: Set[AppendReply]
-    """The acknowledgements that the network has."""
+    """The acknowledgements that were released to the network."""
     probes: Set[Probe]
     """All probes ever sent."""
     echoes: Set[Echo]
-    """All answers to them. They wait for no write, and a crash takes none back."""
+    """All replies to probes. They do not wait for a write, and a crash does not undo them."""
     sent_round: Volatile[Map[Node, Round]]
     """On leaders: the highest round that the node has sent in its term."""
     awaited_round: Volatile[Map[Node, Round]]
     """On leaders: `sent_round` when the waiting read arrived. Only later rounds confirm it."""
     true_time: Moment
-    """The present moment. A node only starts timers at it."""
+    """The current time. Nodes use it only to start timers."""
     old_before: Moment
     """The first moment that is not yet old."""
     lease_began: Map[tuple[Node, Index], Moment]
-    """On leaders: when the node made an entry of its term."""
+    """On leaders: when the node appended an entry of its term."""
     wait_began: Volatile[Map[Node, Moment]]
-    """When the node last noticed a new end of its log."""
+    """When the node last noticed that its log has a new last entry."""
     noticed_index: Volatile[Map[Node, Index]]
-    """The index of its last entry at that moment."""
+    """The index of the last entry that the node noticed."""
     noticed_term: Volatile[Map[Node, Term]]
-    """The term of that entry."""
+    """The term of the last entry that the node noticed."""
 
     def init(self) -> None:
         """All disks are empty."""
@@ -171,7 +171,7 @@ class DurableRaft(DeployedRaft, variant=True):
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
         """Node n answers a request for its vote, which the candidate has released."""
         super().handle_request_vote(n, m)
-        # A crash could take back the log for which the candidate gets its votes.
+        # A crash could lose the log for which the candidate gets its votes.
         require(m in self.released_requests, rule="a request for votes waits for the write")
 
     @action
@@ -212,7 +212,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
-        """Node n answers an AppendEntries in memory, and notes where its log is cut."""
+        """Node n answers an AppendEntries in memory, and records where its log is truncated."""
         accepts = m.term >= self.current_term[n] and self.follows_on(n, m)
         cut = first(
             i
@@ -224,12 +224,12 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action
     def adopt_term(self, n: Node, t: Term) -> None:
-        """Node n hears of any term: the node that spoke of it may have lost it in a crash."""
+        """Node n hears of any term: the node that sent it may have lost it in a crash."""
         self.observe_term(n, t)
 
     @action("{n} forgets which entries {peer} has")
     def forget_follower(self, n: Node, peer: Node) -> None:
-        """Leader n drops a node that has left. If the node is added again, n begins anew."""
+        """Leader n drops a node that has left. If the node is added again, n starts over."""
         require(self.members)
         require(self.role[n] == Role.LEADER)
         self.match_index[n, peer] = Index(0)
@@ -238,7 +238,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} begins a write")
     def begin_write(self, n: Node) -> None:
-        """Node n hands out a Ready: its state, and the messages that wait."""
+        """Node n hands out a Ready: its state, and the pending messages."""
         self.ready_term[n] = self.current_term[n]
         self.ready_vote[n] = self.voted_for[n]
         self.ready_log[n] = self.log[n]
@@ -257,9 +257,9 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} writes its log up to {last}, with a snapshot up to {snapshot}")
     def write_log(self, n: Node, last: Index, snapshot: Index) -> None:
-        """The disk gets a beginning of the Ready's log, and loses all that it had after it.
+        """The disk gets a prefix of the Ready's log, and loses all that it had after it.
 
-        This is also a truncation alone, the writing of a received snapshot, and a compaction.
+        This step also models a plain truncation, storing a received snapshot, and compaction.
         """
         # Back in an earlier term, the node would let an old leader replace what it has written.
         require(self.disk_term[n] == self.ready_term[n], rule="the hard state is written first")
@@ -267,7 +267,7 @@ class DurableRaft(DeployedRaft, variant=True):
         require(self.written[n] <= last, rule="a write leaves unchanged entries alone")
         require(last <= self.ready_log[n].last)
         require(self.snapshot_index[n] <= snapshot and snapshot <= last)
-        # After a restart, the node takes all entries of its snapshot for committed.
+        # After a restart, the node treats all entries of its snapshot as committed.
         require(snapshot <= self.ready_commit[n], rule="a snapshot is of entries handed out")
         self.disk_log[n] = Seq.empty(Index)
         self.disk_log[n] = self.disk_log[n].extend(self.ready_log[n].window(Index(0), last))
@@ -276,7 +276,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} ends its write, and releases messages")
     def finish_write(self, n: Node) -> None:
-        """The disk of node n has the whole Ready, so its messages leave."""
+        """The disk of node n has the whole Ready, so its messages are sent."""
         # The released votes promise this term and this vote.
         require(
             self.disk_term[n] == self.ready_term[n] and self.disk_vote[n] == self.ready_vote[n],
@@ -291,7 +291,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} CRASHES, and starts from its disk")
     def restart(self, n: Node) -> None:
-        """Node n loses its memory, the rest of its write, and all messages that still wait."""
+        """Node n loses its memory, the rest of its write, and all pending messages."""
         self.forget(n)
         self.current_term[n] = self.disk_term[n]
         self.voted_for[n] = self.disk_vote[n]
@@ -347,7 +347,7 @@ class DurableRaft(DeployedRaft, variant=True):
         """Node n answers a probe at once, without a write."""
         require(m in self.probes)
         require(self.reads)
-        # A term in memory is never behind that on the disk, which a later leader has counted on.
+        # The term in memory is never behind the term on disk, which a later leader relies on.
         require(self.current_term[n] <= m.term, rule="confirm no earlier term")
         self.echoes |= {Echo(m.term, n, m.round)}
 
@@ -356,7 +356,7 @@ class DurableRaft(DeployedRaft, variant=True):
         """Leader n counts itself, or an echo of node p, for its waiting read."""
         require(self.reads)
         require(self.role[n] == Role.LEADER and self.reading[n])
-        # An echo of an earlier round may have left before a later leader was elected.
+        # An echo of an earlier round may have been sent before a later leader was elected.
         require(p == n or self.has_fresh_echo(n, p), rule="a read needs echoes of a later round")
         self.confirmed[n] |= {p}
 
@@ -364,7 +364,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("it is moment {now}, and those before {young} are old")
     def let_time_pass(self, now: Moment, young: Moment) -> None:
-        """True time goes on. Even the slowest clock has ended the leases from old moments."""
+        """True time advances. Even the slowest clock has ended the leases from old moments."""
         require(self.leases)
         require(self.true_time <= now and self.old_before <= young and young <= now)
         require(self.leases_have_ended_before(young))
@@ -376,7 +376,7 @@ class DurableRaft(DeployedRaft, variant=True):
         """Leader n appends a client's command to its log (section 5.3; Figure 2, Leaders)."""
         super().client_request(n, v)
         if self.leases:
-            # A lease from the commit on would outlast the wait of a follower that has the entry.
+            # A lease that began at the commit would outlast the wait of a follower with the entry.
             self.lease_began[n, self.log[n].last] = self.true_time
 
     @action
@@ -388,7 +388,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @action("{n} begins to wait for the leases in its log")
     def begin_lease_wait(self, n: Node) -> None:
-        """Node n notices a new last entry, and starts its timer. Its entries were made by now."""
+        """Node n notices a new last entry, and starts its timer. All its entries are older."""
         require(self.leases)
         require(self.role[n] != Role.LEADER)
         require(not self.has_noticed_log_end(n))
@@ -415,12 +415,12 @@ class DurableRaft(DeployedRaft, variant=True):
             if self.log[n][i].term == self.current_term[n] and self.lease_began[n, i] < moment
         )
 
-    # --- Properties. Those of Figure 3 are inherited, and speak of the memory.
-    # A type checker cannot know that `after` is always a state of the same class as `self`.
+    # --- Properties. Those of Figure 3 are inherited, and are about the state in memory. A type
+    # checker cannot know that `after` is always a state of the same class as `self`.
 
     @action_property
     def terms_never_decrease(self, after: DurableRaft) -> bool:  # type: ignore[override]
-        """The term on a disk never decreases. That in memory does, in a crash."""
+        """The term on a disk never decreases. The term in memory does, in a crash."""
         return all(self.disk_term[n] <= after.disk_term[n] for n in Node)
 
     @action_property
@@ -439,7 +439,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @invariant
     def stored_snapshots_are_committed(self) -> bool:
-        """A snapshot on a disk stands for committed entries."""
+        """A snapshot on a disk contains only committed entries."""
         return all(self.is_committed(self.disk_log[n], self.snapshot_index[n]) for n in Node)
 
     @witness
@@ -463,14 +463,14 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @witness
     def a_crash_loses_a_vote(self, after: DurableRaft) -> bool:
-        """A vote in a Ready never leaves."""
+        """A vote in a Ready is never sent."""
         return any(m not in after.vote_replies for m in self.ready_votes)
 
-    # --- Bounds on a search. Each may hide violations, and is in force only where it is named.
+    # --- Constraints that bound a search. Each may hide violations, and applies only if named.
 
     @constraint
     def one_write_at_a_time(self) -> bool:
-        """No node begins a write before that of another node has ended."""
+        """No node begins a write while another node's write is in progress."""
         return all(n == p for n in Node if self.is_writing(n) for p in Node if self.is_writing(p))
 
     @constraint
@@ -502,7 +502,7 @@ class DurableRaft(DeployedRaft, variant=True):
 
     @constraint
     def one_request_per_term(self) -> bool:
-        """A leader makes only one AppendEntries, which may arrive many times."""
+        """A leader sends only one AppendEntries, which may arrive many times."""
         return all(
             x == y for x in self.append_requests for y in self.append_requests if x.term == y.term
         )
@@ -538,7 +538,7 @@ class DurableRaft(DeployedRaft, variant=True):
         )
 
     def runs_ahead(self, n: Node) -> bool:
-        """Whether the memory of node n has more than its last Ready, or that is being written."""
+        """Whether node n has changed since its last Ready, or is still writing that Ready."""
         return (
             self.is_writing(n)
             or self.current_term[n] != self.ready_term[n]
@@ -547,7 +547,7 @@ class DurableRaft(DeployedRaft, variant=True):
             or any(m.follower == n for m in self.append_replies if m not in self.ready_acks)
         )
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def is_on_disk(self, n: Node, i: Index) -> bool:
         """Whether the disk of node n has the entry that its memory has at index i."""

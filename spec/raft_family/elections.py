@@ -1,15 +1,15 @@
 """Does Raft ever elect a leader that commits?
 
-Candidates can disturb each other for ever; one that stands alone succeeds.
+Candidates can disrupt each other forever; a single candidate succeeds.
 
-In Raft, terms grow without end, so no state ever returns, and a finite search finds no endless run.
+In Raft, terms grow without bound, so no state repeats, and a finite search finds no infinite run.
 But only the newest term can have a leader that commits. This spec keeps what the nodes do in that
-term, and forgets the older ones. So its states are few, and elections that collide for ever are a
-loop.
+term, and forgets the older ones. So it has few states, and elections that collide forever form a
+cycle.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014), section 5.2,
-describe split votes, and random timeouts against them. Section 9.3 measures how soon these help.
-The log has one entry here: `raft.py` has the rest.
+describe split votes, and the randomized timeouts that resolve them. Section 9.3 measures how soon
+these help. The log has one entry here: `raft.py` has the rest.
 """
 
 from __future__ import annotations
@@ -38,7 +38,7 @@ class Node(Sort):
 
 
 class Role(enum.Enum):
-    """What a node does in the newest term. BEHIND: it is still in an older one."""
+    """A node's role in the newest term. BEHIND: it is still in an older one."""
 
     BEHIND = 0
     FOLLOWER = 1
@@ -53,11 +53,11 @@ class Elections(Protocol):
     weakly_fair = ("time_out(n)", "vote(n)", "win(n)", "store(n)", "commit", "wait_longer")
 
     role: Map[Node, Role]
-    """What each node does in the newest term."""
+    """Each node's role in the newest term."""
     voted_for: Map[Node, Option[Node]]
-    """Its vote in the newest term."""
+    """The node's vote in the newest term."""
     stored: Map[Node, bool]
-    """Whether its log has the entry."""
+    """Whether the node's log has the entry."""
     alone: Option[Node]
     """The node that times out before all others, from some time on."""
     committed: bool
@@ -71,7 +71,7 @@ class Elections(Protocol):
         self.alone = None
         self.committed = False
 
-    @action("{n} stands for election")
+    @action("{n} starts an election")
     def time_out(self, n: Node) -> None:
         """Node n starts an election: in the newest term if it is behind, else in a new term."""
         require(not self.committed)
@@ -172,8 +172,8 @@ class Elections(Protocol):
 
     @eventually
     def an_entry_is_committed(self) -> bool:
-        """An entry is committed in the end, given fairness of `wait_longer`.
+        """An entry is eventually committed, given fairness of `wait_longer`.
 
-        Without this fairness, elections may collide for ever.
+        Without this fairness, elections may collide forever.
         """
         return self.committed

@@ -1,4 +1,4 @@
-"""Changes of members: a part of `deployed_raft.py`.
+"""Membership changes: a part of `deployed_raft.py`.
 
 Raft paper, section 6, and Ongaro's dissertation, chapter 4, with its correction of July 2015.
 A node uses the latest configuration in its log, committed or not. A learner is a node that votes
@@ -47,7 +47,7 @@ def differ_in_one(some: Set[Node], others: Set[Node]) -> bool:
 
 
 def keeps_joint_order(old: Configuration, new: Configuration) -> bool:
-    """Whether a joint configuration begins with the present voters, and ends with its new ones."""
+    """Whether a joint configuration begins with the current voters, and ends with its new ones."""
     if is_joint(old):
         return new.voters == old.voters and not is_joint(new)
     return new.old_voters == old.voters or not is_joint(new)
@@ -105,7 +105,7 @@ class RaftWithMembers(Raft):
         require(voters != Set())
         old = self.latest_configuration(n)
         new = Configuration(voters, old.voters if joint else Set())
-        # Quorums of neighbouring configurations intersect. Two steps apart, they need not.
+        # Quorums of consecutive configurations intersect. Two steps apart, they need not.
         require(self.is_settled(n), rule="one change at a time")
         require(keeps_joint_order(old, new), rule="end the joint configuration first")
         require(is_small(old, new), rule="a simple change concerns one voter")
@@ -117,7 +117,7 @@ class RaftWithMembers(Raft):
         self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
         self.configuration[self.current_term[n], self.log[n].last] = new
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether supporters are a quorum."""
@@ -126,7 +126,7 @@ class RaftWithMembers(Raft):
     def decides(self, supporters: Set[Node], c: Configuration) -> bool:
         """Whether supporters are a quorum."""
         if not self.members:
-            # Fixed members may have any quorum system, such as weights.
+            # A fixed membership may use any quorum system, such as weights.
             return is_quorum(supporters, Node)
         both = is_joint(c) and in_force("a joint configuration needs both majorities")
         return is_majority(supporters, c.voters) and (
@@ -158,11 +158,11 @@ class RaftWithMembers(Raft):
         """Whether the last committed entry of node n is of its current term."""
         return self.term_at(n, self.commit_index[n]) == self.current_term[n]
 
-    # --- What must be possible
+    # --- Witnesses: what must be reachable
 
     @witness
     def a_change_of_members_is_committed(self) -> bool:
-        """A node commits another configuration than the first."""
+        """A node commits a configuration other than the first."""
         return self.members and any(
             self.configuration_at(n, self.commit_index[n]) != self.configuration_at(n, Index(0))
             for n in Node

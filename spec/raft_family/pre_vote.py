@@ -1,12 +1,12 @@
-"""The switch `pre_vote` of Raft: what a deployed Raft needs to make progress.
+"""The switch `pre_vote` of Raft: what a deployed Raft needs for liveness.
 
 Ongaro, "Consensus: Bridging Theory and Practice" (2014), sections 9.6 and 6.4. With the switch off,
 the class has exactly the states and steps of `raft.py`. With it on, there are two changes:
 
-- **PreVote.** A node stands only if a quorum would vote for it. A pre-vote changes nothing at the
-  voter, so the question and its answers are one step here.
-- **The entry that opens a term.** A new leader appends an entry without waiting for a client. Else
-  it might never commit the entries of earlier terms (section 5.4.2 of the paper).
+- **PreVote.** A node starts an election only if a quorum would vote for it. A pre-vote changes
+  nothing at the voter, so the question and its answers are one step here.
+- **The no-op entry.** A new leader appends an entry without waiting for a client. Otherwise it
+  might never commit the entries of earlier terms (section 5.4.2 of the paper).
 
 Each step is also one of `deployed_raft.py`: a `timeout`, an `adopt_term` or a `client_request`.
 `ionian prove raft --liveness` shows what they are for.
@@ -20,10 +20,10 @@ from ionian.spec.raft import Node, Raft, Role
 
 
 class RaftWithPreVote(Raft, variant=True):
-    """Raft, with PreVote and the entry that opens a term if the scope has `pre_vote=1`."""
+    """Raft, with PreVote and a new leader's no-op entry if the scope has `pre_vote=1`."""
 
     pre_vote: Switch
-    """PreVote, and the entry that opens a term."""
+    """PreVote, and a new leader's no-op entry."""
 
     @action
     def timeout(self, n: Node) -> None:

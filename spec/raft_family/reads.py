@@ -1,9 +1,9 @@
 """Reads that write no entry: a part of `deployed_raft.py`.
 
-ReadIndex is that of Ongaro's dissertation, section 6.4. Reads do not affect each other, so the
-spec watches one read of each leader, whichever that is.
+ReadIndex follows Ongaro's dissertation, section 6.4. Reads do not affect each other, so the spec
+tracks one arbitrary read for each leader.
 
-A lease is a committed entry that is still young, as in LeaseGuard (2025). A new leader commits
+A lease is a committed entry that is recent enough, as in LeaseGuard (2025). A new leader commits
 nothing until the leases in its log have ended. The spec has no clocks, only this order of events.
 `proofs/raft/deployed/drift.py` shows which wait gives that order.
 """
@@ -106,9 +106,9 @@ class RaftWithReads(RaftWithMembers, variant=True):
         require(self.expired[n] < i and i <= self.log[n].last)
         self.expired[n] = i
 
-    @action("{n} ANSWERS a read by its lease, at index {self.commit_index[n]}")
+    @action("{n} ANSWERS a lease read, at index {self.commit_index[n]}")
     def read_by_lease(self, n: Node) -> None:
-        """Leader n answers a read at its commit index, and asks nobody."""
+        """Leader n answers a read at its commit index, without contacting other nodes."""
         require(self.leases)
         require(self.role[n] == Role.LEADER)
         require(self.has_committed_in_its_term(n), rule="a lease needs an entry of the term")
@@ -147,7 +147,7 @@ class RaftWithReads(RaftWithMembers, variant=True):
 
     @witness
     def a_leader_has_a_lease(self) -> bool:
-        """A leader may answer a read alone."""
+        """A leader may answer a read locally."""
         return self.leases and any(
             self.has_committed_in_its_term(n) and self.expired[n] < self.commit_index[n]
             for n in Node

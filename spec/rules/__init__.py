@@ -1,15 +1,15 @@
-"""The home of each safety rule: what it says, its place in the paper, why, and what breaks it.
+"""Each safety rule: what it says, where it is published, why it is needed, and how to break it.
 
-A rule's name joins everything that concerns it:
+A rule's name links everything that concerns it:
 
 | where | how the rule is named |
 |---|---|
 | here | a `Rule`, in the file that has the name of its spec |
 | the spec | `require(..., rule="NAME")` or `in_force("NAME")` |
-| the code | a comment `# Rule: NAME.` above the statement that keeps it |
-| the tests | a planted mistake with `rule="NAME"` |
+| the code | a comment `# Rule: NAME.` above the statement that enforces it |
+| the tests | a mutant with `rule="NAME"` |
 
-`tests/spec/test_rules.py` demands all four. `ionian prove SPEC --why "NAME"` shows them together.
+`tests/spec/test_rules.py` requires all four. `ionian why "NAME"` shows them together.
 A user's spec needs no records: the comment above a guard explains its rule.
 """
 

@@ -1,4 +1,4 @@
-"""The rules of `candidates.py`. Unlike all others, they are needed for progress."""
+"""The rules of `candidates.py`. Unlike all others, they are needed for liveness."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ _A_FOURTH_VOTER = Search(Scope(node=4, term=2, index=2))
 
 NEXT_VOTERS_STAND = Rule(
     "next voters stand",
-    says="A new voter may stand for election while it still catches up.",
+    says="A new voter may start an election while it is still catching up.",
     paper="",
     why=(
         "Another node may already hold the joint configuration, and need its vote. If the new "
@@ -21,12 +21,12 @@ NEXT_VOTERS_STAND = Rule(
 STAND_UNTIL_COMMITTED = Rule(
     "stand until the removal is committed",
     says=(
-        "A node that was allowed to stand goes on until the configuration without it is committed."
+        "A removed node may still start elections until the configuration without it is committed."
     ),
     paper="dissertation, section 4.2.2",
     why=(
         "Nodes that lack this configuration may need its vote, which it refuses because its log "
-        "is newer. This also holds for a new voter whose change is called off."
+        "is newer. This also holds for a new voter whose change is cancelled."
     ),
     breaks_at=_A_FOURTH_VOTER,
 )

@@ -1,4 +1,4 @@
-"""The rules that `spec/raft_family/deployed_raft.py` adds: writes, members, reads and leases.
+"""The rules that `deployed_raft.py` adds: writes, membership changes, reads and leases.
 
 The spec has many actions, so each search takes only those that its rule concerns.
 """
@@ -45,7 +45,7 @@ COUNT_WHAT_IS_WRITTEN = Rule(
     says="A leader counts itself only for entries that are on its own disk.",
     paper="dissertation, section 10.2.1",
     why=(
-        "A leader may send entries while it still writes them. If it counted its unwritten "
+        "A leader may send entries while it is still writing them. If it counted its unwritten "
         "copy, a crash would leave a committed entry on less than a majority."
     ),
     breaks_at=_search(raft.TWO_TERMS, *_WRITES, "lose_unwritten"),
@@ -56,7 +56,7 @@ COUNT_WHAT_IS_WRITTEN = Rule(
     },
 )
 
-# --- Members
+# --- Membership changes
 
 COMMIT_BEFORE_A_CHANGE = Rule(
     "commit before a change",
@@ -64,7 +64,7 @@ COMMIT_BEFORE_A_CHANGE = Rule(
     paper="correction to the dissertation, section 4.1: raft-dev, July 2015",
     why=(
         "An earlier leader may have begun another single change from the same voters. The two "
-        "results differ in two voters, so their majorities need not meet."
+        "results differ in two voters, so their majorities need not intersect."
     ),
     breaks_at=_search(_MEMBERS.replace(node=4, term=3, index=1), *_CHANGES),
     violations={
@@ -76,12 +76,12 @@ COMMIT_BEFORE_A_CHANGE = Rule(
 ONE_CHANGE = Rule(
     "one change at a time",
     says=(
-        "A leader appends a change of members only after the one before is committed. In etcd, "
+        "A leader appends a membership change only after the one before is committed. In etcd, "
         "the leader must also have applied it."
     ),
     paper="dissertation, section 4.1",
     why=(
-        "The quorums of neighbouring configurations meet. Two changes apart they need not, so "
+        "The quorums of adjacent configurations intersect. Two changes apart they need not, so "
         "the nodes that have seen neither change could elect a leader of their own."
     ),
     breaks_at=_A_CHANGE,
@@ -91,13 +91,13 @@ ONE_CHANGE = Rule(
 END_THE_JOINT = Rule(
     "end the joint configuration first",
     says=(
-        "A joint configuration lies between the old and the new one, and is committed before "
+        "A joint configuration comes between the old and the new one, and is committed before "
         "the new one."
     ),
     paper="Raft, section 6",
     why=(
-        "A joint quorum meets the majorities of its old voters and of its new voters. It need "
-        "not meet a majority of any third group."
+        "A joint quorum intersects the majorities of its old voters and of its new voters. It need "
+        "not intersect a majority of any third group."
     ),
     breaks_at=_A_CHANGE,
     violations={"change_members": "{n} began a change within a joint configuration"},
@@ -118,7 +118,7 @@ ONE_VOTER = Rule(
     "a simple change concerns one voter",
     says="A change without a joint configuration adds or removes one voter.",
     paper="dissertation, section 4.1",
-    why="The majorities of two groups are sure to meet only if the groups differ in one voter.",
+    why="Majorities of two groups are sure to intersect only if the groups differ in one voter.",
     breaks_at=_search(_MEMBERS, *_CHANGES, "client_request"),
     violations={"change_members": "{n} changed several voters without a joint configuration"},
 )
@@ -169,13 +169,13 @@ WAIT_FOR_OLD_LEASES = Rule(
     "wait for old leases",
     says="A new leader commits nothing until the leases of earlier leaders have ended.",
     paper="compare dissertation, section 6.4.1",
-    why="A deposed leader answers reads alone while its lease lasts. It would miss the commit.",
+    why="A deposed leader answers reads locally while its lease lasts. It would miss the commit.",
     breaks_at=_A_LEASE,
 )
 
 READ_WITHIN_THE_LEASE = Rule(
     "read only within the lease",
-    says="A leader answers reads alone only until its lease ends.",
+    says="A leader answers reads locally only until its lease ends.",
     paper="dissertation, section 6.4.1",
     why="After the lease has ended, a later leader may commit entries that this one never sees.",
     breaks_at=_A_LEASE,

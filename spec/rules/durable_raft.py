@@ -17,12 +17,17 @@ _COPIES = (*_LEADS, "append_entries", "handle_append_entries", "handle_append_re
 _READS = ("begin_read", "confirm_read", "answer_read")
 _PROBES = (*_COPIES, *_READS, "send_probe", "answer_probe")
 
-_CALM = ("one_candidate_per_term", "elections_are_won", "one_vote_for_a_candidate", "no_refusals")
-_IN_TURN = (*_CALM, "one_node_runs_ahead")
+_UNCONTESTED = (
+    "one_candidate_per_term",
+    "elections_are_won",
+    "one_vote_for_a_candidate",
+    "no_refusals",
+)
+_IN_TURN = (*_UNCONTESTED, "one_node_runs_ahead")
 _FEW = ("no_snapshots", "no_heartbeats_of_new_leaders", "one_request_per_term")
 _DIRECT = (*_IN_TURN, *_FEW, "one_follower_per_term")
 _CUT_OFF = (*_IN_TURN, "first_leader_is_cut_off")
-_TWO_AHEAD = (*_CALM, *_FEW, "one_write_at_a_time")
+_TWO_AHEAD = (*_UNCONTESTED, *_FEW, "one_write_at_a_time")
 _DEPOSED = (*_DIRECT, "first_leader_is_cut_off", "one_probe", "only_stale_reads")
 
 _TWO_TERMS = raft.TWO_TERMS.replace(round=1)
@@ -54,24 +59,24 @@ def _with_a_crash(scope: Scope, constraints: tuple[str, ...], actions: tuple[str
 
 _BEFORE_ANSWERING = "Raft, Figure 2, persistent state"
 
-_OF_A_WRITE = (
+_WRITE_RULES = (
     Rule(
         "a vote waits for the write",
-        says="A vote leaves only after it is on the voter's disk.",
+        says="A vote is sent only after it is on the voter's disk.",
         paper=_BEFORE_ANSWERING,
         why="A node that loses its vote in a crash could vote again in the same term.",
         breaks_at=_with_a_crash(_ONE_TERM, (), _VOTES),
     ),
     Rule(
         "a request for votes waits for the write",
-        says="A RequestVote leaves only after the candidate's term and log are on its disk.",
+        says="A RequestVote is sent only after the candidate's term and log are on its disk.",
         paper=_BEFORE_ANSWERING,
-        why="A crash could take back the log for which the candidate gets its votes.",
+        why="A crash could lose the log for which the candidate gets its votes.",
         breaks_at=_with_a_crash(_TWO_TERMS, _TWO_AHEAD, _COPIES),
     ),
     Rule(
         "an acknowledgement waits for the write",
-        says="An acknowledgement leaves only after its entries are on the follower's disk.",
+        says="An acknowledgement is sent only after its entries are on the follower's disk.",
         paper=_BEFORE_ANSWERING,
         why="A follower that loses an entry in a crash could vote for a log without it.",
         breaks_at=_with_a_crash(_TWO_TERMS, _DIRECT, _COPIES),
@@ -88,7 +93,7 @@ _OF_A_WRITE = (
         says="Term and vote reach the disk before the entries of the same write.",
         paper="",
         why=(
-            "A crash could leave new entries beside an old term. Back in that term, the node "
+            "A crash could leave new entries with an old term. Back in that term, the node "
             "would let an old leader replace them."
         ),
         breaks_at=_with_a_crash(_TWO_TERMS, (*_CUT_OFF, "no_heartbeats_of_new_leaders"), _COPIES),
@@ -107,21 +112,21 @@ _OF_A_WRITE = (
         "a snapshot is of entries handed out",
         says="A snapshot covers only entries that the node has handed out as committed.",
         paper="Raft, section 7",
-        why="After a restart, the node takes all entries of its snapshot for committed.",
+        why="After a restart, the node treats all entries of its snapshot as committed.",
         breaks_at=_with_a_crash(_ONE_TERM.replace(node=1), (), _LEADS),
     ),
     Rule(
         "a write ends with the hard state on disk",
         says="A write is finished only when its term and its vote are on the disk.",
         paper=_BEFORE_ANSWERING,
-        why="The votes that leave at the end of the write promise this term and this vote.",
+        why="The votes that are sent at the end of the write promise this term and this vote.",
         breaks_at=_with_a_crash(_ONE_TERM, (), _VOTES),
     ),
     Rule(
         "a write ends with the log on disk",
         says="A write is finished only when its entries are on the disk.",
         paper=_BEFORE_ANSWERING,
-        why="The acknowledgements that leave at the end of the write promise these entries.",
+        why="The acknowledgements that are sent at the end of the write promise these entries.",
         breaks_at=_with_a_crash(_TWO_TERMS, _DIRECT, _COPIES),
     ),
     Rule(
@@ -129,7 +134,7 @@ _OF_A_WRITE = (
         says="A candidate becomes leader only after its term is on its disk.",
         paper="",
         why=(
-            "A leader sends entries without waiting for its disk. If a crash took its term back, "
+            "A leader sends entries without waiting for its disk. If a crash reverted its term, "
             "it could lead that term again, and send other entries with the same index and term."
         ),
         # A candidate that needs another node's vote has written its term before it asks. So this
@@ -142,7 +147,7 @@ _OF_A_WRITE = (
     ),
 )
 
-_OF_A_READ = (
+_READ_RULES = (
     deployed_raft.READ_AT_THE_COMMIT.broken_at(
         Search(_WITH_READS.replace(node=1, term=1), (), (*_LEADS, *_READS))
     ),
@@ -155,7 +160,7 @@ _OF_A_READ = (
         "a read needs echoes of a later round",
         says="Only the answer to a heartbeat that was sent after a read arrived confirms the read.",
         paper="dissertation, section 6.4",
-        why="An answer to an earlier heartbeat may have left before a later leader was elected.",
+        why="An answer to an earlier heartbeat may be from before a later leader was elected.",
         breaks_at=Search(_WITH_READS, _DEPOSED, _PROBES),
     ),
 )
@@ -172,7 +177,7 @@ _MEMBERS = _TWO_TERMS.replace(members=1)
 _ONE_CHANGE = Search(_MEMBERS, _DIRECT, _CHANGES)
 _TWO_CHANGES = Search(_MEMBERS.replace(index=2), _DIRECT, (*_CHANGES, "handle_append_reply"))
 
-_OF_A_CHANGE = (
+_MEMBERSHIP_RULES = (
     deployed_raft.ONE_CHANGE.broken_at(_TWO_CHANGES),
     deployed_raft.END_THE_JOINT.broken_at(_TWO_CHANGES),
     deployed_raft.BOTH_MAJORITIES.broken_at(_ONE_CHANGE),
@@ -197,7 +202,7 @@ _OUTLIVED = Search(
     quorums={"node": weighted((1, 0))},
 )
 
-_OF_A_LEASE = (
+_LEASE_RULES = (
     deployed_raft.WAIT_FOR_OLD_LEASES.broken_at(_OUTLIVED),
     deployed_raft.READ_WITHIN_THE_LEASE.broken_at(_OUTLIVED),
     deployed_raft.LEASE_OF_THE_TERM.broken_at(
@@ -205,4 +210,4 @@ _OF_A_LEASE = (
     ),
 )
 
-RULES = (*_FIGURE_2, *_OF_A_WRITE, *_OF_A_READ, *_OF_A_CHANGE, *_OF_A_LEASE)
+RULES = (*_FIGURE_2, *_WRITE_RULES, *_READ_RULES, *_MEMBERSHIP_RULES, *_LEASE_RULES)

@@ -32,9 +32,9 @@ RULES = (
     raft.MAJORITY_OF_VOTES.broken_at(_AN_ELECTION),
     Rule(
         "promises wait for the disk",
-        says="A vote or an acknowledgement leaves only after it is on the disk.",
+        says="A vote or an acknowledgement is sent only after it is on the disk.",
         paper="Raft, Figure 2",
-        why="Otherwise a crash could take back a vote or an entry that another node counts on.",
+        why="Otherwise a crash could lose a vote or an entry that another node counts on.",
         breaks_at=_AN_ELECTION,
     ),
     Rule(
@@ -47,14 +47,14 @@ RULES = (
     *(rule.broken_at(None) for rule in _TOO_DEEP),
     Rule(
         "apply committed changes only",
-        says="etcd applies a change of members only after it is committed.",
+        says="etcd applies a membership change only after it is committed.",
         paper="",
-        why="etcd cannot take back an applied change, and an uncommitted entry may be replaced.",
+        why="etcd cannot undo an applied change, and an uncommitted entry may be replaced.",
         breaks_at=None,
     ),
     Rule(
         "apply committed changes before campaigning",
-        says="etcd starts no election while a committed change of members is not applied.",
+        says="etcd starts no election while a committed membership change is not applied.",
         paper="",
         why="The node could win with the majority of a configuration that is no longer in use.",
         breaks_at=None,

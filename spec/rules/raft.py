@@ -54,7 +54,7 @@ VOTES_SURVIVE = Rule(
         "A node that has forgotten its vote can vote again in the same term, and help to elect "
         "a second leader. A node that has forgotten its term obeys a deposed leader again."
     ),
-    # Without this list, the search would stop at the term that falls, before any harm is done.
+    # Without this list, the search would stop at the decreasing term, before any harm is done.
     breaks_at=Search(
         ONE_TERM,
         properties=(
@@ -64,7 +64,7 @@ VOTES_SURVIVE = Rule(
             "state_machine_safety",
         ),
     ),
-    common_mistake="term or vote are only in memory, or reach the disk after the reply has left",
+    common_mistake="term or vote are only in memory, or reach the disk after the reply is sent",
 )
 
 IGNORE_STALE_TERMS = Rule(
@@ -72,7 +72,7 @@ IGNORE_STALE_TERMS = Rule(
     says="A node rejects requests of an earlier term, and ignores replies of an earlier term.",
     paper="Raft, section 5.1",
     why=(
-        "A message can arrive long after its term has ended. An old vote is not for the present "
+        "A message can arrive long after its term has ended. An old vote is not for the current "
         "election, an old acknowledgement may be for an entry that was replaced since, and a "
         "deposed leader would overwrite its successor's entries."
     ),
@@ -134,7 +134,7 @@ CONSISTENCY_CHECK = Rule(
     ),
     paper="Raft, section 5.3",
     why=(
-        "An acknowledgement stands for the whole log up to its index. Without the check, a "
+        "An acknowledgement covers the whole log up to its index. Without the check, a "
         "follower would keep an entry of a deposed leader below the new ones, and commit it."
     ),
     breaks_at=Search(TWO_TERMS),

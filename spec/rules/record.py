@@ -48,11 +48,11 @@ class Rule:
     A name in braces is a parameter of the action, or a variable that the guard reads.
     """
     common_mistake: str = ""
-    """How a Raft that people can install was found to break the rule."""
+    """A bug that was found in a published Raft library, and breaks the rule."""
     is_assumption: bool = False
     """Whether the spec assumes the rule of its quorum system, and has no guard for it."""
     not_in_code: str = ""
-    """Why no line of `impl/` keeps the rule. Empty if a line does; a comment then marks it."""
+    """Why no line of `impl/` enforces the rule. Empty if a line does; a comment then marks it."""
 
     @property
     def cited(self) -> str:

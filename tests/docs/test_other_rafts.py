@@ -35,7 +35,7 @@ RULES = {
     "pysyncobj": "A follower deletes entries only where they conflict with the leader's",
     "zmq-raft": "A follower deletes entries only where they conflict with the leader's",
     "pysyncobj-members": (
-        "A leader appends a change of members only after the one before is committed"
+        "A leader appends a membership change only after the one before is committed"
     ),
     "dqlite": "A node votes for at most one candidate in a term",
     "willemt-raft": "A node's term never falls",

@@ -1,4 +1,4 @@
-"""A tracer for Ionian. Copy this file into your Raft, and call it where docs/how-to/validate-traces.md says.
+"""A tracer to copy into your Raft. docs/how-to/validate-traces.md says where to call it.
 
 A state is a dictionary with term, voted_for, role, last_log_index, last_log_term and commit_index,
 and snapshot_index if there is a snapshot. A message is one with kind, from, to, term, and the
@@ -41,7 +41,7 @@ class Tracer:
         self._log("receive", node, state, message, entries)
 
     def receive_elsewhere(self, node, message):
-        """Log a message that another thread has handled than the one that owns the state.
+        """Log a message that was handled outside the thread that owns the state.
 
         It repeats the owner's last state.
         """

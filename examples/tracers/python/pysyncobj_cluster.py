@@ -31,7 +31,7 @@ class Clock:
 
 
 class Wire(Transport):
-    """Collect the messages of a step: they leave once the step has been logged."""
+    """Collect the messages of a step: they are sent once the step has been logged."""
 
     ready = True
 
@@ -92,7 +92,7 @@ class Server(SyncObj):
         self.send_all()
 
     def receive(self, sender, message, logged):
-        """Hand over a message, and log what the node did."""
+        """Deliver a message, and log what the node did."""
         if logged and logged["kind"] == "append_entries":
             self.covered = logged["prev_log_index"] + len(logged["entries"])
         self.wire.receive(sender, message)
@@ -113,7 +113,7 @@ class Server(SyncObj):
         )
 
     def send_all(self):
-        """Log the messages of a step, and put them on their way."""
+        """Log the messages of a step, and send them."""
         for receiver, message in self.wire.outbox:
             logged = self.translate(receiver, pickle.loads(message))
             if logged:
@@ -122,7 +122,7 @@ class Server(SyncObj):
         self.wire.outbox.clear()
 
     def translate(self, receiver, message):
-        """A message in Ionian's words; None if it is not part of Raft."""
+        """A message in Ionian's format; None if it is not part of Raft."""
         common = {
             "from": self.name,
             "to": receiver,
@@ -191,7 +191,7 @@ def main(seed, path, size=0):
         else:
             links[
                 chance.choice(list(links))
-            ].clear()  # a connection breaks: what was on its way is lost
+            ].clear()  # a connection breaks: messages in flight are lost
 
 
 if __name__ == "__main__":

@@ -8,8 +8,8 @@ chapters 3, 4 and 5. The spec adds to Figure 2:
 - membership changes with simple and joint configurations and learners, which take effect when their
   entry is applied;
 - snapshots, PreVote and CheckQuorum;
-- replies that leave only when their promise is on disk, and a leader that acknowledges its own
-  entries by a message to itself.
+- replies that are sent only when the state that they promise is on disk, and a leader that
+  acknowledges its own entries by a message to itself.
 
 One event of the library is one step: receiving, changing the role, answering, writing and sending.
 Variables such as `handling` enforce their order within a node.
@@ -27,7 +27,7 @@ What the spec leaves out, and why every trace can still be checked:
   `ignore_change`).
 
 **Writes** may be synchronous or asynchronous. `Ready` queues a write when the node's term, vote or
-log has changed. Votes and acknowledgements wait for that write; other messages leave at once. A
+log has changed. Votes and acknowledgements wait for that write; other messages are sent at once. A
 write may finish at any time (`persist`), and a crash (`restart`) loses the queue. After a crash
 during a write, its entries may be on disk without the term and the vote (`restart_torn`). No
 message waits for a commit index, so after a crash the disk may have any of those in the last write.
@@ -47,10 +47,10 @@ Each module from `nodes.py` on has a class, which the next one extends:
 - `disks.py`: writes and restarts.
 - `replication.py`: logs and commits.
 - `members.py`: membership changes and snapshots.
-- `protocol.py`: `EtcdRaft`: properties, witnesses and bounds on a search.
+- `protocol.py`: `EtcdRaft`: properties, witnesses and constraints.
 
 - A message is one record with a kind, as in the library and its traces. One record for each kind,
-  as in `spec/raft.py`, would need twenty sets: seven kinds, each made, waiting or sent.
+  as in `spec/raft.py`, would need twenty sets: seven kinds, each created, waiting or sent.
 - A node's writes are numbered from what is on its disk, not from the beginning, so that equal
   states are equal.
 - The invariants about logs repeat those of `spec/raft.py`, because a property of the language

@@ -35,7 +35,7 @@ class EtcdDisks(EtcdElections):
 
     @action
     def ready(self, n: Node) -> None:
-        """Node n hands over its writes and messages (Ready).
+        """Node n passes its writes and messages to the application (Ready).
 
         A vote or an acknowledgement waits until its write is done.
         """
@@ -68,7 +68,7 @@ class EtcdDisks(EtcdElections):
         self.disk[n] = w.disk
         self.unwritten[n] = self.unwritten[n] - 1
         self.network |= Set({h.message for h in self.held if h.message.source == n and h.slot == 1})
-        # All others are one place further.
+        # All other writes move up one slot in the queue.
         self.writes = Set({x for x in self.writes if x.node != n}) | Set(
             {Write(n, x.slot - 1, x.disk) for x in self.writes if x.node == n and x.slot > 1}
         )
@@ -130,16 +130,16 @@ class EtcdDisks(EtcdElections):
         require(k.node == n)
         require(k.slot == 0)
         disk = self.disk[n]
-        # A snapshot in it would be there as a whole;
-        # what its application has dropped, it held before.
+        # A snapshot in the write would be stored atomically. Entries that the application has
+        # compacted were already on the disk.
         require(w.disk.compacted <= disk.log.last)
         require(
             all(w.disk.log[i] == disk.log[i] for i in disk.log.indices() if i <= w.disk.compacted)
         )
         require(last <= w.disk.log.last)
         require(k.commit <= last)
-        # Entries are written from the first new one on,
-        # and the first one takes away those that it replaces.
+        # Entries are written from the first new one on, and the first one removes those that it
+        # replaces.
         require(
             all(
                 i <= last or (i <= w.disk.log.last and w.disk.log[i] != disk.log[i])
@@ -152,7 +152,7 @@ class EtcdDisks(EtcdElections):
 
     @action
     def found(self, n: Node) -> None:
-        """Node n is set up with the founding entries, in term 1."""
+        """Node n is bootstrapped with the initial configuration entries, in term 1."""
         require(self.idle(n))
         require(self.founding.last > 0)
         require(self.names(self.founders, n))
@@ -164,16 +164,16 @@ class EtcdDisks(EtcdElections):
         self.config[n] = self.founders
         self.configs |= {ConfigAt(self.founding.last, self.founders)}
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def come_back(
         self, n: Node, disk: Disk, commit: Index, last: Index, compacted: Index, c: ConfigAt
     ) -> None:
-        """Begin again from what a disk holds, with its log up to last.
+        """Restart from what a disk holds, with its log up to last.
 
-        Whatever had not left the node is lost.
+        All unsent messages of the node are lost.
         """
-        # The application had applied what it dropped.
+        # The application compacts only entries that it has applied.
         require(disk.compacted <= compacted)
         require(compacted == disk.compacted or compacted <= self.handed_out[n])
         require(compacted <= commit)
@@ -199,8 +199,8 @@ class EtcdDisks(EtcdElections):
         self.compacted[n] = compacted
         self.config[n] = c.config
         self.applied[n] = c.index
-        # What it had been given before counts as given, whether the application keeps its state or
-        # applies all of it again.
+        # Entries that were handed out before the crash still count as handed out, whether the
+        # application keeps its state or applies them again.
         self.handed_out[n] = max(compacted, min(self.handed_out[n], commit))
         self.step_down(n)
         self.disk[n] = Disk(disk.term, disk.vote, kept, disk.compacted)
@@ -225,11 +225,11 @@ class EtcdDisks(EtcdElections):
         )
 
     def promises_as_much(self, a: Disk, b: Disk) -> bool:
-        """Whether two states of a disk are the same for all that answers promise."""
+        """Whether two states of a disk agree on everything that replies promise."""
         return a.term == b.term and a.vote == b.vote and a.log == b.log
 
     def is_handed_over(self, n: Node, disk: Disk) -> bool:
-        """Whether node n's latest write, or else its disk, holds all that another would."""
+        """Whether node n's latest write, or else its disk, holds all that a new write would."""
         if self.unwritten[n] == 0:
             return self.promises_as_much(self.disk[n], disk)
         return any(

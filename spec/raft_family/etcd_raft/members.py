@@ -25,13 +25,13 @@ from ionian.spec.raft_family.etcd_raft.replication import EtcdLogs
 class EtcdMembers(EtcdLogs):
     """A node gets a new configuration from an entry or from a snapshot."""
 
-    # --- Members (chapter 4)
+    # --- Membership changes (chapter 4)
 
     @action
     def propose_change(
         self, n: Node, voters: Set[Node], learners: Set[Node], removed: Set[Node], joint: bool
     ) -> None:
-        """Leader n appends a change of membership."""
+        """Leader n appends a membership change."""
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
         require(self.is_member(n, n))
@@ -80,17 +80,17 @@ class EtcdMembers(EtcdLogs):
         require(self.idle(n))
         i = self.next_change(n)
         require(i is not None)
-        # Only what the application was given is applied, and only what is committed is given.
+        # The application applies only entries that it was handed, and these are all committed.
         require(i <= self.handed_out[n], rule="apply committed changes only")
         change = self.log[n][i].change
         require(change is not None)
-        # Otherwise the library panics, because the application has made a mistake.
+        # Otherwise the library panics, because the application has a bug.
         require(self.config[n].outgoing == Set() or change.leave)
         require(self.config[n].outgoing != Set() or not change.leave)
         after = self.changed(self.config[n], change)
         require(after.incoming != Set())
-        # Majorities before and after it intersect where one voter comes or goes;
-        # founding entries change nothing.
+        # The old and new majorities intersect if only one voter joins or leaves. Bootstrap entries
+        # change nothing.
         moved = (after.incoming - self.config[n].incoming) | (
             self.config[n].incoming - after.incoming
         )
@@ -106,9 +106,9 @@ class EtcdMembers(EtcdLogs):
         require(self.idle(n))
         i = self.next_change(n)
         require(i is not None)
-        # The founders are agreed on beforehand.
+        # The initial members are agreed on beforehand.
         require(i > self.founding.last)
-        # An empty change ends a joint configuration, and no other is applied to one.
+        # An empty change ends a joint configuration, and is the only change allowed in one.
         require(self.config[n].outgoing == Set())
         require(i <= self.handed_out[n], rule="apply committed changes only")
         self.install(n, i, self.config[n])
@@ -130,9 +130,9 @@ class EtcdMembers(EtcdLogs):
 
     @action
     def skip_founding_change(self, n: Node) -> None:
-        """The application of node n skips a founding entry.
+        """The application of node n skips a bootstrap entry.
 
-        The node started with all founding entries in force.
+        The node started with all bootstrap entries in effect.
         """
         i = self.next_change(n)
         require(i is not None)
@@ -145,7 +145,7 @@ class EtcdMembers(EtcdLogs):
 
     @action
     def compact(self, n: Node, i: Index) -> None:
-        """The application of node n replaces entries that it has applied by a snapshot."""
+        """The application of node n replaces entries that it has applied with a snapshot."""
         require(self.compacted[n] < i)
         require(i <= self.handed_out[n])
         self.compacted[n] = i
@@ -207,8 +207,7 @@ class EtcdMembers(EtcdLogs):
     def report_snapshot(self, n: Node, p: Node, arrived: bool) -> None:
         """Leader n learns whether a snapshot reached member p.
 
-        If so, it goes on after the snapshot. Otherwise it goes on after p's last acknowledged
-        entry.
+        If so, it resumes after the snapshot, and otherwise after p's last acknowledged entry.
         """
         require(self.idle(n))
         require(self.role[n] == Role.LEADER)
@@ -221,7 +220,7 @@ class EtcdMembers(EtcdLogs):
 
     @action
     def restore(self, n: Node, c: ConfigAt) -> None:
-        """Follower n replaces its log by a snapshot; c is the configuration in it."""
+        """Follower n replaces its log with a snapshot; c is the configuration in it."""
         require(c in self.configs)
         m = self.handling[n]
         require(m is not None)
@@ -247,7 +246,7 @@ class EtcdMembers(EtcdLogs):
         require(m.kind == Kind.SNAPSHOT)
         require(m.term == self.term[n])
         require(self.role[n] == Role.FOLLOWER)
-        # It is not taken over where the log agrees with it, nor by a node that it does not name.
+        # A node does not restore a snapshot that its log matches, or in which it is no member.
         require(
             not self.wants_snapshot(n, m)
             or any(
@@ -265,15 +264,15 @@ class EtcdMembers(EtcdLogs):
             )
         }
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def install(self, n: Node, i: Index, after: Config) -> None:
-        """Put a configuration in force at node n.
+        """Make a configuration take effect at node n.
 
         A leader forgets removed members, and begins to probe new ones.
         """
-        # All nodes apply the same; founding entries are applied a second time, on top of the
-        # founders.
+        # All nodes apply the same changes. Bootstrap entries are applied a second time, on top of
+        # the initial members.
         require(
             i <= self.founding.last or all(c.index != i or c.config == after for c in self.configs)
         )
@@ -295,7 +294,7 @@ class EtcdMembers(EtcdLogs):
     # --- Conditions
 
     def wants_snapshot(self, n: Node, m: Message) -> bool:
-        """Whether follower n has to replace its log by the snapshot that it has received."""
+        """Whether follower n has to replace its log with the snapshot that it has received."""
         timely = (
             m.kind == Kind.SNAPSHOT and m.term == self.term[n] and self.role[n] == Role.FOLLOWER
         )
@@ -323,7 +322,7 @@ class EtcdMembers(EtcdLogs):
         )
 
     def may_change(self, n: Node) -> bool:
-        """Whether leader n has applied all that may be a change."""
+        """Whether leader n has applied every entry that may be a membership change."""
         return self.pending_change[n] <= self.handed_out[n] and not any(
             i > self.applied[n]
             and i <= self.pending_change[n]

@@ -44,39 +44,39 @@ from ionian.spec.raft_family.etcd_raft.records import (
 
 
 class EtcdElections(Protocol):
-    """Nodes stand for election, vote, and adopt later terms."""
+    """Nodes start elections, vote, and adopt later terms."""
 
     # What the node has in memory; the disk holds what was written.
     term: Map[Node, Term]
     """Latest term that the node has seen."""
     vote: Map[Node, Option[Node]]
-    """The candidate that has its vote in this term."""
+    """The candidate that received the node's vote in this term."""
     log: Map[Node, Seq[Index, Entry]]
-    """Its log, with the entries that only a snapshot stands for."""
+    """The node's log, including the entries that a snapshot has replaced."""
     compacted: Map[Node, Index]
-    """Entries up to here are at hand in a snapshot only; of the last of them the term is known."""
+    """Entries up to this index exist only in a snapshot. The term of the last one is known."""
     commit: Map[Node, Index]
     """Highest position known to be committed."""
     config: Volatile[Map[Node, Config]]
-    """The members, by the entries that it has applied."""
+    """The membership, according to the entries that the node has applied."""
     applied: Volatile[Map[Node, Index]]
-    """The position of the node's last applied change of members, or of its first configuration."""
+    """The position of the node's last applied membership change, or of its first configuration."""
     handed_out: Volatile[Map[Node, Index]]
     """The application was given the entries up to here to apply."""
     role: Volatile[Map[Node, Role]]
     """Follower, pre-candidate, candidate or leader."""
     lead: Volatile[Map[Node, Option[Node]]]
-    """The leader that it knows of in this term."""
+    """The leader that the node knows of in this term."""
 
-    # What it is in the middle of.
+    # The node's work in progress.
     handling: Volatile[Map[Node, Option[Message]]]
-    """The message that it has received and not yet dealt with."""
+    """The message that the node has received and not yet handled."""
     asking: Volatile[Map[Node, Set[Node]]]
     """On candidates: the voters that are still to be asked, itself included."""
     opening: Volatile[Map[Node, bool]]
     """On leaders: the empty entry that opens the term is still to be appended."""
     recount: Volatile[Map[Node, bool]]
-    """On leaders: whether more is committed is still to be found out."""
+    """On leaders: the node must still check whether more entries are committed."""
 
     # What only candidates and leaders need.
     granted: Volatile[Map[Node, Set[Node]]]
@@ -98,31 +98,31 @@ class EtcdElections(Protocol):
     disk: Map[Node, Disk]
     """What is certainly on a node's disk."""
     writes: Set[Write]
-    """What nodes have handed over to be written, and is perhaps not done."""
+    """The writes that nodes have queued, which may not be complete."""
     unwritten: Map[Node, Slot]
     """How many writes a node has in its queue."""
     known_commits: Set[KnownCommit]
     """The commit indices that a node may find on its disk.
 
-    A finished or queued write may have any of those that were handed over with it.
+    A finished or queued write may have any commit index that was queued with it.
     """
 
-    # Messages: made, waiting for a disk, on their way.
+    # Messages: created, waiting for a disk, or in flight.
     queued: Set[Message]
-    """Made since their sender last handed out messages."""
+    """Messages created since their sender last handed out messages."""
     held: Set[Held]
-    """Handed out, but waiting for a write."""
+    """Messages that were handed out, but waiting for a write."""
     network: Set[Message]
-    """Sent: each may be delivered any number of times, in any order, or never."""
+    """Sent messages. Each may be delivered any number of times, in any order, or never."""
     reached: Set[Reached]
     """Terms in which nodes have sent messages, also of kinds that are left out here."""
 
-    # What the cluster was set up with,
-    # and the applications' record of configurations, for snapshots and restarts.
+    # The cluster's bootstrap state, and the applications' record of configurations, for snapshots
+    # and restarts.
     founding: Seq[Index, Entry]
-    """The entries that a founding node begins with."""
+    """The bootstrap entries, with which an initial member begins."""
     founders: Config
-    """The members at the beginning."""
+    """The initial members."""
     configs: Set[ConfigAt]
     """Configurations by position."""
 
@@ -136,11 +136,11 @@ class EtcdElections(Protocol):
     def init(self, voters: Set[Node], learners: Set[Node], founded: bool) -> None:
         """The disks hold nothing but the first configuration (section 4.4).
 
-        The founders know it already, or will be founded with it. Other nodes know of none.
+        The initial members know it already, or will be bootstrapped with it. Other nodes have none.
         """
         require(voters != Set())
         require(voters & learners == Set())
-        # Founding entries make voters.
+        # Bootstrap entries add voters.
         require(learners == Set() or not founded)
         self.term = Map({n: Term(0) for n in Node})
         self.vote = Map({n: None for n in Node})
@@ -221,7 +221,7 @@ class EtcdElections(Protocol):
         """Node n starts an election in a new term (section 3.4)."""
         require(self.idle(n))
         require(self.role[n] != Role.LEADER)
-        # Learners and nodes that are not members do not stand.
+        # Learners and non-members do not start elections.
         require(self.promotable(n))
         # Otherwise it could win with the majority of a configuration that is no longer in use.
         require(not self.has_unapplied_change(n), rule="apply committed changes before campaigning")
@@ -285,7 +285,7 @@ class EtcdElections(Protocol):
         self.role[n] = Role.LEADER
         self.lead[n] = n
         self.opening[n] = True
-        # Whatever the log holds may be a change that is not yet applied.
+        # Any entry in the log may be a change that is not yet applied.
         self.pending_change[n] = self.log[n].last
         for p in Node:
             if self.is_member(n, p):
@@ -364,7 +364,7 @@ class EtcdElections(Protocol):
         self.lead[n] = m.source
         self.handling[n] = m
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def step_down(self, n: Node) -> None:
         """Become a follower that knows of no leader.
@@ -389,7 +389,7 @@ class EtcdElections(Protocol):
     # --- Conditions
 
     def idle(self, n: Node) -> bool:
-        """Whether node n has dealt with all that it must deal with before anything else."""
+        """Whether node n has no work in progress that it must finish first."""
         return (
             self.handling[n] is None
             and self.asking[n] == Set()
@@ -409,26 +409,26 @@ class EtcdElections(Protocol):
     def first_config(self, n: Node) -> Config:
         """The configuration that node n begins with.
 
-        A founder knows it already, or is founded with it. Other nodes know of none.
+        An initial member knows it already, or is bootstrapped with it. Other nodes have none.
         """
         return (
             self.founders if self.founding.last == 0 and self.names(self.founders, n) else nobody()
         )
 
     def is_member(self, n: Node, p: Node) -> bool:
-        """Whether p is a member in the eyes of node n."""
+        """Whether p is a member in the configuration of node n."""
         return self.names(self.config[n], p)
 
     def promotable(self, n: Node) -> bool:
-        """Whether node n takes itself for a voter."""
+        """Whether node n considers itself a voter."""
         return n in self.config[n].incoming or n in self.config[n].outgoing
 
     def won(self, n: Node) -> bool:
-        """Whether enough voters are for candidate n."""
+        """Whether enough voters have voted for candidate n."""
         return self.suffice(n, self.granted[n])
 
     def lost(self, n: Node) -> bool:
-        """Whether so many are against candidate n that it cannot win."""
+        """Whether so many voters have rejected candidate n that it cannot win."""
         return not self.suffice(
             n, (self.config[n].incoming | self.config[n].outgoing) - self.denied[n]
         )
@@ -449,8 +449,8 @@ class EtcdElections(Protocol):
     def grants_vote(self, n: Node, m: Message) -> bool:
         """Whether node n votes for the candidate (section 3.6.1).
 
-        Its vote must be free, and it must know no leader. The candidate's log must be at least as
-        up to date as its own.
+        It must not have voted for another node, or know of a leader. The candidate's log must be at
+        least as up to date as its own.
         """
         # A second vote in a term could elect a second leader.
         free = (
@@ -474,11 +474,11 @@ class EtcdElections(Protocol):
         return Term(0) if i == 0 else self.log[n][i].term
 
     def last_term(self, n: Node) -> Term:
-        """The term of the last entry, 0 where there is none."""
+        """The term of the last entry, or 0 if there is none."""
         return self.term_at(n, self.log[n].last)
 
     def message(
         self, kind: Kind, t: Term, n: Node, p: Node, index: Index, log_term: Term, commit: Index
     ) -> Message:
-        """A message without entries that refuses nothing."""
+        """A message without entries that is not a rejection."""
         return Message(kind, t, n, p, index, log_term, nothing(), commit, False, Index(0))

@@ -13,7 +13,7 @@ from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Role
 class EtcdRaft(EtcdMembers):
     """Raft as in etcd's library, with membership changes, snapshots and writes to disk."""
 
-    # One node by itself: with several, a search ends only within bounds.
+    # A single node. With several nodes, a search finishes only under constraints.
     default_scope = Scope(node=1, term=2, index=2, slot=1)
 
     # --- The properties of Figure 3.2
@@ -93,7 +93,7 @@ class EtcdRaft(EtcdMembers):
             for i in self.committed.indices()
         )
 
-    # --- What must be possible
+    # --- Witnesses: what must be reachable
 
     @witness
     def a_leader_is_elected(self) -> bool:
@@ -117,7 +117,7 @@ class EtcdRaft(EtcdMembers):
 
     @witness
     def a_conflicting_suffix_is_truncated(self, after: EtcdRaft) -> bool:
-        """A follower replaces an entry by the leader's (section 3.5)."""
+        """A follower replaces an entry with the leader's (section 3.5)."""
         return any(
             after.log[n].last >= i and after.log[n][i] != self.log[n][i]
             for n in Node
@@ -141,7 +141,7 @@ class EtcdRaft(EtcdMembers):
 
     @witness
     def a_member_is_removed(self) -> bool:
-        """A founding node is no longer a member."""
+        """An initial member has been removed."""
         return any(
             any(p not in c.config.incoming for p in self.founders.incoming)
             for c in self.configs
@@ -182,8 +182,8 @@ class EtcdRaft(EtcdMembers):
         """A follower restores a snapshot."""
         return any(self.log[n].last < after.compacted[n] for n in Node)
 
-    # --- Bounds on a search: each may hide violations and is in force only where the command line
-    # names it
+    # --- Constraints that bound a search. Each may hide violations, and applies only if the command
+    # line names it.
 
     @constraint
     def no_changes(self) -> bool:
@@ -222,7 +222,7 @@ class EtcdRaft(EtcdMembers):
 
     @constraint
     def one_candidate_per_term(self) -> bool:
-        """No split votes; in each term at most one node stands for election."""
+        """No split votes; in each term at most one node starts an election."""
         return all(
             n == p
             for n in Node
@@ -255,10 +255,10 @@ class EtcdRaft(EtcdMembers):
         )
 
     def is_busy(self, n: Node) -> bool:
-        """Whether node n is in the middle of something, or has unsent messages."""
+        """Whether node n has work in progress, or unsent messages."""
         return not self.idle(n) or any(m.source == n for m in self.queued)
 
-    # --- In a counterexample
+    # --- How counterexamples show a node
 
     @column
     def summary(self, n: Node) -> str:

@@ -13,14 +13,14 @@ class Node(Sort):
 
 
 class Slot(Ordered, zero=True):
-    """A place in a node's queue of writes.
+    """A position in a node's queue of writes.
 
     Slot 0 is what the disk holds, and slot 1 is the next write.
     """
 
 
 class Role(Enum):
-    """What a node is in its term.
+    """A node's role in its term.
 
     A pre-candidate asks whether it would win before it begins a term (section 9.6).
     """
@@ -32,7 +32,7 @@ class Role(Enum):
 
 
 class Kind(Enum):
-    """What a message is."""
+    """The type of a message."""
 
     APPEND = 0
     APPEND_REPLY = 1
@@ -69,7 +69,7 @@ class Config:
 
 @record
 class Change:
-    """A change of members names new voters, new learners, and the nodes to remove.
+    """A membership change names new voters, new learners, and the nodes to remove.
 
     It may enter a joint configuration, or leave one.
     """
@@ -83,7 +83,7 @@ class Change:
 
 @record
 class Entry:
-    """An entry of the log: a command (left out), or a change of the members."""
+    """An entry of the log: a command (left out), or a membership change."""
 
     term: Term
     change: Option[Change]
@@ -93,7 +93,7 @@ class Entry:
 class Message:
     """A message, with the same fields as in the library.
 
-    Entries keep their positions. A snapshot consists of all the entries that it stands for.
+    Entries keep their positions. A snapshot consists of all the entries that it covers.
     """
 
     kind: Kind
@@ -110,7 +110,7 @@ class Message:
 
 @record
 class Held:
-    """A message that may leave when the write in that place of its sender's queue is on disk."""
+    """A message that is held until the write in this slot of its sender's queue is on disk."""
 
     slot: Slot
     message: Message
@@ -140,7 +140,7 @@ class Write:
 
 @record
 class KnownCommit:
-    """A commit index that a node has handed over with the write in this slot, or after it.
+    """A commit index that a node has queued with the write in this slot, or after it.
 
     Nothing waits for it to reach the disk.
     """
@@ -152,7 +152,7 @@ class KnownCommit:
 
 @record
 class Reached:
-    """That a node has sent out messages in a term."""
+    """Records that a node has sent out messages in a term."""
 
     term: Term
     node: Node
@@ -168,7 +168,7 @@ class ConfigAt:
 
 @record
 class Leadership:
-    """That a node was elected in a term."""
+    """Records that a node was elected in a term."""
 
     term: Term
     node: Node
@@ -176,7 +176,7 @@ class Leadership:
 
 @record
 class Commitment:
-    """That the leader of a term has committed the log up to a position."""
+    """Records that the leader of a term has committed the log up to a position."""
 
     term: Term
     index: Index

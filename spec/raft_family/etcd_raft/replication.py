@@ -21,7 +21,7 @@ from ionian.spec.raft_family.etcd_raft.records import (
 
 
 class EtcdLogs(EtcdDisks):
-    """Nodes take in messages; leaders replicate and commit."""
+    """Nodes receive messages; leaders replicate and commit."""
 
     # --- Receiving
 
@@ -29,20 +29,20 @@ class EtcdLogs(EtcdDisks):
     def receive(self, n: Node, m: Message) -> None:
         """Node n receives a message.
 
-        `handling` and `recount` note what it must then do before anything else.
+        `handling` and `recount` record what it must then do before anything else.
         """
         require(m in self.network)
         require(m.target == n)
         require(self.idle(n))
-        # What a node sends to itself never crosses the network, and comes once.
+        # A node's message to itself never crosses the network, and arrives once.
         if m.source == n:
             self.network -= {m}
         if m.term > self.term[n]:
             self.handling[n] = m
         elif m.term == self.term[n]:
             self.take_in(n, m)
-        # A request of an earlier term may be answered, to depose its sender;
-        # all else of earlier terms is ignored.
+        # A request of an earlier term may be answered, to depose its sender. All other messages of
+        # earlier terms are ignored.
         elif m.kind in (Kind.APPEND, Kind.HEARTBEAT) or not in_force("ignore stale-term messages"):
             self.handling[n] = m
 
@@ -200,7 +200,7 @@ class EtcdLogs(EtcdDisks):
         require(m.kind == Kind.HEARTBEAT)
         require(m.term == self.term[n])
         require(self.role[n] == Role.FOLLOWER)
-        # A leader says no more than what the follower has acknowledged.
+        # A heartbeat's commit index never exceeds what the follower has acknowledged.
         require(m.commit <= self.log[n].last)
         self.handling[n] = None
         self.lead[n] = m.source
@@ -236,8 +236,8 @@ class EtcdLogs(EtcdDisks):
         """Leader n finds nothing more to commit."""
         require(self.role[n] == Role.LEADER)
         require(self.recount[n])
-        # The next entry that could be committed lacks a majority, or is of an earlier term,
-        # as are then all that have one.
+        # The next entry that could be committed lacks a majority, or is of an earlier term. In that
+        # case, so are all entries with a majority.
         require(
             self.commit[n] == self.log[n].last
             or not self.agreed(n, self.commit[n] + 1)
@@ -262,7 +262,7 @@ class EtcdLogs(EtcdDisks):
         self.progress[n, p] = Progress.PROBE
         self.next_index[n, p] = self.match_index[n, p] + 1
 
-    # --- Parts of the steps
+    # --- Helpers
 
     def take_in(self, n: Node, m: Message) -> None:
         """Receive a message of the node's own term."""
@@ -290,7 +290,7 @@ class EtcdLogs(EtcdDisks):
                 self.note_match(n, m.source, m)
 
     def note_match(self, n: Node, p: Node, m: Message) -> None:
-        """Note how far member p holds the leader's log, if the leader did not know it yet."""
+        """Record how far member p holds the leader's log, if the leader did not know it yet."""
         moved = m.index > self.match_index[n, p]
         probed = self.progress[n, p] == Progress.PROBE and m.index == self.match_index[n, p]
         if moved:
@@ -298,7 +298,7 @@ class EtcdLogs(EtcdDisks):
             self.next_index[n, p] = max(self.next_index[n, p], m.index + 1)
         if moved or probed:
             self.recount[n] = True
-            # From here on the entries behind it are at hand.
+            # The leader's log still has the entries after this index.
             if self.progress[n, p] == Progress.PROBE or (
                 self.progress[n, p] == Progress.SNAPSHOT
                 and self.compacted[n] <= self.match_index[n, p]
@@ -346,7 +346,7 @@ class EtcdLogs(EtcdDisks):
 
     def follows_on(self, n: Node, m: Message) -> bool:
         """Whether node n holds the entry before those of an AppendEntries."""
-        # A log has no gaps, whatever the rules.
+        # A log has no gaps, even if the rule below is removed.
         gapless = m.index <= self.log[n].last
         return gapless and (
             self.term_at(n, m.index) == m.log_term
@@ -366,5 +366,5 @@ class EtcdLogs(EtcdDisks):
         return at if unknown else max(bound, below)
 
     def known_term(self, n: Node, i: Index) -> Term:
-        """The term of an entry, 0 where node n does not know it."""
+        """The term of an entry, or 0 if node n does not know it."""
         return Term(0) if i > self.log[n].last or i < self.compacted[n] else self.term_at(n, i)

@@ -16,7 +16,7 @@ def election(node: str, voter: str, term: int) -> list[str]:
 
 
 SOLUTIONS = [
-    ["n1 stands for election in term 1", *election("n1", "n2", 1)],
+    ["n1 starts an election in term 1", *election("n1", "n2", 1)],
     [
         "client → n1 v1 (term 1)",
         "n1 sends AppendEntries: v1",
@@ -25,26 +25,26 @@ SOLUTIONS = [
         "n1 COMMITS entry 1: v1 (term 1)",
     ],
     [
-        "n1 stands for election in term 1",
-        "n2 stands for election in term 1",
+        "n1 starts an election in term 1",
+        "n2 starts an election in term 1",
         *election("n1", "n3", 1),
         *election("n2", "n3", 1),
     ],
-    ["n2 restarts", "n2 stands for election in term 1", *election("n2", "n3", 1)],
+    ["n2 restarts", "n2 starts an election in term 1", *election("n2", "n3", 1)],
     [
-        "n1 stands for election in term 1",
-        "n2 stands for election in term 1",
+        "n1 starts an election in term 1",
+        "n2 starts an election in term 1",
         "n1 WINS the election of term 1",
         "n2 WINS the election of term 1",
     ],
     [
         "n2 → n1 vote granted, term 1",
         "n1 WINS the election of term 2",
-        "n2 stands for election in term 2",
+        "n2 starts an election in term 2",
         *election("n2", "n3", 2),
     ],
     ["client → n1 v1 (term 1)", "n1 COMMITS entry 1: v1 (term 1)"],
-    ["n2 stands for election in term 2", *election("n2", "n3", 2)],
+    ["n2 starts an election in term 2", *election("n2", "n3", 2)],
     [
         "n2 sends AppendEntries: no entries (peer n1, last 0)",
         "n2 → n1 AppendEntries, term 2: no entries",
@@ -55,7 +55,7 @@ SOLUTIONS = [
         "n3 → n1 has entries up to 1",
         "n1 COMMITS entry 1: v1 (term 1)",
         "n1 → n2 RequestVote, term 3",
-        "n2 stands for election in term 4",
+        "n2 starts an election in term 4",
         *election("n2", "n3", 4),
         "n2 sends AppendEntries: no entries",
         "n2 → n1 AppendEntries, term 4: no entries",

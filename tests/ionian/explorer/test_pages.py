@@ -76,7 +76,7 @@ def test_a_wrong_address_says_what_is_wrong(raft: str) -> None:
 
 def test_a_leader_is_elected_by_choosing_steps(raft: str, page: Any) -> None:
     page.goto(raft)
-    choose(page, "n1 stands for election in term 1", "n1 → n2 RequestVote, term 1")
+    choose(page, "n1 starts an election in term 1", "n1 → n2 RequestVote, term 1")
     assert page.locator(".changed dt").all_inner_texts() == ["current term", "voted for"]
     choose(page, "n2 → n1 vote granted, term 1", "n1 WINS the election of term 1")
     badge, won = page.get_by_role("region", name="n1").locator(".badge"), page.url
@@ -132,7 +132,7 @@ def test_steps_are_taken_with_the_keyboard_alone(raft: str, page: Any) -> None:
     page.goto(raft)
     page.locator("#n2 .step").first.focus()
     press(page, "Enter")
-    assert page.get_by_role("status").inner_text().endswith("n2 stands for election in term 1")
+    assert page.get_by_role("status").inner_text().endswith("n2 starts an election in term 1")
     assert page.evaluate("document.activeElement.closest('section').id") == "n2"
 
 

@@ -37,8 +37,8 @@ def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) ->
     page.goto(f"{raft}/Raft/play/3")
     choose(
         page,
-        "n1 stands for election in term 1",
-        "n2 stands for election in term 1",
+        "n1 starts an election in term 1",
+        "n2 starts an election in term 1",
         "n1 → n3 RequestVote, term 1",
     )
     assert page.locator("a.step", has_text="n2 → n3 RequestVote").count() == 0
@@ -96,4 +96,4 @@ def test_a_search_can_be_cancelled(raft: str, page: Any) -> None:
     follow(page.get_by_role("button", name="Cancel"))
     assert page.get_by_text("The search was cancelled.").is_visible()
     follow(page.get_by_role("link", name="Back to the state"))
-    assert page.get_by_role("link", name="n1 stands for election in term 1").is_visible()
+    assert page.get_by_role("link", name="n1 starts an election in term 1").is_visible()

@@ -123,7 +123,7 @@ def test_a_trace_is_opened_and_left_in_the_browser(raft: str, page: Any) -> None
     look(page, "trace")
     press(page, "ArrowLeft")
     assert "Line 121: step at b" in page.locator(".logged").inner_text()
-    choose(page, "c stands for election in term 3")
+    choose(page, "c starts an election in term 3")
     assert (
         page.get_by_role("region", name="c", exact=True).locator(".badge").inner_text()
         == "candidate"

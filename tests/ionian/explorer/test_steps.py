@@ -77,11 +77,11 @@ def _reasons(path: str) -> dict[str, str]:
 def test_a_guard_is_explained_in_the_words_of_the_spec() -> None:
     found = _reasons("a0")
     assert found["n1: become leader"].startswith(
-        "Two majorities share a node, and a node votes once in a term: so a term has one leader. "
+        "Two majorities share a node, and a node votes once per term, so a term has one leader. "
         "[votes granted[n1] = {n1}]"
     )
     assert found["n2: client request"] == (
-        "Followers refer clients to the leader. [role[n2] = follower] section 5.3; "
+        "Followers redirect clients to the leader. [role[n2] = follower] section 5.3; "
         "Figure 2, Leaders"
     )
     assert found["n2: advance commit"].startswith("The role must be leader. [role[n2] = follower]")

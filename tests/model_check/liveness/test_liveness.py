@@ -223,7 +223,7 @@ def test_elections_that_collide_for_ever() -> None:
     result = check(Elections(), engine="interpreter", unfair=("wait_longer",))
     out = io.StringIO()
     print_result(console(out), result)
-    assert "↻  2  │  ●C   │   n2 stands for election\n" in out.getvalue()
+    assert "↻  2  │  ●C   │   n2 starts an election\n" in out.getvalue()
     assert "\n     then steps 2 to 4 repeat for ever\n" in out.getvalue()
     assert (
         "VIOLATED  an_entry_is_committed: after 1 step, steps 2 to 4 repeat for ever"

@@ -83,8 +83,8 @@ def test_raft_reads_like_the_paper() -> None:
     assert shown(trace) == [
         "step  n1     n2     n3     what happens",
         "   0  F0 []  F0 []  F0 []  all start",
-        "   1 ●C1 []  │      │      n1 stands for election in term 1",
-        "   2  │     ●C1 []  │      n2 stands for election in term 1",
+        "   1 ●C1 []  │      │      n1 starts an election in term 1",
+        "   2  │     ●C1 []  │      n2 starts an election in term 1",
         "   3 ●│      │      │      n2 -> n1  RequestVote, term 1",
         "                           ^ with the rule: no effect (voted_for[n1] = n1,",
         "                             m.candidate = n2)",
@@ -255,7 +255,7 @@ def test_a_narrow_terminal_shows_each_step_with_its_own_node() -> None:
     assert trace is not None
     lines = shown(trace, 50)
     assert max(map(len, lines)) <= 50
-    assert lines[2] == "   1  n1 stands for election in term 1   n1: C1 []"
+    assert lines[2] == "   1  n1 starts an election in term 1   n1: C1 []"
 
 
 @pytest.mark.parametrize("protocol", [Raft, Paxos], ids=lambda p: p.__name__)
