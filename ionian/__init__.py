@@ -4,28 +4,28 @@
 test of your own needs this one import. `from ionian import Replica` replicates an object of yours.
 The modules behind these names may change.
 
-`__main__.py` starts the command. It is small and imports nothing heavy, so that Ctrl-C and SIGTERM
-are handled from the first moment. Both raise KeyboardInterrupt once. The engines catch it and
-report what they have found so far. A second Ctrl-C ends the process at once.
+In this folder:
 
-Also in this folder:
-
+- `__main__.py`: starts the command.
 - `cli/`: commands and options.
 - `report/`: what commands print.
 - `explorer/`: the pages in the browser.
 - `serve/`: etcd's API on a replica.
-- `objects.py`: the public names of the ready objects on a replica.
+- `objects.py`: the public names of the built-in objects on a replica.
 - `strategies.py`: runs of a faulty cluster, for Hypothesis.
 - `shipped_proofs/`: what commands and pages need to find, show and inherit the proofs.
-- `generate/`: the programs that write pages and ledgers.
+- `generate/`: the programs that write pages and proof hints.
 - `folders.py`: finds `spec/` and the other four folders, as `ionian.spec` and so on.
 - `former/`: the commands, options and names of earlier releases.
 """
 
 from __future__ import annotations
 
+import ast
 import importlib
 import sys
+from functools import cache
+from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 from ionian.folders import FOLDERS
@@ -33,6 +33,7 @@ from ionian.former.names import finder as _finder
 from ionian.former.names.lookup import star_names
 from ionian.former.names.modules import IN_IONIAN
 
+# The public names. `__getattr__` reads this block, and imports each name when it is first used.
 if TYPE_CHECKING:
     from ionian.conformance.own_raft.harness.node import AsyncNode as AsyncNode
     from ionian.impl.runtime.client.blocking import BlockingClient as BlockingClient
@@ -78,60 +79,22 @@ if TYPE_CHECKING:
 
 _finder.install()  # `ionian.pth` looks for this name
 
-_PLACES = {
-    "assert_holds": "ionian.report.assertions.specs",
-    "ProofResult": "ionian.report.assertions.proofs",
-    "assert_liveness": "ionian.report.assertions.proofs",
-    "assert_progress": "ionian.report.assertions.proofs",  # a former name
-    "assert_proved": "ionian.report.assertions.proofs",
-    "prove": "ionian.report.assertions.proofs",
-    "prove_impl": "ionian.report.assertions.proofs",
-    "Trace": "ionian.model_check.shared.running.trace",
-    "Result": "ionian.model_check.explore.confirm.result",
-    "check": "ionian.model_check.checking.check",
-    "refine": "ionian.model_check.checking.refine",
-    "Simulation": "ionian.model_check.simulation.simulate",
-    "simulate": "ionian.model_check.simulation.simulate",
-    "state_graph": "ionian.model_check.checking.state_graph",
-}
-"""The modules that define public names. All other names come from `ionian.spec.language`."""
+_NOT_FOR_SPECS = ("ionian.impl.", "ionian.conformance.", "ionian.report.assertions.own_raft")
+"""A spec's `from ionian import *` omits the names of these modules."""
 
-_RUNTIME = {
-    "CommandFailed": "ionian.impl.runtime.errors",
-    "DamagedFile": "ionian.impl.runtime.errors",
-    "DiskError": "ionian.impl.runtime.errors",
-    "Diverged": "ionian.impl.runtime.errors",
-    "NotApplied": "ionian.impl.runtime.errors",
-    "OutcomeUnknown": "ionian.impl.runtime.errors",
-    "Outdated": "ionian.impl.runtime.errors",
-    "Overloaded": "ionian.impl.runtime.errors",
-    "ReplicaError": "ionian.impl.runtime.errors",
-    "ResultLost": "ionian.impl.runtime.errors",
-    "Stopped": "ionian.impl.runtime.errors",
-    "WrongFolder": "ionian.impl.runtime.errors",
-    "StateMachine": "ionian.impl.runtime.machine.sessions",
-    "LongWork": "ionian.impl.runtime.machine.long_work",
-    "discover": "ionian.impl.runtime.network.discovery",
-    "TLS": "ionian.impl.runtime.network.certificates",
-    "Copy": "ionian.impl.runtime.machine.long_work",
-    "Lease": "ionian.impl.runtime.roster",
-    "Client": "ionian.impl.runtime.client.client",
-    "BlockingClient": "ionian.impl.runtime.client.blocking",
-    "BlockingReplica": "ionian.impl.runtime.replica.blocking",
-    "Replica": "ionian.impl.runtime.replica.replica",
-    "salvage": "ionian.impl.runtime.replica.offline.salvaging",
-    "Status": "ionian.impl.runtime.replica.status",
-    "assert_replicates": "ionian.impl.runtime.testing.determinism",
-}
-"""The names for replicas. They need no package but `impl`,
-and a spec's `import *` leaves them out.
-"""
 
-_OWN_RAFT = {
-    "AsyncNode": "ionian.conformance.own_raft.harness.node",
-    "assert_conforms": "ionian.report.assertions.own_raft",
-}
-"""A spec's `import *` leaves these out, too."""
+@cache
+def _modules() -> dict[str, str]:
+    """The module of each public name, except those of `ionian.spec.language`."""
+    tree = ast.parse(Path(__file__).read_bytes())
+    block = next(statement for statement in tree.body if isinstance(statement, ast.If))
+    return {
+        alias.name: statement.module
+        for statement in block.body
+        if isinstance(statement, ast.ImportFrom) and statement.module
+        for alias in statement.names
+        if alias.name != "*"
+    }
 
 
 def __getattr__(name: str) -> Any:
@@ -144,15 +107,15 @@ def __getattr__(name: str) -> Any:
         raise AttributeError(name)
     if name in FOLDERS:
         return importlib.import_module(f"ionian.{name}")
-    if name in _RUNTIME:
-        return getattr(importlib.import_module(_RUNTIME[name]), name)
-    if name in _OWN_RAFT:
-        return getattr(importlib.import_module(_OWN_RAFT[name]), name)
-    names = [*_PLACES, *importlib.import_module("ionian.spec.language").__all__]
+    modules = _modules()
+    if name in modules:
+        return getattr(importlib.import_module(modules[name]), name)
+    language = importlib.import_module("ionian.spec.language")
     if name == "__all__":
-        return star_names(names, sys._getframe(1).f_globals)
-    if name not in names:
-        raise AttributeError(
-            f"ionian has no `{name}`; it has {', '.join(sorted([*names, *_RUNTIME, *_OWN_RAFT]))}"
-        )
-    return getattr(importlib.import_module(_PLACES.get(name, "ionian.spec.language")), name)
+        own = [public for public, home in modules.items() if not home.startswith(_NOT_FOR_SPECS)]
+        former = ["assert_progress"]
+        return star_names([*own, *former, *language.__all__], sys._getframe(1).f_globals)
+    if name not in language.__all__:
+        known = ", ".join(sorted([*modules, *language.__all__]))
+        raise AttributeError(f"ionian has no `{name}`; it has {known}")
+    return getattr(language, name)

@@ -51,7 +51,7 @@ def test_the_example_runs(capsys):
 
 
 def test_every_name_of_ionian_is_described():
-    public = {*ionian.__all__, *ionian._RUNTIME, *ionian._OWN_RAFT, *ionian.objects.__all__}
+    public = {*ionian.__all__, *ionian._modules(), *ionian.objects.__all__}
     assert public - set(ionian.spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
     for (call,), _ in table(API, "function"):
         name, *parameters = re.findall(r"\w+", call)

@@ -201,7 +201,8 @@ def test_all_options_methods_and_names_are_described():
     defaults = {field.name: field.default for field in dataclasses.fields(Settings)}
     for option in Options.__optional_keys__:
         assert f"| `{option}` | `{defaults[option]!r}` |".replace("'", '"') in PAGE
-    names = {name for name in (*vars(ionian.Replica), *ionian._RUNTIME) if name[0] != "_"}
+    public = [name for name, home in ionian._modules().items() if home.startswith("ionian.impl.")]
+    names = {name for name in (*vars(ionian.Replica), *public) if name[0] != "_"}
     for kind in (ionian.BlockingClient, objects.Dict, objects.Queue, objects.Lock):
         names |= {name for name in vars(kind) if name[0] != "_"}
     assert {*names, *objects.__all__} - set(re.findall(r"\w+", PAGE + OBJECTS)) == set()

@@ -46,7 +46,11 @@ RENAMED["ionian.impl.latency"]["study"] = "ionian.impl.latency.study"
 _NOW_PUBLIC = ("Result", "Simulation", "Trace", "assert_holds", "check", "simulate", "state_graph")
 RENAMED["ionian.model_check"] = {name: f"ionian:{name}" for name in _NOW_PUBLIC}
 
-IN_IONIAN = {"main": "ionian.__main__", "check_packages": "ionian.former"}
+IN_IONIAN = {
+    "main": "ionian.__main__",
+    "check_packages": "ionian.former",
+    "assert_progress": "ionian.report.assertions.proofs",
+}
 """The former names in `ionian` itself. The script of an earlier `pip install -e` calls `main`."""
 
 CALLABLE = {"ionian.impl.latency.study": "run_study"}
