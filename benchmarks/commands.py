@@ -21,7 +21,7 @@ _CHECKS = """\
 Each command runs once, from start to exit, on all cores and with an empty cache. So its time
 includes compiling, the certificate and the audit.
 Memory is that of all its processes together.
-[The evidence](evidence.md#checked) has the numbers of states.
+[The evidence](../explanation/evidence.md#checked) has the numbers of states.
 
 {rows}
 """

@@ -6,6 +6,11 @@ from pathlib import Path
 DOCS = Path(__file__).parents[2] / "docs"
 
 
+def text_of(*pages):
+    """The pages, one after the other."""
+    return "".join((DOCS / page).read_text(encoding="utf-8") for page in pages)
+
+
 def section(page, heading):
     """The text below `## heading`, up to the next such heading."""
     _, rest = (DOCS / page).read_text(encoding="utf-8").split(f"\n## {heading}\n")

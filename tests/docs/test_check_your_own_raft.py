@@ -1,4 +1,4 @@
-"""docs/how-to/check-your-own-raft.md: its example conforms, and its mistake is found as shown."""
+"""docs/how-to/check-your-own-raft.md: its example conforms, and its bug is found as shown."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def test_the_interface_is_described() -> None:
 
 
 @pytest.mark.slow
-def test_the_example_and_its_mistake(
+def test_the_example_and_its_bug(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.setenv("COLUMNS", "80")

@@ -1,4 +1,4 @@
-"""docs/how-to/check-linearizability.md: the commands for Consul give the verdicts that the page names."""
+"""The manual's commands for Consul give the verdicts that it names."""
 
 from __future__ import annotations
 

@@ -12,6 +12,13 @@ from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = section("how-to/validate-traces.md", "Traces of etcd/raft")
+JOINT_COMMIT = """\
+node 4 must not commit entry 12: it is known to be on only 2 of 4 old voters (1
+  and 4), and a majority is 3.
+  rule: A joint configuration decides with a majority of the old voters and one
+    of the new (Raft, section 6).
+  line 437, and 2 lines like it: 443, 450
+"""
 
 
 def test_the_commands(monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]) -> None:
@@ -27,8 +34,6 @@ def test_all_invalid_lines(
 ) -> None:
     monkeypatch.chdir(ROOT)
     monkeypatch.setenv("COLUMNS", "80")
-    ((command, shown),) = re.findall(
-        r"```text\n\$ ionian ([^\n]*)\n(.*?)\.\.\.\n```", DOCUMENT, flags=re.DOTALL
-    )
-    assert run(command.split()) == 1
-    assert capsys.readouterr().out.startswith(shown)
+    trace = "tests/data/etcd/bad-commit-joint-incoming-only-line437.ndjson.gz"
+    assert run(["trace", "validate", "--continue", trace]) == 1
+    assert capsys.readouterr().out.startswith(JOINT_COMMIT)

@@ -1,6 +1,4 @@
-"""The page of all claims: its figures are those of the explorer, of TLC's table, of the ledger and
-of the planted mistakes.
-"""
+"""The figures on the evidence page are those of the model checker, TLC and the mutants."""
 
 from __future__ import annotations
 
@@ -48,13 +46,13 @@ def test_the_figures_agree_with_those_of_tlc() -> None:
     assert both in EVIDENCE
 
 
-def test_planted_mistakes_are_counted() -> None:
+def test_mutants_are_counted() -> None:
     rows = re.findall(
         r"^\| .*\.py`",
         (ROOT / "tests" / "conformance" / "mutants" / "MUTANTS.md").read_text(encoding="utf-8"),
         flags=re.MULTILINE,
     )
-    assert f" {len(rows)} planted mistakes are found" in EVIDENCE
+    assert f" {len(rows)} mutants are found" in EVIDENCE
 
 
 def test_the_trusted_lines_are_counted():
@@ -63,7 +61,7 @@ def test_the_trusted_lines_are_counted():
     )
     assert len(rows) == 4
     for parts, stated in rows:
-        paths = [ROOT / "docs" / link for link in re.findall(r"\]\((.*?)\)", parts)]
+        paths = [ROOT / "docs/explanation" / link for link in re.findall(r"\]\((.*?)\)", parts)]
         files = [f for path in paths for f in (path.rglob("*.py") if path.is_dir() else [path])]
         lines = sum(file.read_bytes().count(b"\n") for file in files)
         assert int(stated.replace(",", "")) == pytest.approx(lines, rel=0.15), parts

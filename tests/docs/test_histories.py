@@ -1,4 +1,4 @@
-"""The examples of docs/how-to/check-linearizability.md, checked as shown."""
+"""The examples of the pages on linearizability, checked as shown."""
 
 from __future__ import annotations
 
@@ -8,10 +8,9 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from tests.docs.pages import text_of
 
-DOCUMENT = (Path(__file__).parents[2] / "docs" / "how-to" / "check-linearizability.md").read_text(
-    encoding="utf-8"
-)
+DOCUMENT = text_of("how-to/check-linearizability.md", "reference/history-formats.md")
 
 
 def _without_seconds(text: str) -> str:

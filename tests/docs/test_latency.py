@@ -1,6 +1,4 @@
-"""docs/how-to/simulate-a-cluster.md: each shown output is what the command prints, the example topology
-works, the lists are complete.
-"""
+"""docs/how-to/estimate-latency.md: its output is current, and its example topology works."""
 
 from __future__ import annotations
 
@@ -17,7 +15,7 @@ from ionian.cli.main import run
 from ionian.impl.latency.topology import shipped
 from tests.docs.pages import section
 
-TEXT = section("how-to/simulate-a-cluster.md", "Latency")
+TEXT = PAGE.read_text(encoding="utf-8")
 SHOWN = {found[1]: found[0] for found in TRANSCRIPT.finditer(TEXT)}
 
 
@@ -63,6 +61,6 @@ def test_all_options_are_listed() -> None:
 
 def test_links_and_files_lead_somewhere() -> None:
     assert PICTURE.exists()
-    root = PAGE.parents[1]
+    root = PAGE.parents[2]
     for file in re.findall(r"`((?:impl|docs)/[\w/.]+)`", TEXT):
         assert (root / file).exists(), file

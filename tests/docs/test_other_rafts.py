@@ -21,10 +21,10 @@ from tests.docs.test_index import headings
 ROOT = Path(__file__).parents[2]
 REPORTS = ROOT / "examples" / "other-rafts"
 TRACES = ROOT / "tests" / "data"
-PAGE = (ROOT / "docs" / "how-to" / "check-your-own-raft.md").read_text(encoding="utf-8")
+PAGE = (ROOT / "docs" / "how-to" / "review-a-raft.md").read_text(encoding="utf-8")
 INDEX = (REPORTS / "README.md").read_text(encoding="utf-8")
 REASONS = dict(re.findall(r"^\| `(\w+/[^`]*)`[^|]*\| ([^|]*) \|", INDEX, flags=re.MULTILINE))
-MISTAKES = re.findall(r"^\|[^|]*\? \| \[(.*)\]\S+ \| ([^|]*) \|$", PAGE, flags=re.MULTILINE)
+QUESTIONS = re.findall(r"^\|[^|]*\? \| \[(.*)\]\S+ \| ([^|]*) \|$", PAGE, flags=re.MULTILINE)
 QUICK = ("candidate's", "votes and", "clamp")
 SECTIONS = INDEX.split("\n## ")[1:-1]
 BLOCKS = dict(
@@ -84,7 +84,7 @@ def test_the_index_names_every_trace():
 
 
 def test_the_page_asks_for_each_rule_once():
-    assert sorted(rule for rule, _ in MISTAKES) == sorted(name for _, name in Raft.ir.rules)
+    assert sorted(rule for rule, _ in QUESTIONS) == sorted(name for _, name in Raft.ir.rules)
 
 
 @pytest.mark.slow
@@ -92,10 +92,10 @@ def test_the_page_asks_for_each_rule_once():
     ("rule", "verdict"),
     [
         pytest.param(*row, marks=() if row[0].startswith(QUICK) else pytest.mark.long)
-        for row in MISTAKES
+        for row in QUESTIONS
     ],
 )
-def test_the_spec_shows_the_same_mistake(rule, verdict, capsys):
+def test_the_spec_shows_the_same_bug(rule, verdict, capsys):
     assert run(["break", "raft", "--rule", rule]) == 0
     assert f"\nVIOLATED  {verdict}" in capsys.readouterr().out
 

@@ -12,8 +12,8 @@ def names_after(text):
     return names
 
 
-def test_the_members_change():
-    page = outside("how-to/embed-the-raft-core.md", "A storage of your own")
+def test_a_membership_change():
+    page = outside("how-to/embed-the-raft-core.md", "Test your storage")
     names = names_after(
         page.replace(section("how-to/embed-the-raft-core.md", "Test on a faulty cluster"), "")
     )

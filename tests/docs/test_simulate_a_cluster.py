@@ -8,11 +8,12 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.impl.host.events import FinishWrite
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.workload import OBJECTS
-from tests.docs.pages import outside
+from tests.docs.pages import text_of
 
-DOCUMENT = outside("how-to/simulate-a-cluster.md", "Latency")
+DOCUMENT = text_of("how-to/simulate-a-cluster.md")
 
 
 def _without_seconds(text: str) -> str:
@@ -28,17 +29,28 @@ def test_the_commands(
     commands = re.findall(
         r"^\$ ionian ([^\n]*)\n((?:(?!\$|```).*\n)*)", DOCUMENT, flags=re.MULTILINE
     )
-    assert len(commands) == 3
+    assert len(commands) == 1
     for command, shown in commands:
         assert run(command.split()) == 0
         assert _without_seconds(capsys.readouterr().out) == _without_seconds(shown)
+
+
+@pytest.mark.slow
+def test_a_saved_history_has_all_operations(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    for command in (
+        "run multi-paxos --nodes 5 --seed 7 --model kv --history history.ndjson",
+        "linearize history.ndjson --model kv --format ionian",
+    ):
+        assert run(command.split()) == 0
+        assert re.match(r"(?s)LINEARIZABLE .*3,812 (client )?operations", capsys.readouterr().out)
 
 
 def test_the_example() -> None:
     (code,) = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
     names: dict[str, object] = {}
     exec(code, names)
-    assert len(names["writes"]) > 100
+    assert sum(type(event) is FinishWrite for event in names["events"]) > 100
     history = names["run"].history
     assert {operation.outcome for operation in history} >= {"ok"}
     assert names["run"].refused == []

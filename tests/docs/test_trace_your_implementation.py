@@ -1,4 +1,4 @@
-"""docs/how-to/validate-traces.md, done as a reader would do it."""
+"""docs/how-to/validate-traces.md and the trace format, followed as a reader would."""
 
 from __future__ import annotations
 
@@ -21,9 +21,10 @@ from tests.docs.pages import assert_shown, outside
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = outside("how-to/validate-traces.md", "Traces of etcd/raft")
+FORMAT = outside("reference/trace-format.md", "etcd's format")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
 GOOD, BAD = re.findall(
-    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE
+    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", FORMAT, flags=re.DOTALL | re.MULTILINE
 )
 
 
@@ -47,7 +48,7 @@ def test_the_trace_shown_is_valid(tmp_path: Path) -> None:
     )
 
 
-def test_the_example_and_what_becomes_of_it(
+def test_the_example_with_and_without_its_bug(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
     monkeypatch.chdir(tmp_path)
@@ -116,7 +117,7 @@ def test_other_ways_to_break_it_are_found_too(
     monkeypatch.chdir(tmp_path)
     assert text in TOY
     for seed in range(1, 6):
-        # A leader that believes what is not so may fall over it.
+        # A leader with a wrong match index may read past the end of its log.
         with contextlib.suppress(IndexError):
             _run_toy(TOY.replace(text, instead).replace("seed=1", f"seed={seed}"), tmp_path)
         invalid_line = check_trace(Path("toy.ndjson")).invalid_line
@@ -127,7 +128,7 @@ def test_other_ways_to_break_it_are_found_too(
 
 
 class Crash(Exception):
-    """Of one of the toy's nodes."""
+    """A node of the toy Raft has crashed."""
 
 
 @pytest.mark.parametrize("seed", range(4))
@@ -175,7 +176,7 @@ def test_the_commands(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_the_tables_name_what_there_is() -> None:
-    tables = re.findall(r"((?:^\|.*\n)+)", DOCUMENT, flags=re.MULTILINE)
+    tables = re.findall(r"((?:^\|.*\n)+)", FORMAT, flags=re.MULTILINE)
     events, state, messages = (
         [re.findall(r"`(\w+)`", row.split("|")[1]) for row in table.splitlines()[2:]]
         for table in tables[:3]

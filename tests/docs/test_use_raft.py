@@ -1,4 +1,4 @@
-"""docs/how-to/run-replicas.md, done as a reader would do it."""
+"""The pages on replicas, clients and built-in objects, followed as a reader would."""
 
 import dataclasses
 import json
@@ -21,12 +21,18 @@ import ionian
 from ionian import objects
 from ionian.impl.runtime.replica.settings import Options, Settings
 from ionian.impl.runtime.testing.ports import reserve_address
+from tests.docs.pages import text_of
 from tests.impl.runtime.clusters import PATIENCE
 from tests.impl.runtime.testing.test_mutants import BUGS
 
 ROOT = Path(__file__).parents[2]
-PAGE = (ROOT / "docs" / "how-to" / "run-replicas.md").read_text(encoding="utf-8")
-OBJECTS = (ROOT / "docs" / "how-to" / "use-clients-and-objects.md").read_text(encoding="utf-8")
+PAGE = text_of(
+    "how-to/run-replicas.md",
+    "how-to/operate-replicas.md",
+    "how-to/upgrade-replicated-code.md",
+    "reference/replica.md",
+)
+OBJECTS = text_of("how-to/use-clients-and-objects.md", "reference/clients-and-objects.md")
 
 
 def blocks(language, page=PAGE):
@@ -206,4 +212,4 @@ def test_all_options_methods_and_names_are_described():
     for kind in (ionian.BlockingClient, objects.Dict, objects.Queue, objects.Lock):
         names |= {name for name in vars(kind) if name[0] != "_"}
     assert {*names, *objects.__all__} - set(re.findall(r"\w+", PAGE + OBJECTS)) == set()
-    assert f"[{len(BUGS)} planted bugs]" in PAGE
+    assert f"[{len(BUGS)} injected bugs]" in text_of("explanation/evidence.md")

@@ -21,7 +21,7 @@ RECORDS = {
 }
 each_release = pytest.mark.parametrize("release", RECORDS)
 
-# Where c3b9b4f and b66f991 contradict each other, b66f991 stands. CHANGELOG.md says so.
+# Where c3b9b4f and b66f991 contradict each other, b66f991 stands. The upgrade guide says so.
 CHANGED_TYPES = {"refine": ".nodes:number", "run": "[].operations:number"}
 CHANGED_CLASSES = {
     # Ionian makes these results. Their fields can be read, but their constructors differ.
