@@ -24,7 +24,7 @@ DOCUMENT = outside("how-to/validate-traces.md", "Traces of etcd/raft")
 FORMAT = outside("reference/trace-format.md", "etcd's format")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
 GOOD, BAD = re.findall(
-    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", FORMAT, flags=re.DOTALL | re.MULTILINE
+    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE
 )
 
 
@@ -39,7 +39,7 @@ def _run_toy(text: str, folder: Path) -> None:
 
 
 def test_the_trace_shown_is_valid(tmp_path: Path) -> None:
-    (lines,) = re.findall(r"```json\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+    (lines,) = re.findall(r"```json\n(.*?)```", FORMAT, flags=re.DOTALL)
     path = tmp_path / "shown.ndjson"
     path.write_text(lines)
     assert (check_trace(path).verdict, check_trace(path).events) == (
