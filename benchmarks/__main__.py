@@ -29,7 +29,7 @@ _PAGE = """\
 
 Each explorer visits the same states of Paxos with three acceptors and two values, one by one:
 without reductions or decision diagrams. Each row is one run, without compiling. Spin runs
-[a model written for speed](../benchmarks/paxos.pml), and compares whole states; Ionian compares
+[a model written for speed](../../benchmarks/paxos.pml), and compares whole states; Ionian compares
 64-bit fingerprints. One protocol does not show which tool is faster on your spec.
 
 {rows}
