@@ -22,8 +22,14 @@ def outside(page, heading):
     return (DOCS / page).read_text(encoding="utf-8").replace(section(page, heading), "")
 
 
+def transcripts(page):
+    """Each `$ ionian` command of the page, with the output shown below it."""
+    text = (DOCS / page).read_text(encoding="utf-8")
+    return re.findall(r"^\$ ionian (.*?)\n(.*?)(?=^\$ |^```)", text, flags=re.DOTALL | re.MULTILINE)
+
+
 def assert_shown(shown, printed):
-    """The transcript is the output, but for seconds and line breaks. `...` stands for any lines."""
+    """The transcript is the output, but for seconds and line breaks. `...` matches any lines."""
 
     def plain(text):
         return re.sub(r"[\d.]+ s\b", "- s", " ".join(text.split()))

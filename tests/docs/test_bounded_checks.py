@@ -14,7 +14,7 @@ from ionian.cli.main import run
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-TEXT = section("how-to/check-a-spec.md", "Bounded checks with Z3")
+TEXT = section("how-to/check-a-large-scope.md", "Bounded checks with Z3")
 SHOWN = dict(
     re.findall(r"^```text\n\$ ionian ([^\n]*)\n(.*?)^```", TEXT, flags=re.DOTALL | re.MULTILINE)
 )

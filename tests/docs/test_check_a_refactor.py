@@ -1,6 +1,4 @@
-"""docs/how-to/compare-with-a-revision.md: both refactors are made as shown, and the commands print what
-is shown.
-"""
+"""The refactors of the tutorial are made as shown, and the commands print what is shown."""
 
 from __future__ import annotations
 
@@ -17,21 +15,24 @@ from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.mutants.catalogue import REPOSITORY
 from tests.conformance.refactor_check.repositories import Repository
-from tests.docs.pages import assert_shown
+from tests.docs.pages import DOCS, assert_shown, section, transcripts
 
-DOCUMENT = (REPOSITORY / "docs" / "how-to" / "compare-with-a-revision.md").read_text(
-    encoding="utf-8"
-)
-CORRECT, WRONG = re.findall(r"```diff\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-AGAINST, CONFORMS, DIVERGES, FULL = re.findall(
-    r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL
-)
+TUTORIAL = "tutorials/check-a-refactor.md"
+DIVERGES, FULL, CONFORMS, PAXOS_DIVERGES = transcripts(TUTORIAL)
+(AGAINST,) = transcripts("how-to/compare-with-a-revision.md")
 
 
 def sides(change):
     return [
         "".join(line[1:] + "\n" for line in change.splitlines() if line[0] == sign) for sign in "-+"
     ]
+
+
+DIFFS = re.findall(r"```diff\n(.*?)```", (DOCS / TUTORIAL).read_text("utf-8"), flags=re.DOTALL)
+(ORIGINAL, MEDIAN), FIX, ROUNDS = map(sides, DIFFS)
+WRONG = ("impl/raft/quorum.py", ORIGINAL, MEDIAN)
+CORRECT = ("impl/raft/quorum.py", ORIGINAL, MEDIAN.replace(*FIX))
+WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
 
 @pytest.fixture
@@ -45,8 +46,8 @@ def ionian(tmp_path):
             ignore=shutil.ignore_patterns("__pycache__"),
             dirs_exist_ok=True,
         )
-        file = tmp_path / "impl" / "raft" / "quorum.py"
-        before, after = sides(change)
+        path, before, after = change
+        file = tmp_path / path
         source = file.read_text()
         assert source.count(before) == 1, "the document shows the present code"
         file.write_text(source.replace(before, after))
@@ -66,7 +67,7 @@ def ionian(tmp_path):
 @pytest.mark.long
 def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
     repository = Repository(tmp_path / "clone")
-    repository.edit("impl/raft/quorum.py", *sides(CORRECT))
+    repository.edit(*CORRECT)
     arguments, shown = AGAINST
     found = repository.ionian(arguments)
     assert found.status == 0
@@ -105,15 +106,16 @@ def test_the_correct_refactor_passes_all_runs(ionian):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("example", [DIVERGES, FULL], ids=["short", "full"])
-def test_the_wrong_refactor_is_shown_as_printed(ionian, example):
+@pytest.mark.parametrize(
+    ("change", "example"),
+    [(WRONG, DIVERGES), (WRONG, FULL), (WRONG_PAXOS, PAXOS_DIVERGES)],
+    ids=["short", "full", "paxos"],
+)
+def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example):
     arguments, shown = example
-    status, printed = ionian(WRONG, arguments)
+    status, printed = ionian(change, arguments)
     assert status == 1
-    beginning, dots, _ = (
-        shown.partition("\n...\n") if shown.endswith("\n...\n") else (shown, "", "")
-    )
-    assert printed[: len(beginning)] == beginning if dots else printed.strip() == beginning.strip()
+    assert_shown(shown, printed)
 
 
 @pytest.mark.slow
@@ -133,7 +135,9 @@ def test_its_commands_work():
 
 
 def test_its_tables_have_every_variable_and_every_step():
-    told = set(re.findall(r"`(\w+)`", DOCUMENT))
+    variables = section("explanation/refinement-tests.md", "What is compared")
+    actions = section("reference/specs.md", "Beyond Figure 2")
+    told = set(re.findall(r"`(\w+)`", variables + actions))
     assert {
         v.name for v in DeployedRaft.ir.variables if v.kind != "history"
     } <= told  # the sets of messages too

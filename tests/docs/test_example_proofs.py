@@ -10,7 +10,7 @@ import pytest
 
 from ionian import assert_proved, prove
 from ionian.cli.main import run
-from ionian.generate import proof_hints as ledger
+from ionian.generate import proof_hints
 from tests.docs.test_example_protocols import (
     CLASSICS,
     FOLDER,
@@ -60,7 +60,7 @@ def test_a_proof_adds_only_lemmas_to_its_spec(spec, proof, lemmas):
 def test_the_command_of_the_index_proves(monkeypatch, capsys):
     (path,) = re.findall(r"^ionian prove (\S+)$", INDEX, flags=re.MULTILINE)
     monkeypatch.chdir(FOLDER.parents[1])
-    assert run(["prove", path, "--jobs", "1"]) == 0
+    assert run(["prove", path, "--workers", "1"]) == 0
     assert "\nPROVED  for any number of clients" in capsys.readouterr().out
 
 
@@ -80,11 +80,11 @@ def test_proof_hints_are_recorded_and_explain_each_property(spec, tmp_path, caps
     shutil.copy(FOLDER / spec, tmp_path)
     proof = shutil.copy(FOLDER / PROOFS[spec], tmp_path)
     names = [found.name for found in example(PROOFS[spec]).ir.safety_properties]
-    assert run(["prove", proof, "--why", names[0]]) == 0
-    ledger.main([proof, "--seconds", "1"], standalone_mode=False)
+    assert run(["why", names[0], "--spec", proof, "--full"]) == 0
+    proof_hints.main([proof, "--seconds", "1"], standalone_mode=False)
     assert re.search(r": (\d+) of \1 obligations proved", capsys.readouterr().out)
     for name in names:
-        assert run(["prove", proof, "--why", name]) == 0
+        assert run(["why", name, "--spec", proof, "--full"]) == 0
         assert name in capsys.readouterr().out
 
 
@@ -92,9 +92,9 @@ def test_proof_hints_are_recorded_and_explain_each_property(spec, tmp_path, caps
 @pytest.mark.parametrize("spec", [spec for spec, _ in REFUSED])
 def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys):
     path = shutil.copy(FOLDER / spec, tmp_path)
-    assert run(["prove", path, "--why", example(spec).ir.properties[0].name]) == 2
+    assert run(["why", example(spec).ir.properties[0].name, "--spec", path, "--full"]) == 2
     with pytest.raises(SystemExit, match="2"):
-        ledger.main([path])
+        proof_hints.main([path])
     assert " ".join(capsys.readouterr().err.split()).count("has no unbounded form") == 2
     assert not list(tmp_path.glob("*.json"))
 
@@ -105,8 +105,10 @@ def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys
 )
 def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys):
     path = shutil.copy(variant, tmp_path)
-    ledger.main([path, "--seconds", "1"], standalone_mode=False)
-    assert run(["prove", path, "--why", "agreement"]) == (3 if "careless" in variant.name else 0)
+    proof_hints.main([path, "--seconds", "1"], standalone_mode=False)
+    assert run(["why", "agreement", "--spec", path, "--full"]) == (
+        3 if "careless" in variant.name else 0
+    )
     assert "proposals_are_safe" in capsys.readouterr().out
 
 

@@ -1,4 +1,4 @@
-"""The README's table names every page once, and every link and every page name leads somewhere."""
+"""The index names every page once, and every link and every page name leads somewhere."""
 
 from __future__ import annotations
 
@@ -25,6 +25,9 @@ PAGES = sorted(
     [*ROOT.glob("*.md"), *(page for folder in FOLDERS for page in (ROOT / folder).rglob("*.md"))]
 )
 LINK = re.compile(r"\]\(([^)#\s]*)(?:#([^)\s]*))?\)")
+PAGE_NAME = re.compile(
+    rf"\b(?P<path>(?:{'|'.join(FOLDERS)})/[\w/-]+\.md)\b(?:#(?P<anchor>[\w-]+))?"
+)
 
 
 @cache
@@ -46,13 +49,35 @@ def test_the_index_names_every_page_once() -> None:
     assert sorted([index, *named]) == sorted(ROOT.glob("docs/**/*.md"))
 
 
-def test_messages_and_comments_name_pages_that_exist() -> None:
-    sources = [file for folder in FOLDERS for file in (ROOT / folder).rglob("*.py")]
-    for file in (*sources, *PAGES):
-        for page in re.findall(
-            r"\b(?:docs|benchmarks)/[\w/-]+\.md\b", file.read_text(encoding="utf-8")
-        ):
-            assert (ROOT / page).exists(), f"{file} names {page}"
+def broken_references(text: str) -> list[str]:
+    """The pages that a message or a comment names by their path, if page or anchor is missing."""
+    return [
+        found[0]
+        for found in PAGE_NAME.finditer(text)
+        if not (page := ROOT / found["path"]).exists()
+        or (found["anchor"] and found["anchor"] not in headings(page))
+    ]
+
+
+def test_a_missing_page_or_anchor_is_noticed() -> None:
+    names = [f"docs/{name}" for name in ("README.md#tutorials", "README.md#none", "none.md")]
+    assert broken_references(", ".join(names)) == names[1:]
+
+
+def test_messages_and_comments_name_pages_and_anchors_that_exist() -> None:
+    sources = [
+        file
+        for folder in (*FOLDERS, ".github")
+        for file in (ROOT / folder).rglob("*")
+        if file.suffix in (".py", ".html", ".js", ".toml", ".yml", ".go", ".rs", ".java")
+    ]
+    files = [*sources, *PAGES, *ROOT.glob(".ci/*"), *ROOT.glob("*.toml"), *ROOT.glob("*.yaml")]
+    broken = [
+        f"{file.relative_to(ROOT)}: {name}"
+        for file in files
+        for name in broken_references(file.read_text(encoding="utf-8"))
+    ]
+    assert broken == []
 
 
 @pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))

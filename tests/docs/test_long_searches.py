@@ -1,4 +1,4 @@
-"""docs/how-to/check-a-spec.md: a search that is saved goes on with the command that its report shows."""
+"""docs/how-to/check-a-large-scope.md: a saved search resumes as the page and the report say."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ import pytest
 from ionian.cli.main import run
 from tests.docs.pages import section
 
-PAGE = section("how-to/check-a-spec.md", "Save a search, and go on later")
+PAGE = section("how-to/check-a-large-scope.md", "Save and resume a search")
 
 
 @pytest.mark.slow
@@ -18,15 +18,12 @@ def test_the_commands(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")
-    command, shown = f"\n{PAGE}".split("\n\n    ")[1:3]
+    command = PAGE.strip().splitlines()[0]
     assert run(command.split()[1:]) == 3
     printed = capsys.readouterr().out
-    shown = shown.partition("\n\n")[0].replace("\n    ", "\n")
-    verdict, next_step = shown.partition("\nestimate:")[0], shown.partition("\nnext:")[2]
-    assert f"\n{verdict}\nestimate: " in printed, "its figures depend on the machine"
-    assert printed.endswith(f"\nnext:{next_step}\n")
-    going_on = (
-        shown.partition("next: ionian ")[2].replace("\\\n", "").replace("--max-time 1", "").split()
-    )
-    assert run(going_on) == 0
+    assert "\nINCONCLUSIVE  stopped: time limit of 1 s; no violation so far\n" in printed
+    assert ": --symmetry, --eager\nestimate: " in printed
+    resume = command.replace("--save", "--resume")
+    assert printed.partition("\nnext:")[2].replace("\\\n", "").split() == resume.split()
+    assert run(resume.replace("--max-time 1", "").split()[1:]) == 0
     assert "8,220,065 states, up to 32 steps" in capsys.readouterr().out

@@ -66,7 +66,7 @@ def test_the_tables_name_only_commands_that_are_shown():
 
 @pytest.fixture
 def checkout(tmp_path):
-    """A copy, because some programs rewrite pages and ledgers."""
+    """A copy, because some programs rewrite pages and proof hints."""
     for folder in FOLDERS:
         shutil.copytree(ROOT / folder, tmp_path / folder)
     for file in (*ROOT.glob("*.md"), ROOT / "pyproject.toml", ROOT / "setup.py"):

@@ -1,5 +1,5 @@
-"""The walk-through of a proof, done as a reader would do it: without a lemma, with some, with all,
-and by suggestion.
+"""The walk-through of a proof, done as a reader would do it: without a lemma, with all, and by
+suggestion.
 """
 
 from __future__ import annotations
@@ -19,12 +19,12 @@ from ionian.model_check.prove.houdini import suggest
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import Protocol
+from tests.docs.pages import DOCS, assert_shown
 
-DOCS = Path(__file__).parents[2] / "docs"
 SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")
 DOCUMENT = (DOCS / "how-to/prove-a-spec.md").read_text(encoding="utf-8")
 BEGIN, DECISION, VOTES = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-SUGGESTED, NONE, SOME, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+SUGGESTED, NONE, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 
 Load = Callable[[str], ModuleType]
 
@@ -51,8 +51,8 @@ def obligations(protocol: type[Protocol], without: str = "") -> tuple[int, list[
 
 @pytest.mark.parametrize(
     ("blocks", "shown"),
-    [((BEGIN,), NONE), ((BEGIN, DECISION), SOME), ((BEGIN, DECISION, VOTES), ALL)],
-    ids=["none", "some", "all"],
+    [((BEGIN,), NONE), ((BEGIN, DECISION, VOTES), ALL)],
+    ids=["none", "all"],
 )
 def test_the_obligations_shown_are_open_and_no_others(
     load_spec: Load, blocks: tuple[str, ...], shown: str
@@ -81,8 +81,9 @@ def test_the_reports_are_printed_as_shown(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     file = inspect.getfile(proof(load_spec, *blocks))
-    assert run(["prove", f"{file}:TwoPhaseCommitProof", "--jobs", "1"]) == status
-    assert stable(shown[shown.index(" obligations proved") :]) in stable(capsys.readouterr().out)
+    assert run(["prove", f"{file}:TwoPhaseCommitProof", "--workers", "1"]) == status
+    excerpt = stable(shown[shown.index(" obligations proved") :])
+    assert_shown(f"...\n{excerpt}...\n", stable(capsys.readouterr().out))
 
 
 @pytest.mark.parametrize("rule", ["a vote is a promise", "commit only with every vote"])
@@ -98,7 +99,7 @@ def test_without_a_rule_the_obligations_shown_are_open(load_spec: Load, rule: st
 def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, example: str, capsys):
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
     command, _, shown = example.replace("two_phase_commit_proof.py", file).partition("\n")
-    assert run([*shlex.split(command), "--jobs", "1"]) == 3
+    assert run([*shlex.split(command), "--workers", "1"]) == 3
     printed = capsys.readouterr().out
     assert shown.strip() in printed
     assert "--suggest" not in printed, "no lemma replaces a rule"
@@ -143,7 +144,7 @@ def test_the_command_prints_the_suggestion_as_shown(capsys: pytest.CaptureFixtur
 @pytest.mark.slow
 def test_an_open_proof_names_the_command_that_completes_it(capsys, monkeypatch) -> None:
     monkeypatch.chdir(DOCS)
-    assert run(["prove", "two_phase_commit.py", "--jobs", "1"]) == 3
+    assert run(["prove", "two_phase_commit.py", "--workers", "1"]) == 3
     *_, last = capsys.readouterr().out.splitlines()
     purpose, command = last.split(": ionian ")
     assert purpose == "next, to search for the missing lemmas"
@@ -158,7 +159,7 @@ def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
             [
                 "prove",
                 f"{file}:TwoPhaseCommitProof",
-                "--jobs",
+                "--workers",
                 "1",
                 "--graph",
                 str(tmp_path / "g.svg"),

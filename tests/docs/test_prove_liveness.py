@@ -1,4 +1,4 @@
-"""The walk-through of a proof of progress, done as a reader would do it."""
+"""The walk-through of a liveness proof, done as a reader would do it."""
 
 import re
 import shlex
@@ -8,16 +8,17 @@ import sys
 import pytest
 
 from ionian import assert_liveness
-from tests.docs.pages import DOCS, assert_shown
+from ionian.cli.main import run
+from tests.docs.pages import DOCS, assert_shown, section
 from tests.docs.test_example_protocols import example
 
 PAGE = (DOCS / "how-to/prove-liveness.md").read_text(encoding="utf-8")
 SPEC = (DOCS / "lock_service.py").read_text(encoding="utf-8")
-THEOREM, STAGES, LEMMAS, RANK, PAXOS, OLDEST = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
+THEOREM, STAGES, LEMMAS, RANK = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
 TRANSCRIPTS = re.findall(r"```text\n\$ ionian (.*?)\n(.*?)```", PAGE, re.DOTALL)
 WITH_LEMMAS = f"{STAGES}\n{LEMMAS}"
 WHOLE = re.sub(r"    @stage.*\n", RANK, WITH_LEMMAS, count=1)
-STEPS = [("", 0), (STAGES, 3), (WITH_LEMMAS, 3), (WHOLE, 0), (WHOLE, 0), ("", 0)]
+STEPS = [("", 0), (STAGES, 3), (WITH_LEMMAS, 3), (WHOLE, 0), (WHOLE, 0)]
 
 
 @pytest.mark.slow
@@ -32,18 +33,17 @@ def test_a_command_prints_what_is_shown(number, tmp_path):
     assert_shown(shown, done.stdout)
 
 
-@pytest.mark.parametrize(
-    ("excerpt", "file"),
-    [
-        (THEOREM, "docs/lock_service.py"),
-        (PAXOS, "proofs/paxos/liveness.py"),
-        (OLDEST, "tests/model_check/prove_liveness/fair_locks.py"),
-    ],
-    ids=["theorem", "paxos", "oldest"],
-)
-def test_an_excerpt_is_in_its_file(excerpt, file):
-    for passage in excerpt.split("\n\n"):
-        assert passage in (DOCS.parent / file).read_text(encoding="utf-8")
+def test_the_theorem_is_that_of_the_spec():
+    for passage in THEOREM.split("\n\n"):
+        assert passage in SPEC
+
+
+@pytest.mark.slow
+def test_the_command_of_the_reference_checks_theorems(capsys):
+    text = section("reference/proof-language.md", "Theorems with assumptions")
+    (command,) = re.findall(r"`ionian (.*?)`", text)
+    assert run(command.split()) == 0
+    assert "\nHOLDS  in all fair runs of this scope" in capsys.readouterr().out
 
 
 def test_every_operation_of_the_register_ends():

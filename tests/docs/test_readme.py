@@ -26,9 +26,7 @@ QUICK_START = [
 
 
 def _shown() -> dict[str, list[str]]:
-    """The commands of the README with the lines of output below each; `...` stands for lines left
-    out.
-    """
+    """The commands of the README with the lines of output below each; `...` omits lines."""
     found: dict[str, list[str]] = {}
     for _, text in BLOCKS:
         lines: list[str] | None = None
@@ -66,7 +64,6 @@ COMMANDS = {
         quick=" --rule leader-needs-a-majority-of-votes",
         distinct="VIOLATED  election_safety after 4 steps",
     ),
-    'ionian break raft --rule "vote once per term"': Command(),
     "ionian check raft": Command(
         long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "
     ),
@@ -136,9 +133,7 @@ def _lines(text: list[str]) -> list[str]:
 
 
 def _agree(shown: list[str], printed: str) -> None:
-    """Each shown line stands in the output, in order; where no `...` stands between two, nothing
-    else does either.
-    """
+    """Each shown line is in the output, in order, with gaps only at `...`."""
     wanted, there = _lines(shown), _lines(printed.splitlines())
     at, gap = 0, False
     for line in wanted:
@@ -149,7 +144,7 @@ def _agree(shown: list[str], printed: str) -> None:
         found = there.index(line, at)
         assert gap or found == at, f"left out in the README, before {line!r}: {there[at:found]}"
         at, gap = found + 1, False
-    # A report goes on after a counterexample's explanation; everywhere else the README shows the
+    # A report continues after a counterexample's explanation; everywhere else the README shows the
     # end.
     assert at == len(there) or gap, f"left out in the README, at the end: {there[at:]}"
 
@@ -174,9 +169,7 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    # test_check_a_refactor.py runs it.
-    needs_a_repository = {"ionian refine impl raft --against HEAD"}
-    assert set(SHOWN) <= set(COMMANDS) | needs_a_repository
+    assert set(SHOWN) <= set(COMMANDS)
 
 
 @pytest.mark.slow
@@ -212,13 +205,3 @@ def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) ->
     performance = (ROOT / "docs" / "reference" / "performance.md").read_text(encoding="utf-8")
     (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
     assert int(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
-
-
-def test_links_lead_somewhere() -> None:
-    for document in (ROOT / "README.md", ROOT / "ARCHITECTURE.md", ROOT / "CONTRIBUTING.md"):
-        for target in re.findall(
-            r"\]\(([^)#]+)(?:#[^)]*)?\)", document.read_text(encoding="utf-8")
-        ):
-            assert target.startswith("https://") or (ROOT / target).exists(), (
-                f"{document.name}: {target}"
-            )

@@ -1,4 +1,4 @@
-"""docs/reference/cli.md is current, and the names in docs/reference/python-api.md are those that Python finds."""
+"""The page of commands is current, and the Python API has the names that its page shows."""
 
 import importlib
 import inspect
@@ -32,7 +32,7 @@ def test_the_page_of_commands_is_current():
     assert is_current, "run: python -m ionian.generate"
 
 
-def test_each_verdict_stands_beside_its_status():
+def test_each_verdict_is_beside_its_status():
     rows = enumerate(table(CLI, "status"))
     assert {verdict: status for status, row in rows for verdict in row[-1]} == EXIT_STATUS
 
@@ -59,7 +59,8 @@ def test_every_name_of_ionian_is_described():
 
 
 def test_the_arguments_and_the_result_of_check():
-    described = {name for names, _ in table(API, "argument of `check`") for name in names}
+    _, rest = API.split("These arguments follow")
+    described = set(re.findall(r"`(\w+)`", rest.partition("\n\n")[0]))
     assert described == set(inspect.signature(ionian.check).parameters) - {"protocol", "search"}
     result = ionian.check(Consensus(), engine="interpreter")
     assert {name for names, _ in table(API, "field of `Result`") for name in names} <= set(

@@ -15,60 +15,53 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import Scope
+from tests.docs.pages import assert_shown, transcripts
 
 DOCUMENT = Path(__file__).parents[2] / "docs" / "how-to" / "write-a-spec.md"
 WALK_THROUGH = DOCUMENT.read_text(encoding="utf-8")
 REFERENCE = (DOCUMENT.parents[1] / "reference/language.md").read_text(encoding="utf-8")
-STATE, INIT, VOTE, LEAD, INVARIANT, FIXED_VOTE, END, WITNESS = re.findall(
-    r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL
+DRAFT, GUARD, ENDING = re.findall(r"```python\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
+BROKEN, STUCK, FIXED = transcripts(DOCUMENT)
+GUARDED = re.sub(r"    def vote.*\n", lambda head: head[0] + GUARD, DRAFT)
+WHOLE = f"{GUARDED}\n{ENDING}"
+REMOVED = (
+    'check election.py --without "vote only once"',
+    "...\n^ with the rule: not possible (voted_for[n1] = n1)\n...\n",
 )
-UNFINISHED, BROKEN, STUCK, FIXED, REMOVED, TICKETS_CHECKED, CHANNEL_CHECKED, GREEDY_CHECKED = (
-    re.findall(r"```text\n\$ (.*?)\n(.*?)```", WALK_THROUGH, flags=re.DOTALL)
-)
-WHOLE = (STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END, WITNESS)
 
 
 @pytest.mark.parametrize(
-    ("blocks", "shown", "status"),
-    [
-        ((STATE,), UNFINISHED, 2),
-        ((STATE, INIT, VOTE, LEAD, INVARIANT), BROKEN, 1),
-        ((STATE, INIT, FIXED_VOTE, LEAD, INVARIANT), STUCK, 1),
-        ((STATE, INIT, FIXED_VOTE, LEAD, INVARIANT, END), FIXED, 0),
-        (WHOLE, REMOVED, 1),
-        ((), TICKETS_CHECKED, 0),
-        ((), CHANNEL_CHECKED, 0),
-        ((), GREEDY_CHECKED, 1),
-    ],
-    ids=[
-        "unfinished",
-        "broken",
-        "stuck",
-        "fixed",
-        "with the rule removed",
-        "tickets",
-        "channel",
-        "a variant of another file",
-    ],
+    ("spec", "transcript", "status"),
+    [(DRAFT, BROKEN, 1), (GUARDED, STUCK, 1), (WHOLE, FIXED, 0), (WHOLE, REMOVED, 1)],
+    ids=["broken", "stuck", "fixed", "with the rule removed"],
 )
-def test_each_command_prints_what_is_shown(
-    blocks, shown, status, tmp_path, monkeypatch, capsys
-) -> None:
-    monkeypatch.chdir(tmp_path if blocks else DOCUMENT.parents[2])
+def test_each_command_prints_what_is_shown(spec, transcript, status, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")
-    command, expected = shown
-    if blocks:
-        Path(shlex.split(command)[2]).write_text("\n".join(blocks), encoding="utf-8")
-    assert run(shlex.split(command)[1:]) == status
-    captured = capsys.readouterr()
-    printed = iter((captured.err + captured.out).splitlines())
-    # `...` stands for lines left out. What is left has to come in the same order.
-    assert [line for line in expected.splitlines() if line != "..." and line not in printed] == []
+    Path("election.py").write_text(spec, encoding="utf-8")
+    command, shown = transcript
+    assert run(shlex.split(command)) == status
+    assert_shown(shown, capsys.readouterr().out)
+
+
+@pytest.mark.parametrize(
+    ("arguments", "status", "verdict"),
+    [
+        ("tickets.py --tickets 2", 0, "HOLDS  1 property, in every reachable state of this scope"),
+        ("channel.py", 0, "HOLDS  1 property, in every reachable state of this scope"),
+        ("greedy.py", 1, "VIOLATED  no_ticket_is_lost after 1 step, the fewest possible"),
+    ],
+    ids=["tickets", "channel", "a variant of another file"],
+)
+def test_a_small_example_has_its_verdict(arguments, status, verdict, monkeypatch, capsys):
+    monkeypatch.chdir(DOCUMENT.parents[2])
+    assert run(f"check docs/{arguments}".split()) == status
+    assert verdict in capsys.readouterr().out.splitlines()
 
 
 def test_the_finished_spec_holds_for_four_nodes_and_reaches_its_witness(tmp_path) -> None:
     path = tmp_path / "election.py"
-    path.write_text("\n".join(WHOLE), encoding="utf-8")
+    path.write_text(WHOLE, encoding="utf-8")
     result = check(find_protocol(str(path))(Scope(node=4)), engine="interpreter")
     assert (result.verdict, result.witnesses) == ("holds", {"a_leader_is_elected": 4})
 

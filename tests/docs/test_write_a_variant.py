@@ -1,4 +1,4 @@
-"""docs/how-to/write-a-variant.md shows what Ionian prints, and is enough for variants from papers."""
+"""The guide to variants shows what Ionian prints, and is enough for variants from papers."""
 
 import re
 
@@ -28,8 +28,7 @@ def test_the_page_quotes_the_example():
 def test_a_command_prints_what_is_shown(command, shown, tmp_path, monkeypatch, capsys):
     (tmp_path / "promised.py").write_text(PROMISED)
     monkeypatch.chdir(tmp_path if "promised" in command else DOCS.parent)
-    alone = "--jobs" if command.startswith("prove") else "--workers"
-    assert run([*command.split(), alone, "1"]) == ("VIOLATED" in shown)
+    assert run([*command.split(), "--workers", "1"]) == ("VIOLATED" in shown)
     assert set(shown.splitlines()) <= set(capsys.readouterr().out.splitlines())
 
 

@@ -214,13 +214,13 @@ def test_tlc_itself(entry):
 
 
 def test_the_guide_shows_what_is_exported():
-    """Two actions, with their words and the order of their statements."""
+    """An action with its comments; and a later statement sees an earlier one's change."""
     guide = (Path(__file__).parents[3] / "docs" / "explanation" / "for-tla-users.md").read_text(
         encoding="utf-8"
     )
-    simple, sequential = re.findall(r"```tla\n(.*?)```", guide, re.DOTALL)
+    (simple,) = re.findall(r"```tla\n(.*?)```", guide, re.DOTALL)
     assert f"\n{simple}\n" in export(Paxos())[0]
-    assert f"\n{sequential}\n" in export(Raft())[0]
+    assert "vote_requests \\cup {[term |-> current_term[n] + 1,\n" in export(Raft())[0]
     assert r"\/ \E a \in Acceptor, m \in accepts : phase_2b(a, m)" in export(Paxos())[0]
 
 

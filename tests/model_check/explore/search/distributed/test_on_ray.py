@@ -261,7 +261,7 @@ def ionian(command: str, address: str, folder: Path) -> str:
 def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
     (command,) = re.findall(
-        r"ionian check .* --on ray", section("how-to/check-a-spec.md", "Many machines")
+        r"ionian check .* --on ray", section("how-to/check-a-large-scope.md", "Many machines")
     )
     assert "\nHOLDS" in ionian(command, "", tmp_path)
 
@@ -269,7 +269,7 @@ def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
 def test_timing_the_cluster_of_the_manual(tmp_path: Path) -> None:
     """With `--block`, each `ray start` stays a child of the test, which can so end it."""
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
-    text = section("how-to/check-a-spec.md", "Many machines").replace("FIRST", "127.0.0.1")
+    text = section("how-to/check-a-large-scope.md", "Many machines").replace("FIRST", "127.0.0.1")
     (address,) = re.findall(r"`RAY_ADDRESS=([\d.:]+)`", text)
     head, other = re.findall(r"`ray (start [^`]*)`", text)
     ray = Path(sys.executable).with_name("ray")
