@@ -1,4 +1,10 @@
-"""Settles one run in the cheapest way: from the cache, by a replay, or afresh."""
+"""Settles one run in the cheapest way: from the cache, by a replay, or afresh.
+
+All runs are made afresh after a change to a class's fields, a constant, the spec or the checker.
+Nearly all are if the checker itself calls a changed function, as it does `has_ready`, `Log.entries`
+and the reads of `MemoryStorage`. Code that imports a library, or keeps state outside its nodes,
+does not use the cache. Replays and fresh runs keep the order of the plain command.
+"""
 
 from __future__ import annotations
 

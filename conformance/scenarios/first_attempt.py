@@ -3,6 +3,19 @@
 The liveness check of a random run waits for 1,000 ticks, so it accepts a needless election or
 delay. Here an election timeout is many heartbeats long, and a deadline is a few heartbeats. A node
 may still postpone each message until its next tick.
+
+These runs and those of each protocol require the following. `timing_mutants.py` in the tests has a
+mutant for each requirement.
+
+- The first candidate wins, also one timeout after its leader has crashed. Raft draws a new timeout
+  for each election.
+- With CheckQuorum, a leader stays for one timeout after its election, and after a quorum's answers.
+- A leadership transfer takes one request and one election. `TimeoutNow` goes only to the successor,
+  once it has acknowledged the whole log.
+- A lost command, reply, commit or snapshot is repaired within seven heartbeats.
+- A read whose messages each take a tick is answered without a retry.
+- A new leader commits within seven heartbeats after the old lease has certainly ended.
+- A Paxos proposer repairs a loss in one `retry_ticks`, and a refusal in one `backoff_ticks`.
 """
 
 from __future__ import annotations

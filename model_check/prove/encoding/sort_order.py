@@ -2,6 +2,11 @@
 
 The order decides only which maps become functions, and so how quickly Z3 answers.
 A proof is valid in every order.
+
+Z3 could apply functions forever: from a node to its term, to that term's leader, and so on. To
+prevent such cycles, a map becomes a function only if the sort of its values comes after the sorts
+of its keys, and a relation otherwise. The default order is: terms or ballots, nodes, positions,
+values. If a map holds sequences, their positions must come after the map's keys.
 """
 
 from __future__ import annotations
