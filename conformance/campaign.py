@@ -28,7 +28,7 @@ from ionian.folders import path_of
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
 from ionian.model_check.shared.process.worker_pool import WorkerDied, in_order
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
@@ -64,7 +64,7 @@ PROOF_NOT_RUN = "proof of this spec (not run now)"
 
 
 @dataclass
-class Campaign(Judged):
+class Campaign(BaseResult):
     """Runs an implementation until a run fails. It is true only if all runs so far conform."""
 
     system: Runs

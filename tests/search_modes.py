@@ -52,12 +52,12 @@ def _sent(value: Any) -> Any:
 
 
 def in_parts(
-    protocol: Protocol, options: Options, size: int = 2, fleet: type[Here] = Here
+    protocol: Protocol, options: Options, size: int = 2, group: type[Here] = Here
 ) -> Outcome:
     """A search in parts that deals small levels, too."""
     with patch.object(search, "_FEW", 0), patch.object(engine, "Compiled", compiled_once):
         return search.PartsSearch(
-            protocol, options, lambda of_parts: fleet(protocol, of_parts, size)
+            protocol, options, lambda of_parts: group(protocol, of_parts, size)
         ).run()
 
 

@@ -14,7 +14,7 @@ from ionian.conformance.refactor_check.source_diff.revision import read_revision
 from ionian.conformance.refactor_check.stages import Pipeline, Stage, StageLog
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import IonianError
@@ -23,7 +23,7 @@ LEFT_OUT_OF_PROOF = "the proof leaves out"
 OTHER_FILES = "not covered: changes in"
 
 
-class Refactor(Judged):
+class Refactor(BaseResult):
     """The check of one change. It is true only if the change conforms.
 
     Raises IonianError if there is nothing to compare with.

@@ -17,7 +17,7 @@ from html import escape
 from typing import Any
 
 from ionian.explorer.steps import brief, words
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.errors import shown_place
 from ionian.spec.language.source import sources_of
@@ -100,7 +100,7 @@ class Picture:
     history: tuple[Fact, ...]
 
 
-def draw_cluster(protocol: Protocol, lanes: Lanes, state: State) -> Picture:
+def draw_cluster(protocol: Protocol, lanes: Columns, state: State) -> Picture:
     """The picture of a state."""
     return _Painter(protocol, lanes, state).picture()
 
@@ -131,7 +131,7 @@ def own_drawing(protocol: Protocol, state: State) -> str:
 
 
 class _Painter:
-    def __init__(self, protocol: Protocol, lanes: Lanes, state: State) -> None:
+    def __init__(self, protocol: Protocol, lanes: Columns, state: State) -> None:
         self.protocol, self.lanes, self.state = protocol, lanes, state
         sort = type(lanes.elements[0]) if lanes.elements else None
         variables = [v for v in protocol.ir.variables if v.kind != "history"]

@@ -18,7 +18,7 @@ from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
 from ionian.explorer.witness_paths import WitnessPath, witness_paths
-from ionian.model_check.shared.explaining.columns import Lanes, legend
+from ionian.model_check.shared.explaining.columns import Columns, legend
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.counterexamples.columns import readable
@@ -57,7 +57,7 @@ def graph_view(
     `source` and `target` are the numbers of two states; `target` may be empty.
     """
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
-    graph, lanes = _neighbourhood(protocol, trace.states[-1]), Lanes(protocol)
+    graph, lanes = _neighbourhood(protocol, trace.states[-1]), Columns(protocol)
     graph.nodes[0]["arrival"] = trace
     marks = (
         {}
@@ -184,7 +184,7 @@ def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] 
     return next(((a, b) for a, b, names in graph.edges(data="broken") if names), None)
 
 
-def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int]) -> list[Box]:
+def _boxes(graph: nx.DiGraph[int], lanes: Columns, initial: State, way: list[int]) -> list[Box]:
     """The states with their places, by number.
 
     The way runs along the top. Any other state stands near the states that lead to it.
@@ -227,7 +227,7 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, way: list[int])
     return [boxes[n] for n in graph]
 
 
-def _label(lanes: Lanes, initial: State, arrival: Trace) -> tuple[str, ...]:
+def _label(lanes: Columns, initial: State, arrival: Trace) -> tuple[str, ...]:
     """What a state is: its nodes and shared variables.
 
     Messages would take too much room, so the last step stands for them.

@@ -9,7 +9,7 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import LEVELS, Level
 from ionian.explorer.steps import steps_from
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.language.values import rule_id
 
@@ -55,7 +55,7 @@ def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str,
     Raises IonianError if one is not possible.
     """
     protocol = behaviours.protocol(address)
-    lanes = Lanes(protocol)
+    lanes = Columns(protocol)
     for caption in captions:
         possible, _ = steps_from(protocol, lanes, behaviours.trace(address).states[-1])
         step = next((found for found in possible if found.caption == caption), None)

@@ -13,7 +13,7 @@ from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
 from ionian.explorer.address import Move
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.explain import Focus, evaluate
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, nearest_of, refusal
 from ionian.model_check.shared.explaining.rule_notes import false_values
@@ -66,7 +66,7 @@ class Impossible:
 
 def steps_from(
     protocol: Protocol,
-    lanes: Lanes,
+    lanes: Columns,
     state: State,
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:

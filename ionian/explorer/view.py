@@ -13,7 +13,7 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import Possible, steps_from, words
-from ionian.model_check.shared.explaining.columns import Lanes, for_ever
+from ionian.model_check.shared.explaining.columns import Columns, for_ever
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
@@ -111,7 +111,7 @@ def _cluster(
 ) -> dict[str, Any]:
     """What every page of a state has: the nodes, their steps, and the lanes."""
     protocol, states = behaviours.protocol(address), behaviours.trace(address).states
-    lanes, state = Lanes(protocol), states[address.at]
+    lanes, state = Columns(protocol), states[address.at]
     possible, impossible = steps_from(protocol, lanes, state, behaviours.choices)
     shown = renamed(behaviours.diagram(address.go(address.length)), names or {})
     texts = {
@@ -161,7 +161,7 @@ def _locked(behaviours: Behaviours, address: Address, rule: str) -> list[Possibl
     """The steps that only one rule prevents."""
     protocol = behaviours.protocol(replace(address, without=(rule,)))
     possible, _ = steps_from(
-        protocol, Lanes(protocol), behaviours.trace(address).states[address.at]
+        protocol, Columns(protocol), behaviours.trace(address).states[address.at]
     )
     return [step for step in possible if step.removed_rule == "prevent"]
 

@@ -15,14 +15,14 @@ from ionian.model_check.prove.proof_obligations.obligations import Obligation, o
 from ionian.model_check.prove.result import extent_of, grounds_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.verdicts.gate import caveats_of
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, obstacle
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.spec.language import Protocol, Scope
 
 
 @dataclass(frozen=True)
-class Suggestion(Judged):
+class Suggestion(BaseResult):
     """The result of `suggest`. `suggested` maps the names of lemmas to their text."""
 
     open_before: tuple[Obligation, ...]

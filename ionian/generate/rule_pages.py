@@ -141,9 +141,9 @@ def _table(run: Trace) -> Iterator[str]:
     """One row for each step, with the states that have changed."""
     assert run.origin.protocol is not None, "CPython has replayed the run"
     lanes = diagram(run.origin.protocol, run)
-    yield f"| step | {' | '.join(lanes.lanes)} | what happens |"
-    yield "|---" * (len(lanes.lanes) + 2) + "|"
-    before = ("",) * len(lanes.lanes)
+    yield f"| step | {' | '.join(lanes.columns)} | what happens |"
+    yield "|---" * (len(lanes.columns) + 2) + "|"
+    before = ("",) * len(lanes.columns)
     for row in lanes.rows:
         changed = [new if new != old else "" for old, new in zip(before, row.cells, strict=True)]
         cells = " | ".join(f"`{cell.strip()}`" if cell.strip() else "" for cell in changed)

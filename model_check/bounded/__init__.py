@@ -4,13 +4,13 @@
 `induction.py` asks whether every step from a state that satisfies the invariants leads to another
 such state. The states it begins with may be unreachable. So a step that it finds is a
 *counterexample to induction*, not a violation, unless the explorer reaches its first state. CPython
-takes every step again before it is shown, and searches the scope itself before a green verdict
+replays every step before it is shown, and searches the scope itself before a passing verdict
 (`explore/interpreted/cross_check.py`).
 
 **Values** (`values.py`) are trees of literals, and `algebra.py` has their operations. An element of
-a sort is one literal for each possible element, exactly one of them true. What cannot be is the
-constant false, and constants are folded. Near the initial state little is possible, so formulas are
-small: Raft with 3 nodes, 3 terms and 2 entries takes 162,000 clauses for 10 steps.
+a sort is one-hot encoded: one literal for each possible element. An impossible element is the
+constant false, and constants are folded. Few values are possible near the initial state, so
+formulas are small: Raft with 3 nodes, 3 terms and 2 entries takes 162,000 clauses for 10 steps.
 
 **Sets** with up to 128 possible members (1,024 for induction) have a literal for each. Larger sets
 have *slots*, each with a member and whether it is used. An AppendEntries of Raft has 10⁴ possible
@@ -21,21 +21,21 @@ induction starts from states with any number of members. So it must also show th
 **Steps** (`steps.py`) are a function of the state before and of choices: which action, and which
 element for each parameter. Each action is evaluated once, with undecided parameters.
 
-**Evaluation is as lazy as CPython's** (`expressions.py`). Each part has a *path*: the conditions
-under which CPython would evaluate it. Leaving the scope or having no value counts only under this
-path. The solver is also asked for a step that meets an expression without a value. CPython then
-words the error.
+**Evaluation is as lazy as CPython's** (`expressions.py`). Each subexpression has a *path
+condition*, under which CPython would evaluate it. Leaving the scope or being undefined counts only
+under this condition. The solver is also asked for a step that evaluates an undefined expression.
+CPython then produces the error message.
 
-**Speed.** Gates are numbers in Python (`circuit.py`), and only those that a question needs become
+**Speed.** Gates are numbers in Python (`circuit.py`), and only those that a query needs become
 clauses. So the encoding takes hundredths of a second for a step, and the solver takes the rest.
-Three things make its work smaller:
+Three things reduce the solver's work:
 - interchangeable elements are first used in order (`symmetry_breaking.py`);
 - every step but the last must change something;
-- what does not fail at a smaller depth is assumed.
+- properties that hold at a smaller depth are assumed there.
 
 Also in this folder:
 
-- `unrolling.py`: one step after another.
+- `unrolling.py`: unrolls the transition relation.
 - `arbitrary_state.py`, `counterexample.py`: the first state of an induction, and its
   counterexample.
 - `refinement.py`: refinement mappings.

@@ -247,7 +247,7 @@ class Algebra:
     # --- sets
 
     def distinct(self, value: Value) -> list[tuple[Literal, Value]]:
-        """The possible members of a set, such that no two are equal where both are there."""
+        """The possible members of a set, such that no value is contained twice."""
         members = self.members(value)
         if isinstance(value, Mask):
             return members

@@ -1,6 +1,6 @@
 """Arbitrary well-typed states, reachable or not.
 
-Such a state consists of fresh variables, and the conditions under which they stand for values.
+Such a state consists of fresh variables, and the constraints under which they encode values.
 """
 
 from __future__ import annotations

@@ -5,7 +5,7 @@ It tries 0 steps, then 1, 2, and so on.
 Steps are unrolled from the initial states. The formula for a depth asks for a violation after
 exactly that many steps. Every step but the last must change the state: a shortest counterexample
 always has this form. For the same reason, interchangeable elements are first used in order
-(`symmetry_breaking.py`). CPython takes each step of a model again, and decides.
+(`symmetry_breaking.py`). CPython replays each model to confirm the violation.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class BmcResult(EngineResult):
     checked. If a property is violated, it is the length of the shortest counterexample, counted
     from the start that `bounds` names. `depth_seconds` has the time for each depth from 0.
     `ordered_sorts` are the sorts whose elements are used in their order (symmetry breaking).
-    `cross_check` is CPython's search before a green verdict. `not_checked` names the temporal
+    `cross_check` is CPython's search before a passing verdict. `not_checked` names the temporal
     properties, and at depth 0 the action properties.
     """
 
@@ -152,7 +152,7 @@ def bmc(
     `timeout` is in seconds. `start` begins at the last state of a trace instead of the initial
     states. `progress` is called with each depth that is finished and the seconds so far. Raises
     IonianError for options that do not fit the protocol, and SpecError if an expression of the spec
-    has no value.
+    is undefined.
     """
     refresh(protocol)
     if depth < 0 or (timeout is not None and timeout <= 0):
@@ -194,7 +194,7 @@ def beyond_solvers(
 
 
 def temporal_names(protocol: ir.ProtocolIR) -> tuple[str, ...]:
-    """The properties that no solver here checks. A green verdict names them."""
+    """The properties that no solver here checks. A passing verdict names them."""
     return tuple(p.name for p in protocol.properties if p.kind in ir.TEMPORAL)
 
 
@@ -294,7 +294,7 @@ class _Search:
                 progress(depth, time.monotonic() - self.began)
 
     def _note_first_steps(self) -> None:
-        """The formula now demands one step. CPython's search is too short to rule one out."""
+        """The formula now requires one step. CPython's search is too short to rule one out."""
         found, run = self.found, self.unrolling
         if not self._is_impossible(-self.encoder.same(*run.states)):
             return
@@ -345,13 +345,13 @@ class _Search:
     ) -> tuple[Trace, Explanation]:
         """The trace of a model and the explanation of its violation, both confirmed by CPython."""
         violated = next((name for name, literal in found if answer.value(literal)), None)
-        # A step without a value has no state after it, whatever the model says.
+        # An undefined step has no successor state, whatever the model says.
         if violated is None or answer.value(self.unrolling.undefined):
             raise self._undefined(answer)
         return confirm(self.protocol, violated, self._trace(answer, len(self.unrolling.moves)))
 
     def _undefined(self, answer: Answer) -> IonianError:
-        """The error that CPython raises for the expression without a value in a model."""
+        """The error that CPython raises for the undefined expression in a model."""
         taken = len(self.unrolling.moves) - answer.value(self.unrolling.undefined)
         states = self._trace(answer, taken).states
         for _ in attempts(self.protocol, states[-1]):
@@ -363,7 +363,7 @@ class _Search:
         )
 
     def _trace(self, answer: Answer, steps: int) -> Trace:
-        """The first steps of a model, each taken again by CPython.
+        """The first steps of a model, replayed by CPython.
 
         Raises EngineError if the states differ.
         """

@@ -4,8 +4,8 @@ A literal is a number: 1 is true, -1 is false, -x is the negation of x. In Z3, t
 literal x is the Boolean constant whose name is the numeral x.
 
 Gates are numbers for speed. A gate as a Z3 term takes some 25 microseconds in Python, and most
-gates are folded away in the end. A gate as a number takes one look-up in a dictionary. Only gates
-below an asserted or assumed literal reach the solver, as a text of clauses.
+gates are eventually folded away. A gate as a number takes one dictionary lookup. Only gates below
+an asserted or assumed literal reach the solver, as clauses in DIMACS format.
 """
 
 from __future__ import annotations
@@ -241,6 +241,6 @@ class Solver:
 def z3_limit(amount: float) -> int:
     """A limit for Z3.
 
-    It keeps 32 bits of one, so a greater amount becomes 0, which means no limit.
+    Z3 stores a limit in 32 bits, so a greater amount becomes 0, which means no limit.
     """
     return max(1, int(amount)) if amount < 1 << 32 else 0

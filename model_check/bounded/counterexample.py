@@ -1,7 +1,8 @@
 """Searches a small cluster for a counterexample to induction, and decodes it into states and steps.
 
 The question is: does a step lead from a state that satisfies some properties to a state that
-violates another one? `induction.py` asks it for one scope, `prove/counterexamples/finite_models.py` for several.
+violates another one? `induction.py` asks it for one scope, `prove/counterexamples/finite_models.py`
+for several.
 """
 
 from __future__ import annotations
@@ -23,7 +24,7 @@ from ionian.spec.language import Protocol, SpecError, State, Step, ir
 from ionian.spec.language.execution.states import within_scope
 
 DEFINED = "every expression has a value"
-"""The goal that no action or property evaluates an expression without a value."""
+"""The goal that no action or property evaluates an undefined expression."""
 
 MASK_LIMIT = 1024
 """A set with at most this many possible members has a literal for each,
@@ -41,7 +42,7 @@ class Counterexample:
         reachable: The explorer's answer for `states[0]`: `reachable`, `not reachable` or
             `not known`; empty if it was not asked.
         searched: How far the explorer looked, if the answer is `not known`.
-        without_value: CPython's message for the expression without a value, if that is the goal.
+        without_value: CPython's message for the undefined expression, if that is the goal.
         images: The abstract states of `states`, if the goal is a refinement mapping.
     """
 
@@ -95,7 +96,7 @@ class InductionSteps(Unrolling):
     def failing(self, prop: ir.Property) -> Literal:
         """The condition that the last state, or step, violates a property.
 
-        It also requires that every expression has a value.
+        It also requires that every expression is defined.
         """
         holds, defined = self.value(prop)
         return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
@@ -137,9 +138,9 @@ class InductionSteps(Unrolling):
     def counterexample(self, goal: str, answer: Answer) -> Counterexample:
         """The states and steps of a model.
 
-        CPython takes each step and evaluates each property again.
+        CPython replays each step and re-evaluates each property.
         """
-        # If a step has no value, there is no state after it.
+        # If a step is undefined, there is no state after it.
         cut_short = answer.value(self.undefined)
         states, steps = self.decode(answer, len(self.moves) - cut_short)
         if cut_short:
@@ -163,7 +164,7 @@ class InductionSteps(Unrolling):
         )
 
     def _without_value(self, states: Sequence[State], steps: Sequence[Step]) -> str:
-        """CPython's message for an expression without a value.
+        """CPython's message for an undefined expression.
 
         The expression is in the last step, or in a property after it.
         """
@@ -181,7 +182,7 @@ class InductionSteps(Unrolling):
         )
 
     def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
-        """The condition that an expression without a value is evaluated.
+        """The condition that an undefined expression is evaluated.
 
         It covers the last step, and the given properties after it.
         """

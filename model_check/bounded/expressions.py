@@ -2,7 +2,7 @@
 
 They compute what CPython would compute, for all states at once.
 
-Evaluation is as lazy as CPython's. An expression that has no value counts only on the *path* on
+Evaluation is as lazy as CPython's. An expression that is undefined counts only on the *path* on
 which CPython would evaluate it. Sums and sequences are capped (`spec/language/scope_bounds`).
 """
 
@@ -60,7 +60,7 @@ class Evaluator:
         self.algebra, self.circuit, self.domains = algebra, algebra.circuit, algebra.domains
         self.now, self.after = now, after
         self.undefined: list[Literal] = []
-        """The conditions under which an expression had no value."""
+        """The conditions under which an expression was undefined."""
         self.names: dict[str, Value] = {}
         self.path: tuple[Literal, ...] = ()
 
@@ -74,7 +74,7 @@ class Evaluator:
         return found
 
     def undefined_if(self, condition: Literal) -> None:
-        """Note an expression without a value."""
+        """Record an undefined expression."""
         self._note(self.undefined, condition)
 
     def _note(self, notes: list[Literal], condition: Literal) -> None:

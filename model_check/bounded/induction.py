@@ -3,7 +3,7 @@
 The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step
 from a state that satisfies all invariants to a state that does not. With k > 1, it is k steps
 through different states that satisfy them. It shows that the invariants together are too weak. It
-is a violation only if its first state is reachable, which the explorer is asked.
+is a violation only if its first state is reachable, so the explorer searches for that state.
 """
 
 from __future__ import annotations
@@ -149,16 +149,16 @@ def induct(
     An example is `induct(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
     All invariants and lemmas are assumed in the states before the last step. The goals are each of
-    them, each action property, and that every expression has a value. Raises IonianError for
+    them, each action property, and that every expression is defined. Raises IonianError for
     options that do not fit the protocol.
 
     Args:
         protocol: The protocol at its scope.
         k: The number of steps.
         properties: The only goals, if given.
-        slots: The greatest number of members of sets that are too large to try all members.
-        timeout: The limit of time, in seconds.
-        max_memory: The limit of memory for the explorer, in bytes. It searches for the first state
+        slots: The maximum number of members of sets that are too large to try all members.
+        timeout: The time limit, in seconds.
+        max_memory: The memory limit for the explorer, in bytes. It searches for the first state
             of a counterexample to induction.
         progress: Called with each goal and its result.
     """
@@ -229,7 +229,7 @@ class _Attempt:
     def left(self) -> float | None:
         """The seconds left.
 
-        If there are none, a small number, so that the next question times out.
+        If no time is left, the result is a small number, so that the next query times out.
         """
         return None if self.deadline is None else max(0.001, self.deadline - time.monotonic())
 
@@ -309,7 +309,7 @@ class _Attempt:
     def _reachable(self, state: State) -> tuple[str, str]:
         """Whether the explorer reaches a state, and how far it looked.
 
-        Raises SpecError if a reachable step or property has no value.
+        Raises SpecError if a reachable step or property is undefined.
         """
         if self.deadline is not None and time.monotonic() > self.deadline:
             return "not known", "no time left"

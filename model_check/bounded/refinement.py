@@ -48,7 +48,7 @@ class Abstraction:
         )
 
     def _image(self, state: Variables) -> tuple[Variables, list[Literal]]:
-        """The abstract state of a concrete one, and the conditions under which it has no value."""
+        """The abstract state of a concrete one, and the conditions under which it is undefined."""
         evaluator = Evaluator(self.concrete.algebra, state)
         image = {name: evaluator.value(expr) for name, expr in self.mapping.assignments}
         return image, evaluator.undefined

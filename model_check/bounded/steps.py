@@ -201,7 +201,7 @@ class Move:
     actions: list[Taken]
     valid: list[Literal]
     undefined: Literal
-    """The action that is taken evaluates an expression without a value.
+    """The action that is taken evaluates an undefined expression.
     The state after it then has no meaning.
     """
     overflows: Literal
@@ -295,7 +295,7 @@ class Encoder:
             (p.type, c.value)
             for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
         ]
-        # If no initial state is possible, variables may have no value.
+        # If no initial state is possible, variables may be undefined.
         state = {
             v.name: executor.now.get(v.name) or executor.some_value(v.type)
             for v in self.protocol.ir.variables
@@ -367,7 +367,7 @@ class Encoder:
     ) -> tuple[Taken, Variables]:
         """Execute an action with given arguments.
 
-        Returns whether it is enabled or has no value, and the state after it.
+        Returns whether it is enabled or is undefined, and the state after it.
         """
         executor.names = dict(zip((p.name for p in action.parameters), arguments, strict=True))
         executor.take(action)
@@ -380,7 +380,7 @@ class Encoder:
     def holds(
         self, prop: ir.Property, state: Variables, after: Variables | None = None
     ) -> tuple[Literal, Literal]:
-        """Whether a property is true, and whether it has no value."""
+        """Whether a property is true, and whether it is undefined."""
         evaluator = Evaluator(self.algebra, state, after)
         found = evaluator.truth(prop.body)
         undefined = self.circuit.any_of(evaluator.undefined)

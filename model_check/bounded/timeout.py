@@ -1,4 +1,4 @@
-"""Makes `--max-time` bind outside the solver: while a formula is written, and in CPython."""
+"""Enforces `--max-time` outside the solver: while a formula is built, and in CPython."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ TIMEOUT = "timeout"
 
 
 def within(timeout: float | None, search: Callable[[], R], nothing: R) -> R:
-    """The result of a search. It is `nothing` if the time ends before the search has begun."""
+    """The result of a search, or `nothing` if time runs out before the search starts."""
     limit, found = TimeLimit(timeout), nothing
     try:
         with limit.running():

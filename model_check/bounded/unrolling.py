@@ -1,6 +1,6 @@
-"""States and steps of a finite scope, one after the other, as circuits.
+"""Unrolls the transition relation of a finite scope into circuits.
 
-CPython takes each step of a model again.
+CPython replays the steps of each model.
 """
 
 from __future__ import annotations
@@ -31,12 +31,12 @@ class Unrolling:
 
     @property
     def undefined(self) -> Literal:
-        """The condition that the last step evaluates an expression without a value."""
+        """The condition that the last step evaluates an undefined expression."""
         return self.moves[-1].undefined if self.moves else FALSE
 
-    # A property of steps reads the last two states: `states[-1 - on_step:]`.
+    # An action property reads the last two states: `states[-1 - on_step:]`.
     def value(self, prop: ir.Property) -> tuple[Literal, Literal]:
-        """Whether a property is true in the last state or step, and whether it has a value."""
+        """Whether a property is true in the last state or step, and whether it is defined."""
         holds, undefined = self.encoder.holds(prop, *self.states[-1 - prop.on_step :])
         return holds, -undefined
 
@@ -65,7 +65,7 @@ def evaluate(
 ) -> None:
     """Evaluate properties at the end of a behaviour.
 
-    SpecError, with the state `shown`, for an expression without a value.
+    SpecError, with the state `shown`, for an undefined expression.
     """
     for prop in properties:
         if not prop.on_step or len(states) > 1:

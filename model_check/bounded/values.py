@@ -137,7 +137,7 @@ class Domains:
             found = "this value may lie too far beyond the scope for a circuit"
             raise place.error(f"{found}; bound it with `min`, or use `ionian check`")
         self.coded = sizes_with_room(protocol.ir, protocol.context)
-        """The sizes of the sorts with their room (`spec/language/scope_bounds`). Values have these."""
+        """The sizes of the sorts, including their headroom (`spec/language/scope_bounds`)."""
         self.values: Callable[[Type], list[Any]] = functools.cache(
             lambda type_: list(self._enumerate(type_))
         )
@@ -153,7 +153,7 @@ class Domains:
         self.numbers: Callable[[Type], dict[Value, int]] = functools.cache(
             lambda of: {m: i for i, m in enumerate(self.members(of))}
         )
-        """The number of each of these."""
+        """The number of each constant member."""
 
     def size(self, type_: Type) -> int:
         """Number of elements of a sort, an enumeration or bool."""
@@ -231,7 +231,7 @@ class Domains:
         return list(itertools.product(*(range(self.size(k)) for k in type_.keys)))
 
     def constant(self, type_: Type, value: Any) -> Value:
-        """The circuit of a CPython value. Its number may stand for an element."""
+        """The circuit of a CPython value. An element may be given by its number."""
         match type_:
             case BoolType():
                 return Truth(TRUE if value else FALSE)

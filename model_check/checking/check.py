@@ -64,20 +64,21 @@ def check(
     of this one is `deadlock`. `deadlock=False` lets the protocol end in any state. `search` has no
     effect: every search is breadth-first. A class is checked at its default scope. With
     `times_preparation=False`, `max_time` begins after compiling. `unfair` names actions whose
-    fairness is ignored: what must happen in the end, even so? `eager` turns on partial-order
-    reduction and drops dead messages (`explore/prepare/reduction/messages.py`). Deadlocks are
-    then not checked. `cover` includes `eager`, and leaves out states that only lack messages. With
-    `save`, `on` or the interpreter, it is left out with a warning. `boxes` includes `cover`, and
-    keeps a set of local states for each node if the spec allows that, also with `save` and `on`.
-    A separate checker certifies the verdict of these three searches, unless `certify=False`.
-    `diagrams` counts all states without listing them; None does so once the search is large.
-    `on="ray"` explores on the machines of a Ray cluster. `max_memory` is in bytes, `max_time` in
-    seconds. An unfinished search can go on from the folder of `save`. `start` begins at the last
-    state of a trace instead of the initial states. Raises IonianError for options that do not fit
-    the protocol, and SpecError if an expression of the spec has no value. A `prover` may settle
-    properties that would cost a reduction; `assert_holds` and the command pass one.
-    With `walks`, as in the command, a long search shares its time with random walks. They find deep
-    violations sooner, but their counterexample depends on timing and may not be the shortest.
+    fairness is ignored, to see which liveness properties hold without it. `eager` turns on
+    partial-order reduction and drops dead messages (`explore/prepare/reduction/messages.py`).
+    Deadlocks are then not checked. `cover` includes `eager`, and skips states that a state with
+    more messages subsumes. With `save`, `on` or the interpreter, it is ignored with a warning.
+    `boxes` includes `cover`, and keeps a set of local states for each node if the spec allows that,
+    also with `save` and `on`. A separate checker certifies the verdict of these three searches,
+    unless `certify=False`. `diagrams` stores the states in decision diagrams; None does so once the
+    search is large. `on="ray"` explores on the machines of a Ray cluster. `max_memory` is in bytes,
+    `max_time` in seconds. An unfinished search can be resumed from the folder of `save`. `start`
+    begins at the last state of a trace instead of the initial states. Raises IonianError for
+    options that do not fit the protocol, and SpecError if an expression of the spec is undefined. A
+    `prover` may prove properties that would otherwise disable a reduction; `assert_holds` and the
+    command pass one. With `walks`, as in the command, a long search shares its time with random
+    walks. They find deep violations sooner, but their counterexample depends on timing and may not
+    be the shortest.
     """
     protocol, cover = searchable(protocol), cover or boxes
     chosen = (

@@ -36,7 +36,7 @@ def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinem
 
 
 def _is_copy(one: type[Protocol], other: type[Protocol]) -> bool:
-    """A file that Python has imported is another module when a command names its path."""
+    """A file that a command loads by its path is a different module than the imported one."""
     return one.ir.place == other.ir.place and spec_digest(one) == spec_digest(other)
 
 

@@ -1,4 +1,4 @@
-"""Checks every rung of a spec's ladder: `check --thorough`."""
+"""Checks every scope in a spec's `thorough_scopes`: `check --thorough`."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
 from ionian.model_check.explore.common.contract import ending_in_order
-from ionian.model_check.explore.common.scope_lists import EXAMPLE, Ladder
+from ionian.model_check.explore.common.scope_lists import EXAMPLE, ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds
@@ -16,61 +16,67 @@ from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import IonianError, Protocol, ThoroughScope
 
 _UNREACHED = ("never taken", "never reached", "never possible in this scope")
-"""A rung may lack such an action or witness altogether, so `_of_ladder` sums these up itself."""
+"""A scope may lack such an action or witness, so `_of_scope_list` combines these caveats."""
 
 
 @dataclass(kw_only=True, repr=False)
-class Climb(EngineResult):
-    """The results of the rungs, up to the first violation. `origin` is that of the last one."""
+class ThoroughResult(EngineResult):
+    """The result for each scope, up to the first violation. `origin` is that of the last one."""
 
-    ladder: Ladder
+    scope_list: ScopeList
     results: list[Result] = field(default_factory=list)
 
     @property
-    def green(self) -> list[Result]:
-        """The results of the rungs that hold."""
+    def passed(self) -> list[Result]:
+        """The results of the scopes in which all properties hold."""
         return [result for result in self.results if result]
 
     @property
     def certified(self) -> bool:
         """Whether the verdict of each scope is certified."""
-        return len(self.green) == len(self.ladder.rungs) and all(r.certified for r in self.green)
+        return len(self.passed) == len(self.scope_list.entries) and all(
+            r.certified for r in self.passed
+        )
 
     def grounds(self) -> Grounds:
-        """A rung without a green verdict of its own counts as skipped."""
-        green = self.green
-        done = {result.origin.scope for result in green}
-        skipped = (str(rung.scope) for rung in self.ladder.rungs if rung.scope not in done)
+        """A scope without a passing verdict of its own counts as skipped."""
+        passed = self.passed
+        done = {result.origin.scope for result in passed}
+        skipped = (str(entry.scope) for entry in self.scope_list.entries if entry.scope not in done)
         return Grounds(
-            judged=len(green),
+            judged=len(passed),
             unit="scope",
-            checked=tuple(dict.fromkeys(name for result in green for name in result.checked)),
+            checked=tuple(dict.fromkeys(name for result in passed for name in result.checked)),
             caveats=(
                 *naming("skipped", "not checked", skipped, self.so_far(), "not_green"),
-                *self._of_ladder(),
+                *self._of_scope_list(),
             ),
         )
 
     def so_far(self) -> str:
-        """How many rungs hold."""
-        scopes = counted(len(self.ladder.rungs), "scope")
-        return f"no violation in {len(self.green)} of {scopes}; the rest is not decided"
+        """How many scopes have passed."""
+        scopes = counted(len(self.scope_list.entries), "scope")
+        return f"no violation in {len(self.passed)} of {scopes}; the rest is not decided"
 
-    def _of_ladder(self) -> Iterator[Caveat]:
-        ladder = self.ladder
-        if wrong := [rule for rule in self.origin.without if ladder.showing([rule])]:
+    def _of_scope_list(self) -> Iterator[Caveat]:
+        scope_list = self.scope_list
+        if wrong := [rule for rule in self.origin.without if scope_list.showing([rule])]:
             yield Caveat(
-                "never_reached", f"the ladder expects a violation without: {ladder.written(wrong)}"
+                "never_reached",
+                f"the ladder expects a violation without: {scope_list.written(wrong)}",
             )
-        if ladder.on_no_rung:
-            yield Caveat("never_reached", f"no rung tests: {ladder.written(ladder.on_no_rung)}")
-        if any(result.certified for result in self.green):  # otherwise `of_spec` has the reason
+        if scope_list.rules_without_scope:
+            yield Caveat(
+                "never_reached",
+                f"no rung tests: {scope_list.written(scope_list.rules_without_scope)}",
+            )
+        if any(result.certified for result in self.passed):  # otherwise `of_spec` has the reason
             others = (
-                f"{r.origin.scope} ({r.not_certified})" for r in self.green if r.not_certified
+                f"{r.origin.scope} ({r.not_certified})" for r in self.passed if r.not_certified
             )
             yield from naming("skipped", "not certified", others)
         reached: dict[str, bool] = {}
-        for result in self.green:
+        for result in self.passed:
             for name, count in result.coverage.items():
                 reached[name] = reached.get(name, False) or count.enabled > 0
             for name, depth in result.witnesses.items():
@@ -80,12 +86,12 @@ class Climb(EngineResult):
         )
 
     def of_spec(self) -> tuple[Caveat, ...]:
-        """What limits every rung. One rung makes up for what another lacks."""
-        of_rungs = [result.caveats for result in self.green]
+        """The caveats that apply to every scope. One scope may cover what another omits."""
+        of_scopes = [result.caveats for result in self.passed]
         shared: list[Caveat] = []
-        for caveat in of_rungs[-1] if of_rungs else ():
+        for caveat in of_scopes[-1] if of_scopes else ():
             alike = [
-                [other for other in others if other.what == caveat.what] for others in of_rungs
+                [other for other in others if other.what == caveat.what] for others in of_scopes
             ]
             if not all(alike) or caveat.what in _UNREACHED:
                 continue
@@ -99,40 +105,40 @@ class Climb(EngineResult):
         return tuple(shared)
 
     def to_json(self) -> dict[str, object]:
-        """The verdict, and each rung's result as `check` writes it."""
-        climbed = zip(self.ladder.rungs, self.results, strict=False)
-        rungs = [{"shows": rung.shows, **as_json(result)} for rung, result in climbed]
+        """The verdict, and each scope's result as `check` writes it."""
+        searched = zip(self.scope_list.entries, self.results, strict=False)
+        entries = [{"shows": entry.shows, **as_json(result)} for entry, result in searched]
         return self.select(
             *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),
             property=self.property or None,
-            untested_rules=self.ladder.on_no_rung,
-            rungs=rungs,
+            untested_rules=self.scope_list.rules_without_scope,
+            entries=entries,
         )
 
 
-def climb(
+def check_thoroughly(
     protocol: Protocol,
     search: Callable[[Protocol], Result],
-    ended: Callable[[Climb, ThoroughScope], None] = lambda *_: None,
-) -> Climb:
-    """Search each rung, without the protocol's removed rules. `ended` is called after each.
+    ended: Callable[[ThoroughResult, ThoroughScope], None] = lambda *_: None,
+) -> ThoroughResult:
+    """Search each scope, without the protocol's removed rules. `ended` is called after each.
 
-    Raises IonianError if the spec has no ladder.
+    Raises IonianError if the spec has no `thorough_scopes`.
     """
     spec = type(protocol)
-    found = Climb(origin=Origin.of(protocol), ladder=Ladder.of(spec))
-    if not found.ladder.rungs:
+    found = ThoroughResult(origin=Origin.of(protocol), scope_list=ScopeList.of(spec))
+    if not found.scope_list.entries:
         name = spec_reference(spec)
         raise IonianError(f"{name} has no ladder of scopes; leave out --thorough, or add {EXAMPLE}")
     with ending_in_order(found):
-        for rung in found.ladder.rungs:
-            result = search(spec(rung.scope, without=tuple(protocol.without)))
+        for entry in found.scope_list.entries:
+            result = search(spec(entry.scope, without=tuple(protocol.without)))
             found.results.append(result)
             found.seconds += result.total_seconds
             found.origin = result.origin
             found.trace, found.explanation = result.trace, result.explanation
             found.stopped = result.stopped or found.stopped
-            ended(found, rung)
+            ended(found, entry)
             if result.trace is not None or result.stopped == "interrupted":
                 break
     return found

@@ -64,7 +64,7 @@ class Section:
         for scene in run.scenes:
             cells = (f"`{cell}`" if cell else "" for cell in scene.cells)
             rows.append([str(scene.step), *cells, scene.says, scene.turns_false])
-        yield _table(["step", *run.lanes, "what happens", "what turns false"], rows)
+        yield _table(["step", *run.columns, "what happens", "what turns false"], rows)
         yield _wrapped(run.story.moral)
 
     def _lemma(self, name: str) -> str:

@@ -13,7 +13,7 @@ from ionian.model_check.explain_proofs.broken_lemmas import (
 )
 from ionian.model_check.explain_proofs.property_record import Property, Scenario
 from ionian.model_check.explain_proofs.stored_runs import run_of
-from ionian.model_check.shared.explaining.columns import Lanes, legend
+from ionian.model_check.shared.explaining.columns import Columns, legend
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
@@ -84,14 +84,16 @@ class PropertyCard:
             heading = f'{story.title}, without "{story.without}"'
         if story.mistake:
             heading = summary_of(type(cluster).__doc__ or "").removesuffix(".")
-        lanes = Lanes(cluster)
+        lanes = Columns(cluster)
         names, scenes = (
             tuple(map(show, lanes.elements)),
             list(self._phase_ends(story, found, lanes)),
         )
         return ScenarioRun(story, heading, names, legend(cluster), scenes, found)
 
-    def _phase_ends(self, story: Scenario, found: BrokenLemmas, lanes: Lanes) -> Iterator[PhaseEnd]:
+    def _phase_ends(
+        self, story: Scenario, found: BrokenLemmas, lanes: Columns
+    ) -> Iterator[PhaseEnd]:
         standing = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
         standing["the property"] = (self.record.name,)
         step = 0

@@ -4,22 +4,22 @@
 |---|---|
 | `prepare/` | rewrites the spec, and decides which reductions apply, and why not |
 | `choose/` | returns an ordered list of searches to try |
-| `search/` | runs one; it ends with a violation, a closed set, a limit, or "unsuited" |
-| `certify/` | checks the closed set; if it is rejected, the next search has fewer reductions |
+| `search/` | runs one search, up to a violation, a fixpoint or a limit, unless it gives up |
+| `certify/` | checks the fixpoint's certificate; after a rejection, the next search reduces less |
 | `confirm/` | replays a violation under CPython, and builds the result |
 
-Three folders lie below the stages, and know no search and no reduction:
+The stages use three further folders, which depend on no search and no reduction:
 
 - `native/`: generates code from a spec, and compiles it.
 - `interpreted/`: evaluates a spec under CPython. Where the two differ, CPython is right.
-- `common/`: the records that pass between the stages, and the limits of time and memory.
+- `common/`: the records that pass between the stages, and the time and memory limits.
 
-`history_overflow.py` lies above the pipeline, and splits a request whose history outgrows the
+`history_overflow.py` wraps the pipeline, and splits a request whose history variables exceed the
 scope. The users of the pipeline are `../checking/`, `../liveness/` and `../rule_removal/`.
 
-**Verdicts.** VIOLATED rests on CPython alone, which replays every counterexample. A certified HOLDS
-rests on what `certify/checker/` lists. A search that drops no message needs no certificate. Its
-HOLDS rests on the generated code, and on no two states sharing a 64-bit fingerprint. The
+**Verdicts.** VIOLATED depends on CPython alone, which replays every counterexample. A certified
+HOLDS depends on what `certify/checker/` lists. A search that drops no message needs no certificate.
+Its HOLDS depends on the generated code, and on no two states sharing a 64-bit fingerprint. The
 probability of a collision is at most (distinct states)² / 2⁶⁵. Searches on disk or on many machines
 use 96 bits. The interpreter uses no fingerprints.
 """

@@ -1,4 +1,4 @@
-"""The five stages of every `check` and `refine`. Each has a folder of its name."""
+"""The five stages of every `check` and `refine`. Each has a folder with the same name."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ from ionian.model_check.histories.unknown_outcomes import decide
 from ionian.model_check.shared.inputs.file import caveats_of_reading
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.shown import Shown
 from ionian.spec.language import IonianError
@@ -64,7 +64,7 @@ class Refutation:
 
 
 @dataclass(frozen=True)
-class Result(Judged, Shown):
+class Result(BaseResult, Shown):
     """The verdict on a history. It is true only if the history is linearizable.
 
     Attributes:

@@ -29,7 +29,7 @@ from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import Protocol
 
@@ -46,7 +46,7 @@ _LEVEL_OF_DOUBT = 2
 
 
 @dataclass(frozen=True)
-class Inference(Judged):
+class Inference(BaseResult):
     """The result of a search for lemmas.
 
     Attributes:

@@ -32,7 +32,7 @@ class _GraphProgram(Program):
 class GraphExplorer(Explorer):
     """One search for safety and liveness.
 
-    Safety comes first: what hinders the graph is raised by `graph`, not by `run`.
+    Safety comes first: an error in building the graph is raised by `graph`, not by `run`.
     """
 
     program_class = _GraphProgram
@@ -56,7 +56,7 @@ class GraphExplorer(Explorer):
         self.without_value: tuple[Words, State] | None = None
 
     def enter(self) -> None:
-        """Also keep the first states."""
+        """Also keep the initial states."""
         super().enter()
         self.states.append(self._describe(self.frontier[0].load()))
 
@@ -70,14 +70,14 @@ class GraphExplorer(Explorer):
 
     def _describe(self, chunk: Chunk) -> tuple[Prints, npt.NDArray[np.uint8]]:
         """The fingerprints of some states, and their rows of `Graph.truth`."""
-        prints, truth, notes = (
+        hashes, truth, notes = (
             np.zeros(chunk.count, np.uint64),
             np.zeros((chunk.count, len(self.instances)), np.uint8),
             self.notes_of_its_own(),
         )
         self.clear(notes)
         with generating():
-            self.code.describe(chunk.rows, chunk.offsets, prints, truth.reshape(-1), notes)
+            self.code.describe(chunk.rows, chunk.offsets, hashes, truth.reshape(-1), notes)
         if notes[kernel.UNDEFINED] and self.without_value is None:
             self.without_value = (
                 notes,
@@ -85,7 +85,7 @@ class GraphExplorer(Explorer):
                     chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows
                 ),
             )
-        return prints, truth
+        return hashes, truth
 
     def audit(self) -> None:
         """Also compare the predicates of the temporal properties."""
@@ -108,30 +108,30 @@ class GraphExplorer(Explorer):
         )
 
     def make_room(self, needed: int) -> None:
-        """Give up the graph, and go on for safety alone."""
+        """Discard the graph, and continue to check safety alone."""
         self.needed, self.edges, self.states = needed, [], []
         super().make_room(memory.held() + self.reserve())
 
     def graph(self) -> Graph:
         """The graph of a completed search.
 
-        Raises Stopped at the limit of memory, and SpecError if a predicate has no value.
+        Raises Stopped at the memory limit, and SpecError if a predicate is undefined.
         """
         memory.end_above(self.memory_limit, self.needed)
         if self.without_value is not None:
-            # The interpreter evaluates the same predicates in the same order, and words the error.
+            # The interpreter evaluates the same predicates in the same order, and raises the error.
             for instance in self.instances:
                 instance.truth(self.without_value[1])
             raise self.undefined(*self.without_value)
-        prints, truth = map(np.concatenate, zip(*self.states, strict=True))
-        pairs = np.zeros(6 * len(prints), np.uint64)
-        self.code.number_states(prints, pairs)
+        hashes, truth = map(np.concatenate, zip(*self.states, strict=True))
+        pairs = np.zeros(6 * len(hashes), np.uint64)
+        self.code.number_states(hashes, pairs)
         steps, ends = np.empty((3, self.edge_count), np.int32), np.array([0, self.edge_count])
         while self.edges:
             self.code.number_edges(*self.edges.pop(0), pairs, *steps, ends)
         (sources, targets, labels), limits = steps[:, : ends[0]], steps[::2, ends[0] :].T
 
         def is_state(number: int, state: State) -> bool:
-            return bool(self._describe(Chunk(*self.rows_of([state])))[0] == prints[number])
+            return bool(self._describe(Chunk(*self.rows_of([state])))[0] == hashes[number])
 
         return Graph(self.links.first, sources, targets, labels, limits, truth, is_state, self.code)

@@ -1,4 +1,4 @@
-"""Algorithms on graphs, on plain arrays.
+"""Graph algorithms on plain arrays.
 
 The native engine compiles them with its program; the interpreter runs them as they are.
 
@@ -113,7 +113,7 @@ def conditions(
 ) -> None:
     """For each state of a component, the fairness conditions of its steps within the component.
 
-    Label i stands for the mask `bits[i + 1]`.
+    Label i represents the mask `bits[i + 1]`.
     """
     for v in range(component.size):
         mask = 0

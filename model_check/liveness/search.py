@@ -64,7 +64,7 @@ class Search:
 
     @property
     def ends_of_scope(self) -> int:
-        """The number of components that only the end of the scope saves from a counterexample.
+        """The number of components that are unfair only because of the bounds of the scope.
 
         In each of them, a fair action would leave the scope.
         """
@@ -113,7 +113,7 @@ class Search:
 
     def _fair_component(self, region: Mask, needed: Mask) -> Mask | None:
         """The states of the first component that has a fair loop with a needed state."""
-        # A fair loop is also fair if steps out of the scope do not count as possible. So it lies in
+        # A fair loop is also fair if steps out of the scope do not count as possible. So it is in
         # one of these components.
         within = self._fair_components(self.possible, region, needed)
         fair = self._fair_components(self.possible_beyond, within >= 0, needed)
@@ -163,7 +163,7 @@ class Search:
         self.graph.code.join(component, masks, some, every)
         return some, every
 
-    # --- ways
+    # --- paths
 
     def _only(self, state: int) -> Mask:
         mask = np.zeros(self.graph.size, np.bool_)
@@ -186,7 +186,7 @@ class Search:
         )
 
     def _way(self, seeds: Mask, allowed: Mask, goal: Mask) -> list[int]:
-        """The steps of a shortest way from a seed to a goal."""
+        """The steps of a shortest path from a seed to a goal."""
         state, way = self._nearest(seeds, allowed, goal), list[int]()
         parent = self.room[1]
         while parent[state] >= 0:
@@ -209,7 +209,7 @@ class Search:
         for mask in self.possible_beyond:
             quiet &= mask == 0
         if quiet.any():
-            # Nothing must happen in such a state, so the behaviour may stay there.
+            # Fairness requires no step in such a state, so the behaviour may stutter there.
             return self._way(self._only(entry), inside, quiet), []
         at, loop = entry, list[int]()
         inner = inside[graph.sources] & inside[graph.targets]

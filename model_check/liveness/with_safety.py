@@ -82,7 +82,7 @@ def _why_twice(request: Request) -> Iterator[str]:
 
 
 def _combined(safety: Result, liveness: Result, warnings: Iterable[str]) -> Result:
-    """The figures of the search for safety, with the verdict of the one for liveness."""
+    """The statistics of the search for safety, with the verdict of the one for liveness."""
     added = tuple(name for name in liveness.temporal if name not in safety.properties)
     return replace(
         safety,

@@ -28,14 +28,14 @@ from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objecti
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_axioms
 from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules, unasked
-from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import SeqType
 
 
 @dataclass(frozen=True)
-class Proof(Judged):
+class Proof(BaseResult):
     """The result of a run of the prover."""
 
     protocol: type[Protocol]

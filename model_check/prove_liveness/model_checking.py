@@ -31,12 +31,12 @@ from ionian.model_check.prove_liveness.semantics import (
 from ionian.model_check.prove_liveness.soundness import refuse_foreign_parts
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.model_check.shared.running.evaluation import guarded
-from ionian.model_check.shared.running.scope_bounds import unjudged_runs
+from ionian.model_check.shared.running.scope_bounds import unchecked_runs
 from ionian.model_check.shared.running.switches import switches_off
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
-from ionian.model_check.shared.verdicts.verdict import EngineError, Judged, as_json
+from ionian.model_check.shared.verdicts.verdict import BaseResult, EngineError, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.spec.language import Protocol, State, Step
 from ionian.spec.language.errors import HistoryOverflow
@@ -48,7 +48,7 @@ _OUTSIDE = -1
 
 
 @dataclass
-class Checked(Judged):
+class Checked(BaseResult):
     """The result of `check_progress`.
 
     In a complete search, `FairRuns.started` counts pairs of a state and a choice of the parameters.
@@ -84,7 +84,9 @@ class Checked(Judged):
         found = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
         if self.lasso is None:
             found += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
-            found += (replace(c, routine=True) for c in unjudged_runs(protocol.ir, self.left_scope))
+            found += (
+                replace(c, routine=True) for c in unchecked_runs(protocol.ir, self.left_scope)
+            )
             lasting = (prop.name for prop in protocol.ir.of_kind("eventually_always"))
             found += not_covered("skipped", "safety", *lasting)
         return tuple(found)

@@ -41,7 +41,7 @@ from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objecti
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_axioms
 from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
-from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.model_check.shared.words.wording import listed
 from ionian.spec.language import Protocol, ir
@@ -51,7 +51,7 @@ _SCOPES = 3
 
 
 @dataclass
-class LivenessProof(Judged):
+class LivenessProof(BaseResult):
     """The result of `prove_progress`. `lemmas` is None if none was needed, or a claim is open."""
 
     protocol: type[Protocol]

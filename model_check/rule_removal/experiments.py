@@ -16,7 +16,7 @@ from typing import Any
 
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.rule_removal.distinct_values import with_distinct_values
@@ -113,8 +113,8 @@ EXPERIMENTS: dict[str, tuple[Experiment, ...]] = {
 def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
     """The experiments of a shipped protocol.
 
-    For other protocols: each rule, at its rung or the default scope. Raises IonianError if there
-    are no rules.
+    For other protocols: each rule, at its entry in `thorough_scopes` or at the default scope.
+    Raises IonianError if there are no rules.
     """
     if is_shipped(protocol):
         return EXPERIMENTS[protocol.__name__]
@@ -128,24 +128,24 @@ def experiments_for(protocol: type[Protocol]) -> tuple[Experiment, ...]:
         raise IonianError(
             f"{protocol.ir.name} has no default scope; give it one: default_scope = Scope(...)"
         )
-    ladder = Ladder.of(protocol)
+    scope_list = ScopeList.of(protocol)
     found = []
     for rule, name in protocol.ir.rules:
-        rung = ladder.showing([rule]) or ThoroughScope(
+        entry = scope_list.showing([rule]) or ThoroughScope(
             scope.replace(**switches_for(protocol.ir, rule, scope))
         )
-        cover = is_eager_by_default(protocol(rung.scope)) and not rung.unreduced
-        found.append(Experiment(name, rung.scope, cover=cover))
+        cover = is_eager_by_default(protocol(entry.scope)) and not entry.unreduced
+        found.append(Experiment(name, entry.scope, cover=cover))
     return tuple(found)
 
 
 def with_covering(protocol: type[Protocol], experiment: Experiment, cover: bool) -> Experiment:
     """The experiment with or without covering.
 
-    With it, a rule that the ladder shows needs no constraints.
+    With covering, a rule that one of the `thorough_scopes` shows needs no constraints.
     """
-    rung = Ladder.of(protocol).showing([rule_id(experiment.rule)])
-    if cover and rung is not None and rung.scope == experiment.scope:
+    entry = ScopeList.of(protocol).showing([rule_id(experiment.rule)])
+    if cover and entry is not None and entry.scope == experiment.scope:
         return replace(experiment, cover=True, constraints=())
     return replace(experiment, cover=cover)
 

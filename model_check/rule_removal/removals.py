@@ -14,8 +14,8 @@ from typing import Any
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import Experiment, RemovalResult, search_all
-from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
-from ionian.model_check.shared.verdicts.verdict import Judged, as_json
+from ionian.model_check.shared.verdicts.no_effect import unused_declarations
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
@@ -26,7 +26,7 @@ SECONDS_WITH_ALL_RULES = 10.0
 
 
 @dataclass
-class Removals(Judged):
+class Removals(BaseResult):
     """The results of some experiments. It `holds` if each of their rules is necessary."""
 
     protocol: type[Protocol]
@@ -42,7 +42,10 @@ class Removals(Judged):
         engine: str,
         progress: Callable[[Progress], None],
     ) -> None:
-        """Note a result. If it is the first violation in its scope, search there with all rules."""
+        """Record a result.
+
+        If it is the first violation in its scope, search there with all rules.
+        """
         self.found.append(removal)
         experiment = removal.experiment
         if removal.result.trace is None or removal.with_the_rule is not None:
@@ -80,7 +83,7 @@ class Removals(Judged):
         """All that the verdict does not cover."""
         if self.violated is not None:
             return ()
-        return (*self._undecided(), *declared_in_vain(self.protocol, self.protocol.ir))
+        return (*self._undecided(), *unused_declarations(self.protocol, self.protocol.ir))
 
     def _undecided(self) -> Iterator[Caveat]:
         if untried := len(self.chosen) - len(self.found):

@@ -1,13 +1,13 @@
 """What all engines share. Each folder imports only from those after it.
 
-- `verdicts/`: verdicts, exit statuses and JSON, and what a green verdict must show.
-- `given_steps/`: takes the steps that a trace or an implementation brings.
-- `explaining/`: why a property is false or a step is refused, and the picture of a trace.
+- `verdicts/`: verdicts, exit statuses and JSON, and what a passing verdict must show.
+- `given_steps/`: replays the steps that a trace or an implementation supplies.
+- `explaining/`: why a property is false or a step is disabled, and the diagram of a trace.
 - `running/`: steps and behaviours of a spec under CPython.
-- `inputs/`: the one way in for users' files, and its errors.
-- `loading/`: finds the spec that a command names, and refuses what no engine can take.
-- `process/`: workers, interrupts, the line of progress, output files and the cache.
-- `words/`: caveats, numbers and lists in words.
+- `inputs/`: reads users' files, and reports their errors.
+- `loading/`: finds the spec that a command names, and rejects what no engine supports.
+- `process/`: workers, interrupts, the progress line, output files and the cache.
+- `words/`: caveats, and the formatting of numbers and lists.
 
 **CPython decides.** An engine answers with a property and a path: the number of the initial state,
 then the position of each step among the successors. `replay_path` takes these steps with the spec's

@@ -10,7 +10,7 @@ from ionian.spec.language import State
 
 
 @dataclass(frozen=True)
-class Passage:
+class WalkStep:
     """What compiled code did in one state of a walk. `after` is None if the walk ended there."""
 
     state: State
@@ -18,7 +18,7 @@ class Passage:
     after: State | None
 
 
-def audit_passage(reference: Reference, claimed: Passage) -> None:
+def audit_step(reference: Reference, claimed: WalkStep) -> None:
     """Raise AuditError unless CPython finds the same successors, and all properties true."""
     state, after = claimed.state, claimed.after
     reference.demand_invariants(state, "a state of a walk")

@@ -16,7 +16,7 @@ from ionian.model_check.explore.search.program import walk_kernel
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.explore.search.walks.batch import WalkBatch, WalkEngine
 from ionian.model_check.explore.search.walks.compiled import CompiledWalks
-from ionian.model_check.simulation.audit import Passage, audit_passage
+from ionian.model_check.simulation.audit import WalkStep, audit_step
 from ionian.spec.language import Protocol
 
 _GAP = 8
@@ -36,7 +36,7 @@ def audited_walk(protocol: Protocol, task: Task) -> Walked:
 
 @dataclass(frozen=True)
 class _Rows:
-    """A `Passage` as rows."""
+    """A `WalkStep` as rows."""
 
     state: Words
     successors: list[Words]
@@ -52,16 +52,16 @@ class _AuditedBatch(WalkBatch):
         self._pause = 0
         super().__init__(engine, task, most_steps)
 
-    def wander(self, budget: int) -> bool:
+    def run_walks(self, budget: int) -> bool:
         steps = int(self.tally[walk_kernel.STEPS])
         if steps < self._pause or not budget:
-            return super().wander(min(budget, self._pause - steps))
+            return super().run_walks(min(budget, self._pause - steps))
         if self.tally[walk_kernel.LENGTH] in (kernel.NONE, self.task.steps):
-            lacks_room = super().wander(1)  # begins the next walk, if there is one
+            lacks_room = super().run_walks(1)  # begins the next walk, if there is one
             if self.tally[walk_kernel.LENGTH] != 0:
                 return lacks_room
         before = self.present_row()
-        if super().wander(1):
+        if super().run_walks(1):
             return True
         offsets = itertools.pairwise(self.successors.cand_at[: self.notes[kernel.ROWS] + 1])
         successors = [self.successors.cand[start:end].copy() for start, end in offsets]
@@ -82,15 +82,15 @@ class _AuditedBatch(WalkBatch):
         for rows in sample:
             if budget.spent:
                 return
-            passage = self._decoded(rows)
-            budget.spend(4 * weight(passage.state) * len(passage.successors))
-            audit_passage(reference, passage)
+            walk_step = self._decoded(rows)
+            budget.spend(4 * weight(walk_step.state) * len(walk_step.successors))
+            audit_step(reference, walk_step)
             met.audited_states += 1
 
-    def _decoded(self, rows: _Rows) -> Passage:
+    def _decoded(self, rows: _Rows) -> WalkStep:
         try:
             after = None if rows.after is None else self.engine.state_of(rows.after)
             successors = [self.engine.state_of(row) for row in rows.successors]
-            return Passage(self.engine.state_of(rows.state), successors, after)
+            return WalkStep(self.engine.state_of(rows.state), successors, after)
         except IndexError:
             raise AuditError("compiled code makes a value outside the scope") from None

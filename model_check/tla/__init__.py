@@ -1,7 +1,7 @@
 """Exports a protocol to TLA+, so that TLC can check it independently: `export`.
 
 The result is a readable module and a configuration for a scope. TLC must find the same number of
-distinct states as Ionian, and tests check that. Docstrings and comments of the spec go along.
+distinct states as Ionian, and tests check that. The spec's docstrings and comments are copied.
 
 A spec's statements run in order; a TLA+ action is one formula. `steps.py` therefore computes what
 each variable holds at the end, as an expression over the state before. Leaving the scope disables

@@ -29,7 +29,7 @@ def export(
     ignored = unread_history(protocol.ir, *protocol.ir.properties, *([mapping] if mapping else []))
     module = Module(without_history(protocol, ignored), mapping)
     if module.abstract is not None:
-        # Write the abstract module first: this shows what it needs from the present one.
+        # Write the abstract module first: this shows what it needs from the current one.
         _module(module.abstract, False, [])
     refinement = module.refinement()
     text = _module(module, symmetry, refinement[:-1], ignored)
@@ -172,8 +172,10 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     lines += [f"    {name} = {context.constants[name]}" for name, _ in module.ir.constants]
     lines += ["    None = None"] if module.has_none else []
     # Symmetry would merge loops, so TLC must not check temporal properties with it.
-    endless = [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
-    fair = endless and Fairness(module.protocol).entries
+    is_temporal = (
+        [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
+    )
+    fair = is_temporal and Fairness(module.protocol).entries
     lines = [
         f"SPECIFICATION {'FairSpec' if fair else 'Spec'}",
         *(["", "CONSTANTS", *lines] if lines else []),
@@ -185,7 +187,11 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     ]
     lines += [
         f"PROPERTY {name}"
-        for name in (*(p.name for p in module.ir.of_kind("action_property")), *endless, *refined)
+        for name in (
+            *(p.name for p in module.ir.of_kind("action_property")),
+            *is_temporal,
+            *refined,
+        )
     ]
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
     return "\n".join([*lines, *_optional(module.ir)]) + "\n"

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 WIDTH = 92
-"""The greatest length of a line in characters, without the indentation around the piece.
+"""The maximum length of a line in characters, without the indentation around the piece.
 Longer lines are broken.
 """
 
@@ -42,7 +42,7 @@ class Piece:
 
     @property
     def text(self) -> str:
-        """The piece as one text."""
+        """The piece as one string."""
         return "\n".join(self.lines)
 
     @property
@@ -68,7 +68,7 @@ class Bullet:
 
 
 def atom(text: str) -> Piece:
-    """A name, a number or a text that needs no parentheses."""
+    """A name, a number or a string that needs no parentheses."""
     return Piece((text,))
 
 

@@ -408,11 +408,11 @@ class Module:
 
         def condition() -> Piece:
             taken = tla.junction("\\/", [applied(part, part.action) for part in entry.parts])
-            at_edge = [part for part in entry.parts if part.action in self._leaving]
-            if not at_edge:
+            at_bounds = [part for part in entry.parts if part.action in self._leaving]
+            if not at_bounds:
                 return tla.hang(f"{operator}_vars(", taken, ")")
             step = tla.hang("<<", taken, ">>_vars")
-            leaves = [applied(part, self._leaving[part.action]) for part in at_edge]
+            leaves = [applied(part, self._leaving[part.action]) for part in at_bounds]
             possible = tla.junction("\\/", [tla.hang("ENABLED ", step, level=tla.NOT), *leaves])
             always = "[]<>" if operator == "WF" else "<>[]"
             return tla.junction(

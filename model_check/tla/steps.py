@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True)
 class Held:
-    """The present value of a variable: a base, entries stored over it, and added elements.
+    """The current value of a variable: a base, entries stored over it, and added elements.
 
     Of several entries with one key, the last one wins.
     """
@@ -93,7 +93,7 @@ class Stepper:
         self.path = Path()
         self.conditions: list[Piece] = []
         self.loop: list[tuple[str, Piece]] = []
-        """The present loops: the name of the element, and its domain."""
+        """The current loops: the name of the element, and its domain."""
 
     # --- the state as expressions see it
 
@@ -102,7 +102,7 @@ class Stepper:
         return not self.initial and self.state[variable].same(Held(atom(variable)))
 
     def read(self, variable: str, keys: tuple[Piece, ...], primed: bool) -> Piece:
-        """The present value of a variable, or of one of its entries."""
+        """The current value of a variable, or of one of its entries."""
         held = self.state[variable]
         if not keys:
             return self._named(variable, held)

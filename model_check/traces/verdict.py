@@ -9,7 +9,7 @@ from typing import Any, Literal, TypeAlias
 
 from ionian.model_check.shared.inputs.file import Skipped, caveats_of_reading
 from ionian.model_check.shared.running.trace import Trace
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.traces.monitor.rules import MonitorReport
@@ -96,7 +96,7 @@ def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[Inv
 
 
 @dataclass(frozen=True)
-class Result(Judged, Shown):
+class Result(BaseResult, Shown):
     """The verdict on one file. It is true only if the trace is valid.
 
     Attributes:

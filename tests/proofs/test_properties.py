@@ -83,7 +83,7 @@ def test_each_story_breaks_this_very_property_and_only_by_its_mistake(spec, reco
     assert [run.story for run in found] == list(record.stories)
     for run in found:
         story, plain = run.story, run_of(SPECS[spec], run.story)
-        assert len(run.lanes) == 3
+        assert len(run.columns) == 3
         assert violation(plain.origin.protocol, record.name, plain) is not None
         whole = SPECS[spec](story.scope)
         assert violation(whole, record.name, take(whole, story.steps)) is None

@@ -13,7 +13,7 @@ import pytest
 
 from ionian.folders import source_of
 from ionian.former.names.finder import _WithFormerNames
-from ionian.former.names.modules import present_module
+from ionian.former.names.modules import RENAMED, present_module
 from ionian.spec.language import SpecError
 from ionian.spec.language.live.bytecode import refuse_stale_bytecode
 from tests.released import imports
@@ -29,7 +29,9 @@ ONLY_WITHOUT_PREFIX = ("model_check.check", "model_check.simulate", "model_check
 
 def has(module, name):
     if module == NEEDS_RAY:
-        return name in imports.defined_names(source_of(present_module(module)))
+        present = present_module(module)
+        name = RENAMED[present].get(name, name).removeprefix(":")
+        return name in imports.defined_names(source_of(present))
     return hasattr(import_module(module), name)
 
 

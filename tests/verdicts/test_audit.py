@@ -60,7 +60,7 @@ def miscompile(monkeypatch):
 
         monkeypatch.setattr(Program, "_text", text)
         monkeypatch.setattr(
-            "ionian.model_check.explore.search.interpreted_searches._SECOND_OPINION", 0.0
+            "ionian.model_check.explore.search.interpreted_searches._AFTER_FAILED_AUDIT", 0.0
         )
 
     return plant
@@ -130,9 +130,9 @@ def test_symmetry_that_does_not_hold(monkeypatch, caught):
 def test_a_local_name_after_skipped_stores(engine, monkeypatch, rejected, changed):
     let = Possibilities._let
 
-    def stale(self, s, rest, world):
-        fits = any(not _exceeds(value) for value, _ in self.value(s.value, world))
-        return let(self, s, rest, world) if fits else []
+    def stale(self, s, rest, branch):
+        fits = any(not _exceeds(value) for value, _ in self.value(s.value, branch))
+        return let(self, s, rest, branch) if fits else []
 
     monkeypatch.setattr(Possibilities, "_let", stale)
     path = changed("eager_stale_cell.py")
@@ -142,8 +142,8 @@ def test_a_local_name_after_skipped_stores(engine, monkeypatch, rejected, change
 def test_a_large_sort_that_seems_empty(monkeypatch, rejected, changed):
     neighbour = Possibilities._Neighbour
 
-    def lost(self, e, world):
-        return neighbour(self, e, world) if values(self.protocol, e.type) else []
+    def lost(self, e, branch):
+        return neighbour(self, e, branch) if values(self.protocol, e.type) else []
 
     monkeypatch.setattr(Possibilities, "_Neighbour", lost)
     rejected(f"check {changed('eager_large_sort.py')} --eager", "drops a message")
@@ -164,7 +164,7 @@ def test_a_message_that_disables_a_step(monkeypatch, rejected, changed):
 
 @pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])
 def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
-    miscompile("print_of(cand, at, length - FIXED_WORDS, cand_tail[k])", "np.uint64(7)")
+    miscompile("fingerprint_of(cand, at, length - FIXED_WORDS, cand_tail[k])", "np.uint64(7)")
     caught(f"{PAXOS} {options.format(tmp_path)}", 4, "two different states for one")
 
 

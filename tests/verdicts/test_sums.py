@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.model_check.shared.running.scope_bounds import unjudged_runs
+from ionian.model_check.shared.running.scope_bounds import unchecked_runs
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "d62713c0"
 FOLLOWING = "self.head = self.following()"
@@ -235,7 +235,7 @@ class P(Protocol):
     @action
     def other(self) -> None: {other}
 """
-    assert any(unjudged_runs(load_spec(text).P.ir, ())) == is_named
+    assert any(unchecked_runs(load_spec(text).P.ir, ())) == is_named
 
 
 def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):

@@ -25,7 +25,7 @@ from ionian.model_check import histories
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.running.itf import Json
-from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged, as_json
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
 from ionian.model_check.shared.words.wording import counted, number
 from ionian.model_check.traces.ionian.merge import merge
@@ -53,7 +53,7 @@ _UNJUDGED = Caveat("skipped", "the run left no history or no trace to check", ef
 
 
 @dataclass
-class _Run(Judged):
+class _Run(BaseResult):
     """A run, and the results of its judges. A run without any operation has none."""
 
     plan: Plan

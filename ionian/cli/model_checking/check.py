@@ -23,9 +23,9 @@ from ionian.cli.shared.search_options import (
 )
 from ionian.former.options import search_option
 from ionian.model_check.checking.check import check as run_check
-from ionian.model_check.checking.thorough import climb
+from ionian.model_check.checking.thorough import check_thoroughly
 from ionian.model_check.explore.common.contract import Save
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.running.evaluation import DEADLOCK
@@ -150,7 +150,7 @@ def check(
             )
 
     if thorough:
-        found = climb(protocol, search, partial(print_scope_row, console()))
+        found = check_thoroughly(protocol, search, partial(print_scope_row, console()))
         last = _prove(found.origin.spec) if found else ""
         return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
     result = search(protocol)
@@ -202,7 +202,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
     if result.untested_rules:
         removed = "".join(f" --without {rule}" for rule in without)
         return f"next: ionian check {shlex.quote(spec)} --thorough{removed}"
-    if without and spec in SHIPPED and Ladder.of(type(protocol)).showing(without) is None:
+    if without and spec in SHIPPED and ScopeList.of(type(protocol)).showing(without) is None:
         return f"next: ionian break {spec} --rule {without[0]}"
     return _prove(spec)
 

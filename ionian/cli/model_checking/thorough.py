@@ -5,7 +5,7 @@ from __future__ import annotations
 import click
 from click.core import ParameterSource
 
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.spec.language import Protocol
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
@@ -29,7 +29,7 @@ def showing_removed_rules(protocol: Protocol, *, is_reduced: bool) -> Protocol:
     if not protocol.without or not is_reduced or _given(*_OF_ONE_SCOPE):
         return protocol
     spec = type(protocol)
-    scope = Ladder.of(spec).scope_for(protocol.without, protocol.scope)
+    scope = ScopeList.of(spec).scope_for(protocol.without, protocol.scope)
     return spec(scope, without=tuple(protocol.without))
 
 

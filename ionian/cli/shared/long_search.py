@@ -8,7 +8,7 @@ from pathlib import Path
 import click
 
 from ionian.cli.shared.files import together
-from ionian.model_check.explore.common.contract import FLEETS, Save
+from ionian.model_check.explore.common.contract import BACKENDS, Save
 from ionian.spec.language import IonianError
 
 _FOLDER = click.Path(path_type=Path, file_okay=False)
@@ -24,7 +24,7 @@ long_search_options = together(
     ),
     click.option(
         "--on",
-        type=click.Choice(FLEETS),
+        type=click.Choice(BACKENDS),
         help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/how-to/check-a-spec.md).",
     ),
     click.option(

@@ -1,14 +1,15 @@
-"""The former names of methods, fields and constructor arguments."""
+"""The former names of methods, fields and parameters."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import wraps
 from operator import attrgetter
-from types import ModuleType
+from types import FunctionType, ModuleType
 from typing import Any
 
 _CHECK = "ionian.conformance.refactor_check"
+_SEARCH = "ionian.model_check.explore.search"
 MEMBERS: dict[str, dict[str, str]] = {
     "ionian.conformance.campaign": {"Campaign": "subject=system"},
     "ionian.conformance.own_raft.harness.loop": {"NodeLoop": "settle=run_until_idle"},
@@ -22,31 +23,116 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_CHECK}.versions": {"Versions": "judge=checker_files judge_reads=checker_reads"},
     "ionian.conformance.scenarios.outcome": {"Failure": "duty=scenario"},
     "ionian.conformance.scenarios.runs": {"Runs": "rivalry=diverge_logs strained_runs=outage_runs"},
+    "ionian.model_check.checking.thorough": {"ThoroughResult": "green=passed ladder=scope_list"},
+    "ionian.model_check.explore.common.scope_lists": {
+        "ScopeList": "on_no_rung=rules_without_scope rungs=entries"
+    },
+    "ionian.model_check.explore.native.generating.symmetry": {
+        "Orbit": "write_prints=write_fingerprints"
+    },
+    "ionian.model_check.explore.prepare.reduction.dead_messages": {
+        "Tabulation": "courses=executions fates=statuses"
+    },
+    "ionian.model_check.explore.prepare.reduction.locality": {
+        "Owned": "may_be_loose=may_be_relaxed"
+    },
+    f"{_SEARCH}.boxes.abstraction_choice": {"choose_relaxations": "pilot=small_engine"},
+    f"{_SEARCH}.boxes.kernel.commands": {"Command": "LOOSEN=RELAX"},
+    f"{_SEARCH}.boxes.kernel.records": {
+        "Question": "FATE=STATUS",
+        "At": "DIALECT=CATALOG_ID LOOSE_KINDS=RELAXED_KINDS TROUBLE=FAILURE",
+        "Arena": "LASTING=PERMANENT PASSING=PER_TASK",
+        "Vector": "SHELVES=SUPERBLOCKS",
+        "Table": "MAIL=MESSAGE_SET PASSING=PER_TASK WAYS=JOINT_STEPS",
+        "Short": "CULPRIT=VIOLATING LOOSE=RELAXED",
+        "Long": "TIGHT=UNRELAXED WAYS=JOINT_STEPS",
+        "Item": "FATES=STATUSES",
+        "Box": "DIALECT=CATALOG_ID MAIL=MESSAGE_SET",
+    },
+    f"{_SEARCH}.boxes.program": {"BoxProgram": "fates=statuses"},
+    f"{_SEARCH}.boxes.search": {
+        "BoxSearch": "crew=worker_pool hire=start_workers loose=relaxed pilot=small_engine"
+    },
+    f"{_SEARCH}.boxes.store": {"Heap": "dialect=catalog_id"},
+    f"{_SEARCH}.boxes.sweep": {
+        "Sweep": (
+            "crew=worker_pool goes_on=has_work looseness=relaxation sighting=flagged "
+            "sightings=flagged_boxes"
+        )
+    },
+    f"{_SEARCH}.boxes.worker": {
+        "Task": "looseness=relaxation",
+        "Done": "looseness=relaxation",
+        "Page": "dialect=catalog_id",
+        "BoxWorker": "dialect=catalog_id looseness=relaxation",
+    },
+    f"{_SEARCH}.boxes.worker_pool": {"WorkerPool": "hire=start_workers"},
+    f"{_SEARCH}.breadth_first.buffers": {"Buffers": "found_print=found_hash own_print=own_hash"},
+    f"{_SEARCH}.breadth_first.on_disk": {"Resumable": "first_prints=first_fingerprints"},
+    f"{_SEARCH}.covering.comparison": {"Comparison": "shadows=cover_masks"},
+    f"{_SEARCH}.covering.message_masks": {"CoverMasks": "shadow=cover_mask"},
+    f"{_SEARCH}.covering.program": {"CoveringProgram": "fates=statuses shadows=cover_masks"},
+    f"{_SEARCH}.covering.search": {"CoveringSearch": "waiting=frontier"},
+    f"{_SEARCH}.covering.steps": {"CoveringAction": "shadows=cover_masks"},
+    f"{_SEARCH}.covering.store": {"Worker": "fates=statuses"},
+    f"{_SEARCH}.decision_diagrams.kernel.records": {
+        "At": "PARCELS=PACKED_SETS TROUBLE=FAILURE",
+        "Record": "FORK=VERTEX",
+    },
+    f"{_SEARCH}.decision_diagrams.program": {"Kind": "DOUBT=UNDECIDED"},
+    f"{_SEARCH}.decision_diagrams.search": {"DiagramSearch": "crew=worker_pool"},
+    f"{_SEARCH}.decision_diagrams.sweep": {"Sweep": "crew=worker_pool leaps=saturates"},
+    f"{_SEARCH}.decision_diagrams.task": {"Orders": "leaps=saturates"},
+    f"{_SEARCH}.distributed.boxes": {"BoxPart": "first_dialect=first_catalog_id"},
+    f"{_SEARCH}.distributed.search": {"PartsSearch": "fleet=group"},
+    f"{_SEARCH}.program.codegen": {"Program": "fates=statuses"},
+    f"{_SEARCH}.storing.table": {
+        "Places": "prints=hashes",
+        "Table": "prints=hashes",
+    },
+    "ionian.model_check.shared.explaining.columns": {"Diagram": "lanes=columns"},
 }
-"""For each module and class: `former=present`."""
+"""For each module, and each class or function: `former=present`.
+
+Compiled functions take only positional arguments, so their parameters are not listed.
+"""
 
 
 def add_former_members(module: ModuleType) -> None:
     """Let the classes of a module accept their former names, as attributes and as keywords."""
     for name, words in MEMBERS.get(module.__name__, {}).items():
         owner, names = getattr(module, name), dict(word.split("=") for word in words.split())
-        _translate_keywords(owner, names)
-        for former, present in names.items():
-            setattr(owner, former, _alias(present))
+        if isinstance(owner, type):
+            _add_to_class(owner, names)
+        else:
+            setattr(module, name, _with_former_keywords(owner, names))
+
+
+def _add_to_class(owner: type[Any], names: Mapping[str, str]) -> None:
+    owner.__init__ = _with_former_keywords(owner.__init__, names)
+    for name, method in list(vars(owner).items()):
+        if isinstance(method, FunctionType) and not name.startswith("_"):
+            code = method.__code__
+            parameters = code.co_varnames[: code.co_argcount + code.co_kwonlyargcount]
+            if any(present in parameters for present in names.values()):
+                setattr(owner, name, _with_former_keywords(method, names))
+    for former, present in names.items():
+        # A constant is read from the class, where a property would have no value.
+        setattr(owner, former, getattr(owner, present) if former.isupper() else _alias(present))
 
 
 def _alias(present: str) -> property:
     return property(attrgetter(present), lambda self, value: setattr(self, present, value))
 
 
-def _translate_keywords(owner: type[Any], names: Mapping[str, str]) -> None:
-    initialize = owner.__init__
-
-    @wraps(initialize)
-    def translating(self: object, *arguments: object, **keywords: object) -> None:
+def _with_former_keywords(
+    function: Callable[..., object], names: Mapping[str, str]
+) -> Callable[..., object]:
+    @wraps(function)
+    def translating(*arguments: object, **keywords: object) -> object:
         # `dataclasses.replace` passes the present name too, so the former one takes precedence.
         for former in names.keys() & keywords.keys():
             keywords[names[former]] = keywords.pop(former)
-        initialize(self, *arguments, **keywords)
+        return function(*arguments, **keywords)
 
-    owner.__init__ = translating
+    return translating

@@ -134,10 +134,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "impl.simulation.cluster": {"": "Cluster=SimulatedCluster", "impl.paxos": "RandomSource"},
     "model_check.bounded.values": {"model_check.bounded.algebra": "Algebra"},
     "model_check.checking.check": {
-        "model_check.explore.common.contract": "ENGINES FLEETS",
+        "model_check.explore.common.contract": "ENGINES FLEETS=BACKENDS",
         "former.searches": "explorer_of search",
     },
     "model_check.checking.refine": {"model_check.explore.confirm.refinement": "*"},
+    "model_check.checking.thorough": {"": "Climb=ThoroughResult climb=check_thoroughly"},
     "model_check.explain_proofs.broken_lemmas": {
         "": (
             "Dominoes=BrokenLemmas dominoes=find_broken_lemmas Fall=BrokenLemma Ledger=ProofHints "
@@ -147,8 +148,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explain_proofs.property_record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explain_proofs.property_summary": {"": "Scene=PhaseEnd StoryRun=ScenarioRun"},
     "model_check.explore.common.contract": {
-        "model_check.simulation.simulate": "interruptible with_some_engine"
+        "model_check.simulation.simulate": "interruptible with_some_engine",
+        "": "FLEETS=BACKENDS",
     },
+    "model_check.explore.common.scope_lists": {"": "Ladder=ScopeList"},
+    "model_check.explore.interpreted.walk_guide": {"": "wear=visit_score"},
     "model_check.explore.native": {
         "former.searches": "explore",
         "model_check.explore.search.breadth_first.reachability": "explore_for",
@@ -156,34 +160,131 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.explore.search.walks.compiled": "walk",
     },
     "model_check.explore.native.compiling.kernel": {
-        "model_check.explore.search.program.search_kernel": "*"
+        "model_check.explore.search.program.search_kernel": "* is_crowded=may_overflow",
+        "": "print_of=fingerprint_of move_prints=move_fingerprints",
     },
     "model_check.explore.native.compiling.lowering": {
         "model_check.explore.native.compiling.instructions": "text_of"
     },
-    "model_check.explore.native.generating.separable": {
-        "model_check.explore.native.generating.symmetry": "*"
+    "model_check.explore.native.compiling.runtime": {
+        "": (
+            "print_at=fingerprint_at put_print=put_fingerprint holds_print=has_fingerprint "
+            "insert_print=insert_fingerprint"
+        )
     },
+    "model_check.explore.native.generating.separable": {
+        "model_check.explore.native.generating.symmetry": (
+            "* print_function=fingerprint_function write_separable_print=write_separable_hash"
+        )
+    },
+    "model_check.explore.native.generating.symmetry": {
+        "": ("print_function=fingerprint_function write_separable_print=write_separable_hash")
+    },
+    "model_check.explore.native.kernel_types": {"": "PrintArray=FingerprintArray"},
     "model_check.explore.prepare.decided_properties": {"": "Settled=Decided"},
+    "model_check.explore.prepare.normal_form.steps": {"": "respelled=normalized"},
     "model_check.explore.prepare.reduction.abstract_run": {
-        "model_check.explore.prepare.reduction.abstract_values": "*"
+        "model_check.explore.prepare.reduction.abstract_values": "* World=Branch",
+        "": "World=Branch",
+    },
+    "model_check.explore.prepare.reduction.abstract_values": {"": "World=Branch"},
+    "model_check.explore.prepare.reduction.dead_messages": {"": "Fates=Statuses"},
+    "model_check.explore.prepare.reduction.message_sets": {
+        "": "Hindrance=Obstacle hindrances=obstacles"
     },
     "model_check.explore.search.audit.reference": {"model_check.explore.common.cost": "*"},
+    "model_check.explore.search.boxes.abstraction_choice": {
+        "": (
+            "loose_choices=relaxation_choices looseness_of=relaxation_of "
+            "pilot_of=small_engine_of choose_loose=choose_relaxations"
+        )
+    },
+    "model_check.explore.search.boxes.kernel.answers": {"": "fate_of=status_of"},
+    "model_check.explore.search.boxes.kernel.catalog": {
+        "": ("mail_of=message_set_of write_mail=write_message_set read_mail=read_message_set")
+    },
+    "model_check.explore.search.boxes.kernel.closure": {"": "news_in=visible_part"},
+    "model_check.explore.search.boxes.kernel.commands": {"": "loosen=relax"},
+    "model_check.explore.search.boxes.kernel.cover": {"": "fresh_shadow=fresh_cover_mask"},
+    "model_check.explore.search.boxes.kernel.joint": {
+        "": ("ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps")
+    },
+    "model_check.explore.search.boxes.kernel.message_masks": {
+        "": (
+            "fates_in=statuses_in fates_of_view=statuses_of_view fates_of=statuses_of "
+            "fates_of_views=statuses_of_views shadow_of=cover_mask_of shade=fill_cover_mask "
+            "revive=propagate_live"
+        )
+    },
+    "model_check.explore.search.boxes.kernel.records": {
+        "": (
+            "MOST_DIALECTS=MOST_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW "
+            "Trouble=Failure Fates=Statuses Way=JointStep"
+        )
+    },
+    "model_check.explore.search.boxes.kernel.values": {"": "note_if_loose=note_if_relaxed"},
+    "model_check.explore.search.boxes.message_classes": {
+        "": "fate_tables=status_tables write_fates=write_statuses"
+    },
+    "model_check.explore.search.boxes.path_confirmation": {"": "Scout=PathSearch"},
+    "model_check.explore.search.boxes.sweep": {"": "Sighting=FlaggedBox"},
+    "model_check.explore.search.boxes.worker": {"": "Looseness=Relaxation"},
+    "model_check.explore.search.boxes.worker_pool": {"": "Hire=StartWorkers Crew=WorkerPool"},
+    "model_check.explore.search.breadth_first.delayed_duplicates": {
+        "": "LateExplorer=DelayedExplorer"
+    },
     "model_check.explore.search.breadth_first.explorer": {
         "model_check.explore.native": "explore explore_for source"
     },
+    "model_check.explore.search.covering.frontier": {"": "Waiting=Frontier"},
+    "model_check.explore.search.covering.loops": {
+        "": (
+            "CROWD=MOST_PER_KEY shade=fill_cover_mask shaded=cover_bit_count "
+            "crowded_mark=overflow_mark"
+        )
+    },
+    "model_check.explore.search.covering.message_masks": {"": "Shadows=CoverMasks"},
+    "model_check.explore.search.decision_diagrams.formulas": {"": "DOUBT=UNDECIDED"},
     "model_check.explore.search.decision_diagrams.handover": {
         "former.searches": "explore_with_diagrams"
+    },
+    "model_check.explore.search.decision_diagrams.kernel.counting": {
+        "": "append_forks=append_vertices forks_of=vertices_of"
+    },
+    "model_check.explore.search.decision_diagrams.kernel.records": {
+        "": "Fork=Vertex Parcel=PackedSet Trouble=Failure"
+    },
+    "model_check.explore.search.decision_diagrams.kernel.serialization": {
+        "": "place_forks=place_vertices write_fork=write_vertex"
+    },
+    "model_check.explore.search.decision_diagrams.kernel.set_operations": {
+        "": "fork=vertex lies_in=is_subset"
+    },
+    "model_check.explore.search.decision_diagrams.sweep": {"": "Crew=WorkerPool"},
+    "model_check.explore.search.distributed.boxes": {"": "BoxFleet=BoxWorkerGroup"},
+    "model_check.explore.search.distributed.on_ray": {"": "RayFleet=RayWorkerGroup"},
+    "model_check.explore.search.distributed.search": {
+        "": "PATIENCE=LEAST_TIMEOUT Fleet=WorkerGroup"
     },
     "model_check.explore.search.interpreter": {
         "model_check.explore.interpreted.checks": "*",
         "model_check.explore.interpreted.permutations": "*",
     },
     "model_check.explore.search.program.engine": {
-        "model_check.explore.search.storing.table": "*",
+        "model_check.explore.search.storing.table": "* Prints=Hashes",
         "model_check.explore.search.program_source": "*",
     },
+    "model_check.explore.search.program.possible_deadlocks": {
+        "": "MARK_DOUBTFUL_END=MARK_POSSIBLE_DEADLOCK doubtful_ends=possible_deadlocks"
+    },
+    "model_check.explore.search.program.search_kernel": {"": "is_crowded=may_overflow"},
+    "model_check.explore.search.program.walk_kernel": {"": "wander=run_walks"},
+    "model_check.explore.search.program.wide_kernel": {
+        "": "sieve_bits=bloom_bits fill_sieve=fill_bloom sift=probe_bloom"
+    },
     "model_check.explore.search.storing.saved": {"model_check.explore.common.saved_options": "*"},
+    "model_check.explore.search.storing.table": {"": "Prints=Hashes"},
+    "model_check.explore.search.storing.visited": {"": "SIEVE_BYTES=BLOOM_BYTES"},
     "model_check.histories.needed_updates": {"": "Needs=NeededUpdates"},
     "model_check.infer_lemmas.candidates.filtering": {
         "": "Sifting=Filtered sift=filter_candidates"
@@ -209,7 +310,12 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "ledger_of=hints_file_of ledger_text=hints_text read_hints=read_liveness_hints"
     },
     "model_check.prove_liveness.semantics": {"": "Duty=FairnessCondition"},
+    "model_check.shared.explaining.columns": {"": "Lanes=Columns"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
+    "model_check.shared.running.scope_bounds": {"": "unjudged_runs=unchecked_runs"},
+    "model_check.shared.verdicts.no_effect": {"": "declared_in_vain=unused_declarations"},
+    "model_check.shared.verdicts.verdict": {"": "Judged=BaseResult"},
+    "model_check.simulation.audit": {"": "Passage=WalkStep audit_passage=audit_step"},
     "model_check.symbolic.code.hooks": {"": "is_crowd=is_per_node"},
     "model_check.symbolic.code.joined_values": {"": "Blend=ValueJoiner"},
     "model_check.symbolic.code.per_node_calls": {

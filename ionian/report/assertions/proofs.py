@@ -12,7 +12,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.report.shared.printing import console
 from ionian.report.shared.sources import check_sources
@@ -27,7 +27,7 @@ _GREATEST_SEED = 2**31 - 1
 
 
 @dataclass(frozen=True, repr=False)
-class ProofResult(Judged):
+class ProofResult(BaseResult):
     """The result of `prove`. It is true only if the verdict is `proved`; `str` gives the report.
 
     Attributes:

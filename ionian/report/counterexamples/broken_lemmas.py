@@ -5,7 +5,7 @@ from __future__ import annotations
 from rich.console import Console
 
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.words.wording import abridged, summary_of
 from ionian.report.shared.printing import put
 
@@ -38,7 +38,7 @@ def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
     if first.step:
         run = found.run
         step, after = run.steps[first.step - 1]
-        caption = Lanes(found.proof).caption(step, run.states[first.step - 1], after, run.initial)
+        caption = Columns(found.proof).caption(step, run.states[first.step - 1], after, run.initial)
         action = "" if caption.startswith(step.action) else f" ({step.action})"
         where = f"First wrong step: {first.step}, {' '.join(caption.split())}{action}"
     put(out, where, 0, style="bold")

@@ -41,17 +41,17 @@ def print_columns(out: Console, found: Diagram) -> None:
         return
     widths = [
         max(map(len, column)) + 2
-        for column in zip(found.lanes, *(row.cells for row in found.rows), strict=True)
+        for column in zip(found.columns, *(row.cells for row in found.rows), strict=True)
     ]
     if sum(widths) + _CAPTION > out.width:
         # The terminal is too narrow for all lanes. Show each step only with the state of its own
         # node.
         widths = []
     header = "".join(
-        f" {name:<{width - 1}}" for name, width in zip(found.lanes, widths, strict=bool(widths))
+        f" {name:<{width - 1}}" for name, width in zip(found.columns, widths, strict=bool(widths))
     )
     out.print(Text(f"step {header} what happens", style="bold"))
-    before: tuple[str, ...] = ("",) * len(found.lanes)
+    before: tuple[str, ...] = ("",) * len(found.columns)
     for row in found.rows:
         lanes = Text(f"{'↻' if found.repeats(row) else ' '}{row.number:>3} ")
         for lane, width in enumerate(widths):
@@ -62,7 +62,7 @@ def print_columns(out: Console, found: Diagram) -> None:
                 style="bold" if changed else "dim",
             )
         beside = (
-            f"   {found.lanes[row.acting]}: {row.cells[row.acting]}"
+            f"   {found.columns[row.acting]}: {row.cells[row.acting]}"
             if not widths and row.acting is not None
             else ""
         )
@@ -111,8 +111,8 @@ def columns_in_html(
     `link` gives the address of the state after a step; None makes no links. `chosen` is the step
     that the page shows. `beside` has an implementation's events, from step 1 on.
     """
-    elsewhere = bool(found.lanes) and any(row.acting is None for row in found.rows[1:])
-    names = [*found.lanes, *(["other"] if elsewhere else [])]
+    elsewhere = bool(found.columns) and any(row.acting is None for row in found.rows[1:])
+    names = [*found.columns, *(["other"] if elsewhere else [])]
     head = "".join(f'<th scope="col">{escape(name)}</th>' for name in names)
     events = {
         number: f'<span class="event">{escape(text)}</span>'

@@ -13,7 +13,7 @@ from rich.text import Text
 
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
 from ionian.folders import path_of
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
@@ -29,7 +29,7 @@ _LABEL = 9
 
 
 @dataclass(frozen=True, repr=False)
-class CodeProofResult(Judged):
+class CodeProofResult(BaseResult):
     """The result of `prove_impl`. It is true only if the verdict is `proved`.
 
     Attributes:

@@ -20,7 +20,7 @@ from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import READS
 from ionian.model_check.histories import MODELS, Result
 from ionian.model_check.shared.running.itf import Json
-from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged, as_json
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
 from ionian.model_check.shared.words.wording import counted, number
 from ionian.report.implementations.files import print_caveats_of_runs
@@ -40,7 +40,7 @@ _OUTCOMES = {"ok": "answered", "fail": "refused", "unknown": "without an answer"
 
 
 @dataclass
-class Run(Judged):
+class Run(BaseResult):
     """A simulated run and its result. It is true only with exit status 0.
 
     Attributes:

@@ -8,7 +8,7 @@ from rich.text import Text
 
 from ionian.model_check.explore.choose.entries import ONE_PROCESS
 from ionian.model_check.explore.common.contract import Figures
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.explaining.columns import for_ever
@@ -260,7 +260,7 @@ def _shortest(result: Result) -> str:
     if (
         result.eager
         and protocol
-        and Ladder.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
+        and ScopeList.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
     ):
         return "; --no-eager finds the shortest run"
     if result.eager or result.bounds.constraints or result.bounds.actions:

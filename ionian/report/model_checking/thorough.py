@@ -9,7 +9,7 @@ from functools import partial
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.checking.thorough import Climb
+from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.model_checking.check import BOX, CERTIFIED, print_result, reductions
@@ -20,9 +20,9 @@ _WIDEST_SCOPE = 31
 """With wider headings, a row must be tighter to fit into 80 columns."""
 
 
-def print_scope_row(out: Console, climb: Climb, rung: ThoroughScope) -> None:
+def print_scope_row(out: Console, climb: ThoroughResult, rung: ThoroughScope) -> None:
     """Print the row of the rung that has just ended. The first row comes with the headings."""
-    names = dict.fromkeys(name for each in climb.ladder.rungs for name in each.scope.sizes)
+    names = dict.fromkeys(name for each in climb.scope_list.entries for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}
     result = climb.results[-1]
     is_tight = len("  ".join(headings.values())) > _WIDEST_SCOPE
@@ -48,18 +48,18 @@ def _row(gap: str, sizes: Iterable[str], states: str, seconds: str, verdict: str
 
 
 def print_thorough_result(
-    out: Console, climb: Climb, *, full: bool = False, stats: bool = False
+    out: Console, climb: ThoroughResult, *, full: bool = False, stats: bool = False
 ) -> None:
     """Print what follows the rows. A rung that is not green gets its whole report."""
-    for rung, result in zip(climb.ladder.rungs, climb.results, strict=False):
+    for rung, result in zip(climb.scope_list.entries, climb.results, strict=False):
         if stats or result.verdict != "holds":
             out.print()
             if stats and rung.shows:
-                put(out, f"for the rules: {climb.ladder.written(rung.shows)}", 0)
+                put(out, f"for the rules: {climb.scope_list.written(rung.shows)}", 0)
             print_result(out, result, full=full, stats=stats)
     if climb.trace is not None:
         return
-    green = climb.green
+    green = climb.passed
     if any(result.boxes for result in green):
         put(out, f"boxes are {BOX}", 0, style="dim")
     elif any(map(reductions, green)):
@@ -70,9 +70,9 @@ def print_thorough_result(
     print_verdict_and_caveats(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
 
 
-def _meaning(climb: Climb) -> str:
-    ladder = climb.ladder
-    found = f"in every reachable state of {counted(len(ladder.rungs), 'scope')}"
-    if ladder.spec.ir.rules and not ladder.on_no_rung and not climb.origin.without:
+def _meaning(climb: ThoroughResult) -> str:
+    ladder = climb.scope_list
+    found = f"in every reachable state of {counted(len(ladder.entries), 'scope')}"
+    if ladder.spec.ir.rules and not ladder.rules_without_scope and not climb.origin.without:
         return f"{found}; the spec's ladder has one for each named rule"
     return found

@@ -10,7 +10,7 @@ import shlex
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.interpreted.cross_check import Refutation
 from ionian.model_check.prove.counterexamples.finite_models import SmallStep
 from ionian.model_check.prove.hints.proof_hints import solver_version
@@ -77,7 +77,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     if _inherited_lemmas(proof) and proof.open and proof.verdict != "violated":
         removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
         own = proof.inherited.own if proof.inherited else proof.protocol
-        thorough = " --thorough" if Ladder.of(own).rungs else ""
+        thorough = " --thorough" if ScopeList.of(own).entries else ""
         search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
         command = f"to look for a run that goes wrong: {search}"
     if proof.without_lemmas and proof.open:

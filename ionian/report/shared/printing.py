@@ -10,7 +10,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.shared.running.trace import Origin
-from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, Judged
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult
 from ionian.report.shared.caveats import meaning, routine_lines
 from ionian.report.shared.terminal import TextConsole
 
@@ -54,7 +54,9 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
         out.print(Text(line, style=style), soft_wrap=True)
 
 
-def print_verdict_and_caveats(out: Console, result: Judged, found: str, joint: str = "; ") -> None:
+def print_verdict_and_caveats(
+    out: Console, result: BaseResult, found: str, joint: str = "; "
+) -> None:
     """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
     caveats = result.caveats
     print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))

@@ -1,6 +1,6 @@
-"""The fourth stage: checks the closed set that a search has returned.
+"""The fourth stage: checks that the states of a finished search form an inductive invariant.
 
-- `stage.py`: gets the certificate, and turns the checker's answer into the search's ending.
+- `stage.py`: gets the certificate, and accepts or rejects the search's result.
 - `checker/`: the checker of certificates. Its docstring lists what a certified verdict trusts.
 - `compiled_steps.py`: lets the audit compare the checker's generated code with CPython.
 """

@@ -1,4 +1,4 @@
-"""The stage `certify`: no closed set becomes a verdict before it is checked."""
+"""The stage `certify`: checks a finished search before its result becomes a verdict."""
 
 from __future__ import annotations
 

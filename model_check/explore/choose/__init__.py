@@ -4,9 +4,9 @@ The list begins with the most reductions that the request allows:
 
     boxes
     covering, or breadth-first search with `--eager`
-    breadth-first search that drops no message; it takes turns with diagrams if it grows large
+    breadth-first search with all messages; a large one alternates with decision diagrams
     the interpreter, with and then without `--eager`
-    the interpreter's second opinion, only after a failed audit
+    a short search by the interpreter, only after a failed audit
 
 An entry is skipped if it would fail as an earlier one did (`Entry.may_follow`).
 

@@ -20,8 +20,7 @@ from ionian.model_check.explore.prepare.reduction import locality
 from ionian.model_check.explore.prepare.reduction.covering import obstacle
 from ionian.model_check.explore.prepare.stage import Prepared, advice_at
 from ionian.model_check.explore.search import compiled_searches as searches
-from ionian.model_check.explore.search.boxes import applicability as premise
-from ionian.model_check.explore.search.boxes import journal
+from ionian.model_check.explore.search.boxes import applicability, journal
 from ionian.model_check.explore.search.decision_diagrams.handover import MOST_TURNS, Handover
 from ionian.model_check.explore.search.walks.beside_search import WalksBesideSearch
 from ionian.spec.language.errors import is_shipped
@@ -51,7 +50,8 @@ def _searches(prepared: Prepared) -> list[Entry]:
             again = entry_of(prepared, entry.name, entry.search, anew)
             entries.append(replace(again, only_after=Cause.OLD_FOLDER))
         if entry.options.eager and entry.options.certify:
-            # The tables of dead messages are the most intricate reduction, so they go first.
+            # The tables of dead messages are the most intricate reduction, so they are dropped
+            # first.
             fewer = replace(entry.options, keeps_dead_messages=True, save=None)
             again = entry_of(prepared, f"{entry.name} with dead messages", entry.search, fewer)
             entries.append(replace(again, only_after=Cause.REJECTED))
@@ -59,7 +59,7 @@ def _searches(prepared: Prepared) -> list[Entry]:
 
 
 def _with_diagrams(prepared: Prepared, options: Options) -> list[Entry]:
-    """Diagrams at once if they were asked for, and otherwise once the search is large."""
+    """Decision diagrams come first if requested, and otherwise once the search is large."""
     if options.diagrams:
         first = entry_of(prepared, "diagrams", searches.diagrams, options)
         return [first, *_over_states(prepared, options)]
@@ -81,7 +81,7 @@ def _with_boxes(prepared: Prepared, options: Options) -> list[Entry]:
         return [replace(entry, no_boxes="the saved search has none") for entry in later]
     try:
         with suppress(NotCompilable):  # the search itself reports that
-            premise.locality_of(boxes.protocol(), options)
+            applicability.locality_of(boxes.protocol(), options)
     except locality.NotLocal as reason:
         return [
             replace(entry, no_boxes=str(reason), warnings=(*_warning(reason), *entry.warnings))

@@ -51,7 +51,7 @@ def with_all_messages(options: Options) -> Options:
 
 
 def why_no_diagrams(prepared: Prepared, options: Options) -> str:
-    """The option that rules diagrams out, in words; empty if there is none."""
+    """Why the options rule out decision diagrams; empty if they do not."""
     reasons = (
         (options.engine != "native", "only the native engine has them"),
         (options.eager, "they keep all states; add --no-eager"),

@@ -9,7 +9,7 @@ from ionian.model_check.explore.choose.entries import entry_of, state_by_state, 
 from ionian.model_check.explore.common.contract import unreduced
 from ionian.model_check.explore.common.stages import Cause, Entry
 from ionian.model_check.explore.prepare.stage import Prepared
-from ionian.model_check.explore.search.interpreted_searches import interpreted, second_opinion
+from ionian.model_check.explore.search.interpreted_searches import interpreted, search_after_audit
 
 
 def choose(prepared: Prepared) -> list[Entry]:
@@ -35,5 +35,5 @@ def _interpreted_entries(prepared: Prepared) -> list[Entry]:
 
 def _after_failed_audit(prepared: Prepared) -> Entry:
     options = replace(unreduced(prepared.options), engine="interpreter", audit=False)
-    search = partial(second_opinion, prepared.request.search or interpreted)
+    search = partial(search_after_audit, prepared.request.search or interpreted)
     return replace(entry_of(prepared, "interpreter", search, options), only_after=Cause.AUDIT)

@@ -8,18 +8,19 @@ The order is breadth-first. It is the same in every engine and for every number 
    are taken in the order of `Protocol.successors()`. Each step counts as generated and is checked
    against the action properties. A new state counts as distinct, is checked against the invariants,
    and joins the next level.
-3. A state that violates a named constraint, or lies at the depth limit, is counted and checked but
+3. A state that violates a named constraint, or is at the depth limit, is counted and checked but
    not expanded.
 4. If no step is enabled in a state that is expanded, the protocol ends there. This is a violation
    with the name `deadlock`, unless a `@may_end` of the spec is true, or a step would leave the
-   scope. Such ends of the scope are counted. Deadlocks are checked if `deadlock` asks.
+   scope. States that are terminal only because of the scope are counted. The option `deadlock`
+   turns this check on.
 5. With partial-order reduction (`explore/prepare/reduction/messages.py`), dead messages are
    removed from every state. If a state has steps that only add messages, only the first of them is
    generated and checked. It keeps its position among `Protocol.successors()`. If messages can die,
    each new state is also checked against the action properties, as a stutter.
-6. The first violation in this order is reported. Its level is finished first, so the figures do not
-   depend on the number of workers. With symmetry, states that are permutations of each other count
-   as one.
+6. The first violation in this order is reported. Its level is finished first, so the statistics do
+   not depend on the number of workers. With symmetry, states that are permutations of each other
+   count as one.
 """
 
 from __future__ import annotations
@@ -37,20 +38,21 @@ from ionian.spec.language import ScopeError, State, ir
 from ionian.spec.language.errors import short_path
 
 ENGINES = ("native", "interpreter")
-FLEETS = ("ray",)
+BACKENDS = ("ray",)
 MOST_PERMUTATIONS = 50_000
 """The limit of symmetry reduction in compiled code."""
 BY_STUTTER = "on a stutter: "
 """The start of a violation's name if an action property forbids a step that changes nothing.
 
 `eager` drops dead messages, and so leaves out their receipts, which are such steps. It therefore
-tries a stutter in every state. Only a search without `eager` can tell whether one is possible.
+tests a stuttering step in every state. Only a search without `eager` can tell whether one is
+possible.
 """
 
 
 @dataclass(frozen=True)
 class Progress:
-    """The figures of a running search.
+    """The statistics of a running search.
 
     `memory` is the bytes held, and `frontier` is a number of states. `busiest_action` is the most
     frequent one, and `expected` bounds the states to expect (`estimate.py`).
@@ -89,10 +91,9 @@ class Options:
     Attributes:
         max_memory: The most memory that this process may hold, in bytes; None for four fifths of
             the machine's or the container's.
-        max_time: The most seconds to search.
+        max_time: The maximum number of seconds to search.
         times_preparation: Whether `max_time` also covers what comes before the first state.
-        save: Where the search is saved, so that it can go on after an early end; native engine
-            only.
+        save: Where the search is saved, so that it can be resumed; native engine only.
         start: The states at which the search begins; None for the initial states.
         properties: The invariants and action properties to check; None for all.
         deadlock: Check for deadlocks. Partial-order reduction would hide some, so `eager` excludes
@@ -106,8 +107,8 @@ class Options:
         audit: Let CPython repeat a sample, if no violation is found (`explore/search/audit`).
         eager: Turn on partial-order reduction and drop dead messages
             (`explore/prepare/reduction/messages.py`).
-        cover: With `eager`, leave out states that only lack messages. This search has its own order
-            (`explore/search/covering/`).
+        cover: With `eager`, skip states that a state with more messages subsumes. This search has
+            its own order (`explore/search/covering/`).
         boxes: With `cover`, keep a set of local states for each node
             (`explore/search/boxes/`).
         diagrams: Keep sets of states as decision diagrams; None does so once the search is large
@@ -135,7 +136,7 @@ class Options:
     times_preparation: bool = True
     boxes: bool = False
     as_written: bool = False
-    """For a search that version 0.3 has saved: no respelling, and no property watches messages."""
+    """For a search saved by version 0.3: no normal form, and no property observes messages."""
     diagrams: bool | None = False
     certify: bool = False
     """Whether a search that drops messages must produce a certificate (`explore/certify`)."""
@@ -181,7 +182,7 @@ class Violation:
 
 @dataclass
 class Figures:
-    """The figures that searches and random walks share.
+    """The statistics that searches and random walks share.
 
     `stopped` says why one ended early; it is empty if it was completed. `left_scope` names the
     actions that would have left the scope somewhere.
@@ -221,25 +222,25 @@ class Outcome(Figures):
     vacuous: tuple[str, ...] = ()
     """The properties marked `@leads_to` whose first condition was never true."""
     endless_ends: int = 0
-    """How many ends of endless behaviours were no counterexamples, only because the scope stops
-    them there.
+    """How many lassos are not counterexamples only because a fair action would leave the scope
+    there.
     """
     unjudged: Trace | None = None
     """One of these behaviours. `violates` names the property that it leaves open."""
     hidden: str = ""
-    """What history beyond the scope has kept from being judged, in words."""
+    """What could not be checked because a history variable exceeds the scope."""
     sample: list[State] = field(default_factory=list, repr=False, compare=False)
     """The states that CPython has audited."""
     stopped_in_audit: bool = False
     """Whether all states were visited before the search was stopped."""
     boxes: bool = False
-    """Whether the figures count boxes in place of states."""
+    """Whether the statistics count boxes in place of states."""
     loose: tuple[str, ...] = ()
-    """The kinds of messages and the actions by which the boxes also hold unreachable states."""
+    """The kinds of messages and the actions that the boxes over-approximate."""
     diagrams: bool = field(default=False, kw_only=True)
-    """Whether the states were kept in diagrams. `coverage` then counts only enabled steps."""
+    """Whether decision diagrams were used. `coverage` then counts only enabled steps."""
     no_diagrams: str = field(default="", kw_only=True)
-    """Why the search had no diagrams, although they were asked for or it was large."""
+    """Why decision diagrams were not used, although requested or the search was large."""
     depths_are_bounds: bool = field(default=False, kw_only=True)
     """Whether `depth` and the depths of witnesses are only lower bounds."""
     certified: bool = field(default=False, kw_only=True)
@@ -255,7 +256,7 @@ class Outcome(Figures):
 
 
 class NotCompilable(ScopeError):
-    """The native engine has no room for a protocol at its scope.
+    """A protocol at its scope exceeds a limit of the native engine.
 
     The interpreter has no such limit.
     """
@@ -271,7 +272,7 @@ class NotCompilable(ScopeError):
         return f"{self.args[0]}; using the interpreter, which is much slower{self.advice}"
 
     def blame(self, place: ir.Place, instead: str) -> None:
-        """Name the line that has no room, unless a part of it is named already."""
+        """Name the line that exceeds the limit, unless a subexpression is already named."""
         if place.file and not self.advice:
             self.advice = f". At {short_path(place.file)}:{place.line}, {instead}."
 
@@ -289,14 +290,14 @@ class AuditError(EngineError):
 
     @classmethod
     def at(cls, state: State, finding: str) -> AuditError:
-        """The error for a finding in a state."""
+        """The error for a disagreement in a state."""
         error = cls(finding)
         error.add_note(f"in the state\n{state!r}")
         return error
 
 
 class Stopped(Exception):
-    """Ends a search early. The text is the reason."""
+    """Ends a search early. The message gives the reason."""
 
 
 class WorkerLost(Exception):
@@ -316,9 +317,9 @@ def time_is_up(limit: float | None) -> str:
 
 @contextmanager
 def ending_in_order(found: Figures | EngineResult) -> Iterator[None]:
-    """End the body, a search, at a limit, at Ctrl-C or when memory runs out, and note the reason.
+    """End the enclosed search at a limit, at Ctrl-C or when memory runs out, and record why.
 
-    All figures so far are kept.
+    All statistics so far are kept.
     """
     try:
         with report.search(), searching():

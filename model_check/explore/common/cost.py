@@ -1,8 +1,8 @@
 """Estimates the work of evaluating a spec in one state, from its IR and its scope.
 
-Most specs cost about as much as their states are large. A property over all pairs of subsets does
-not: its state is one small set, and one evaluation takes CPython minutes. The unit is one node of
-the IR. The estimate assumes that no loop ends early.
+For most specs, the cost is proportional to the size of the state. A property over all pairs of
+subsets is an exception: its state is one small set, and one evaluation takes CPython minutes. The
+unit is one node of the IR. The estimate assumes that no loop ends early.
 """
 
 from __future__ import annotations
@@ -15,9 +15,9 @@ from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import EnumType, SortType, Type
 
 COSTLY = 200_000
-"""CPython needs some 20 ms for this. Anything cheaper is priced by the size of the state."""
+"""CPython needs about 20 ms for this. Below it, the size of the state determines the cost."""
 _USUAL_SET = 4
-"""The members of a set of records, or the entries of a sequence. Only a state knows them."""
+"""The assumed size of a set of records or a sequence. The real size depends on the state."""
 
 
 class Costs:
@@ -36,7 +36,7 @@ class Costs:
         return self._sum(action.body)
 
     def of_action(self, action: ir.Action) -> int:
-        """All attempts of an action in a state. Most of many end at their first guard."""
+        """All attempts of an action in a state. If there are many, most fail the first guard."""
         first, whole = self._sum(action.body[:1]), self.of_attempt(action)
         return self._within(action.parameters, whole if whole > COSTLY else first)
 

@@ -1,10 +1,10 @@
 """Estimates how many states a search will find, from the sizes of its levels so far.
 
-Levels first grow, then shrink, and their growth falls nearly evenly: the logarithm of the ratio of
-neighbouring levels lies near a line. So the line through the last ratios gives the levels to come.
-Lines through more and through fewer of them show how sure this is. On 20 scopes of the shipped
-specs with up to 8 million states, the range was right after 148 of 151 levels. After as many others
-it was too early to say.
+Levels first grow and then shrink. The logarithm of the ratio between consecutive levels falls
+almost linearly, so a line fitted to the last ratios predicts the remaining levels. Fits over more
+and over fewer ratios give the range of the estimate. On 20 scopes of the shipped specs with up to 8
+million states, the range was right after 148 of 151 levels. After as many others it was too early
+to say.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ DISK_BYTES = 16
 
 _FEWEST_LEVELS = 10
 _SHARES = (0.3, 0.4, 0.5, 0.6, 0.75)
-"""The parts of the ratios through which the lines go."""
+"""The fractions of the ratios to which lines are fitted."""
 _MOST_SPREAD, _MARGIN = 5, 2
 _LARGEST = 1e18
 
 
 def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, int] | None:
-    """The least and the greatest number of states to expect, in all or up to a depth.
+    """The least and the maximum number of states to expect, in all or up to a depth.
 
     Returns None if it is too early to say.
     """
@@ -43,7 +43,7 @@ def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, 
 def _total(
     levels: Sequence[int], growth: Sequence[float], count: int, max_depth: int | None
 ) -> float:
-    """All states, if growth goes on along the line through its last `count` values."""
+    """The total number of states, extrapolated from the last `count` growth rates."""
     slope, start = linear_regression(range(len(growth) - count, len(growth)), growth[-count:])
     total, size, step = float(sum(levels)), float(levels[-1]), len(growth)
     while 1 < size < _LARGEST and (max_depth is None or step < max_depth):

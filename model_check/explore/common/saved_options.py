@@ -19,7 +19,7 @@ def asked_of(save: Save) -> dict[str, Any]:
 
 
 def is_as_written(save: Save) -> bool:
-    """Whether a folder has a search that needs `Options.as_written` to go on."""
+    """Whether resuming the search in a folder requires `Options.as_written`."""
     asked = asked_of(save)
     return bool(asked) and not asked.get("respelled")
 

@@ -1,7 +1,8 @@
-"""Reads the ladder of a spec, and says what a scope can test.
+"""Reads the `thorough_scopes` of a spec, and says which rules a scope can test.
 
-A larger scope has the runs of a smaller one, or runs like them. So a rule counts as tested in
-each scope that includes the rung that shows it. Constants have no such order: they must be equal.
+A scope *shows* a rule if removing the rule causes a violation there. A larger scope has the runs of
+a smaller one, or similar runs. So a rule counts as tested in every scope that includes one that
+shows it. Constants have no such order: they must be equal.
 """
 
 from __future__ import annotations
@@ -17,15 +18,15 @@ EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)), T
 
 
 @dataclass(frozen=True)
-class Ladder:
-    """The rungs of a spec, with whole scopes, and with rules in the command line's form."""
+class ScopeList:
+    """A spec's `thorough_scopes`, with all sizes filled in and rule names as in commands."""
 
     spec: type[Protocol]
-    rungs: tuple[ThoroughScope, ...]
+    entries: tuple[ThoroughScope, ...]
 
     @classmethod
-    def of(cls, spec: type[Protocol]) -> Ladder:
-        """The ladder that a spec declares or inherits. Raises SpecError if it does not fit.
+    def of(cls, spec: type[Protocol]) -> ScopeList:
+        """The list that a spec declares or inherits. Raises SpecError if it is invalid.
 
         A class with a `default_scope` of its own inherits none: its states grow differently.
         """
@@ -34,11 +35,11 @@ class Ladder:
         attribute = scope_list_name(owner)
         declared = vars(owner).get(attribute, ())
         try:
-            if not isinstance(declared, tuple | list) or not all(map(_is_rung, declared)):
+            if not isinstance(declared, tuple | list) or not all(map(_is_entry, declared)):
                 raise IonianError(f"expected a tuple of rungs; write {EXAMPLE}")
             lacking = () if owner is spec else not_taken_over(spec)
-            rungs = (rung for rung in declared if not any(map(rung.scope.sizes.get, lacking)))
-            return cls(spec, tuple(_completed(spec, owner, rung) for rung in rungs))
+            entries = (entry for entry in declared if not any(map(entry.scope.sizes.get, lacking)))
+            return cls(spec, tuple(_completed(spec, owner, entry) for entry in entries))
         except IonianError as error:
             if owner is not spec and isinstance(error, ScopeError):
                 return cls(spec, ())  # the class has more sorts than its base, or needs larger ones
@@ -54,19 +55,19 @@ class Ladder:
         return True
 
     def showing(self, rules: Collection[str]) -> ThoroughScope | None:
-        """The first rung that shows one of some rules."""
-        return next((rung for rung in self.rungs if set(rung.shows) & set(rules)), None)
+        """The first entry that shows one of the given rules."""
+        return next((entry for entry in self.entries if set(entry.shows) & set(rules)), None)
 
     def untested(self, scope: Scope) -> tuple[str, ...]:
-        """The rules that only rungs beyond a scope show."""
-        within = [rung for rung in self.rungs if self.includes(scope, rung.scope)]
-        tested = {rule for rung in within for rule in rung.shows}
-        shown = dict.fromkeys(rule for rung in self.rungs for rule in rung.shows)
+        """The rules that are shown only by entries that `scope` does not include."""
+        within = [entry for entry in self.entries if self.includes(scope, entry.scope)]
+        tested = {rule for entry in within for rule in entry.shows}
+        shown = dict.fromkeys(rule for entry in self.entries for rule in entry.shows)
         return tuple(rule for rule in shown if rule not in tested)
 
     @property
-    def on_no_rung(self) -> tuple[str, ...]:
-        """The rules that no rung shows."""
+    def rules_without_scope(self) -> tuple[str, ...]:
+        """The rules that no entry shows."""
         return tuple(rule for rule, _ in self.spec.ir.rules if self.showing([rule]) is None)
 
     def written(self, rules: Iterable[str]) -> str:
@@ -77,15 +78,15 @@ class Ladder:
     def scope_for(self, removed: Collection[str], default: Scope) -> Scope:
         """A scope that shows one of some removed rules: the default, unless it tests none."""
         others = set(removed).difference(self.untested(default))
-        rung = self.showing(removed)
-        return default if rung is None or self.showing(others) else rung.scope
+        entry = self.showing(removed)
+        return default if entry is None or self.showing(others) else entry.scope
 
     def unreduced_scope(self, scope: Scope) -> Scope | None:
         """A scope whose search ends without `--eager`: the given one if possible.
 
         None if unknown.
         """
-        known = [rung.scope for rung in self.rungs if rung.unreduced]
+        known = [entry.scope for entry in self.entries if entry.unreduced]
         if self.spec.default_scope is not None and "eager" not in self.spec.default_reductions:
             known.append(self.spec.default_scope)
         if any(self.includes(each, scope) for each in known):
@@ -93,16 +94,16 @@ class Ladder:
         return known[-1] if known else None
 
 
-def _is_rung(rung: object) -> bool:
-    if not isinstance(rung, ThoroughScope) or not isinstance(rung.shows, tuple | list):
+def _is_entry(entry: object) -> bool:
+    if not isinstance(entry, ThoroughScope) or not isinstance(entry.shows, tuple | list):
         return False
-    return isinstance(rung.scope, Scope) and all(isinstance(rule, str) for rule in rung.shows)
+    return isinstance(entry.scope, Scope) and all(isinstance(rule, str) for rule in entry.shows)
 
 
-def _completed(spec: type[Protocol], owner: type, rung: ThoroughScope) -> ThoroughScope:
-    scope = spec._complete((spec.default_scope or Scope()).replace(**rung.scope.sizes))
-    # A variant may have lost a rule of the class that declares the ladder.
+def _completed(spec: type[Protocol], owner: type, entry: ThoroughScope) -> ThoroughScope:
+    scope = spec._complete((spec.default_scope or Scope()).replace(**entry.scope.sizes))
+    # A variant may have dropped a rule of the class that declares the list.
     author = owner if issubclass(owner, Protocol) else spec
-    rules = [author.rule_named(name) for name in rung.shows]
+    rules = [author.rule_named(name) for name in entry.shows]
     kept = dict(spec.ir.rules)
-    return replace(rung, scope=scope, shows=tuple(rule for rule in rules if rule in kept))
+    return replace(entry, scope=scope, shows=tuple(rule for rule in rules if rule in kept))

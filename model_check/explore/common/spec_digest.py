@@ -10,7 +10,7 @@ from ionian.spec.language.types import SortType
 
 
 def spec_digest(*parts: object) -> str:
-    """A hash of some parts of the IR. It is the same in every process, wherever the spec lies."""
+    """A hash of parts of the IR. It depends neither on the process nor on the spec's path."""
     known: dict[int, str] = {}
 
     def text_of(part: object) -> str:

@@ -16,7 +16,7 @@ from ionian.spec.language import IonianError, Protocol, State, ir
 
 Claims: TypeAlias = Sequence[ir.Property]
 Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
-"""Names those of some properties that hold for as long as some other invariants do."""
+"""Returns those of the given properties that it can prove from the other invariants."""
 StepsAgree: TypeAlias = Callable[[State, set[State]], bool]
 """Says whether compiled code finds exactly these successors of a state."""
 
@@ -46,7 +46,7 @@ class Violated:
 
 @dataclass(frozen=True)
 class ClosedSet:
-    """The search claims that no step leaves the states that it kept, and none is a violation."""
+    """The search claims a fixpoint: its states are closed under steps, and all are safe."""
 
     outcome: Outcome
     audit: Callable[[StepsAgree | None], None]
@@ -96,7 +96,7 @@ class Request:
     """The run at whose end the search begins."""
     prover: Prover | None = None
     search: Search | None = None
-    """The caller's replacement for the plain search. That of liveness also keeps the steps."""
+    """The caller's replacement for the plain search. The liveness check also stores the edges."""
     walks: bool = False
     """Whether a long search shares its time with random walks."""
 

@@ -1,4 +1,4 @@
-"""Which temporal properties a search checks. Every command asks, so this imports no NumPy."""
+"""Selects the temporal properties to check. Every command imports this, so it avoids NumPy."""
 
 from __future__ import annotations
 
@@ -24,14 +24,14 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
         if options.properties is None or p.name in options.properties
     )
     Fairness(protocol, options.unfair)  # raises its errors before a long search
-    hinders = {
+    conflicts = {
         "--symmetry": options.symmetry,
         "--eager": options.eager,
         "--max-depth": options.max_depth is not None,
         "--constraint": bool(options.constraints),
         "--from": options.start is not None,
     }
-    found = [option for option, used in hinders.items() if used]
+    found = [option for option, used in conflicts.items() if used]
     if found and names and options.properties is not None:
         raise IonianError(
             f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. "

@@ -1,9 +1,9 @@
-"""Makes `--max-time` bind: for the preparation, one costly state, the audit and the explanation.
+"""Enforces `--max-time` during preparation, an expensive state, the audit and the explanation.
 
-A running search looks at the clock between two states. Nothing else has such places, so a timer
-interrupts it, as Ctrl-C would. A search gets a moment to stop by itself first. Compiled code does
-not notice an interrupt, so the timer also asks it to return. A call of LLVM runs to its end.
-Python discards an exception in a destructor or a callback of the garbage collector. The timer
+A running search checks the clock between states. The other phases cannot poll like that, so a timer
+interrupts them, as Ctrl-C would. A search gets a grace period to stop by itself first. Compiled
+code does not notice an interrupt, so the timer also asks it to return. A call of LLVM runs to its
+end. Python discards an exception in a destructor or a callback of the garbage collector. The timer
 then interrupts again.
 
 One command may search several times. All its searches share `one_clock`.
@@ -26,9 +26,9 @@ T = TypeVar("T")
 LEAST_PREPARATION = 1.0
 """In seconds. Below this, an interrupt would save nothing."""
 GRACE = 1.0
-"""The seconds that a search has to stop by itself. It looks at the clock twice a second."""
+"""The grace period of a search, in seconds. A search checks the clock twice a second."""
 LEAST_FOR_A_VIOLATION = 2.0
-"""A violation that is found at the last moment still gets so many seconds, to be confirmed."""
+"""The extra seconds for confirming a violation that is found just before the limit."""
 _AGAIN_AFTER = 0.01
 _LOOK_EVERY = 0.05
 
@@ -64,9 +64,9 @@ class TimeLimit:
 
     @contextmanager
     def running(self) -> Iterator[None]:
-        """The body prepares and searches. It gets a KeyboardInterrupt if it takes too long.
+        """A context for preparing and searching. It raises KeyboardInterrupt at the limit.
 
-        Several bodies may run one after the other, and share the time.
+        Several such contexts may run in sequence, and share the time.
         """
         if self._seconds == math.inf:
             yield
@@ -91,7 +91,7 @@ class TimeLimit:
         return time.perf_counter() - self._began if self._counts_preparation else 0.0
 
     def enter_search(self) -> None:
-        """A part begins that keeps its figures if it is interrupted."""
+        """Start a phase that keeps its statistics if it is interrupted."""
         with self._lock:
             self._searches += 1
             self._began = min(self._began, time.perf_counter())
@@ -101,7 +101,7 @@ class TimeLimit:
             self._is_due = True
 
     def leave_search(self) -> None:
-        """Such a part has ended. What follows saves and sums up, and must not be interrupted."""
+        """End such a phase. Saving and summarizing follow, and must not be interrupted."""
         with self._lock:
             self._searches -= 1
             if not self._searches:
@@ -168,7 +168,7 @@ def seconds_with_preparation() -> float:
 
 @contextmanager
 def searching() -> Iterator[None]:
-    """The body is a search, or its audit."""
+    """Mark the enclosed code as a search, or its audit."""
     limit = _present.get()
     if limit is None:
         yield
@@ -181,7 +181,7 @@ def searching() -> Iterator[None]:
 
 
 def stop_with(stop: Callable[[], None]) -> None:
-    """Let the timer call a function again and again when the time is up."""
+    """Make the timer call a function repeatedly once the time is up."""
     limit = _present.get()
     if limit is not None:
         limit._stoppers.append(stop)

@@ -84,7 +84,7 @@ def refused_images(protocol: Protocol, mapping: str, trace: Trace) -> tuple[Stat
 
     Empty if the abstract protocol allows the step.
     """
-    judge = RefinementMapping(protocol, mapping)
+    checker = RefinementMapping(protocol, mapping)
     last = trace.states[-2:]
-    allowed = judge.allows(*last) if trace.steps else judge.allows_initially(*last)
-    return () if allowed else tuple(judge.image(s) for s in last)
+    allowed = checker.allows(*last) if trace.steps else checker.allows_initially(*last)
+    return () if allowed else tuple(checker.image(s) for s in last)

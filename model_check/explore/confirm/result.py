@@ -7,11 +7,11 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
-from ionian.model_check.shared.running.scope_bounds import sorts_passed, unjudged_runs
+from ionian.model_check.shared.running.scope_bounds import sorts_passed, unchecked_runs
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.gate import NO_PROPERTY, Grounds, no_step
 from ionian.model_check.shared.verdicts.no_effect import misspelled_settings
@@ -70,7 +70,7 @@ class Result(EngineResult, Outcome, Shown):
     search = "breadth-first"
     """The order of every search."""
     untested_rules: tuple[str, ...] = ()
-    """The rules whose removal shows only in other scopes, according to the spec's ladder."""
+    """The rules that only other scopes test, according to the spec's `thorough_scopes`."""
     unfair: tuple[str, ...] = ()
     """The actions whose fairness was ignored."""
     is_unaudited: bool = False
@@ -98,7 +98,7 @@ class Result(EngineResult, Outcome, Shown):
         )
 
     def notes(self) -> Iterator[Caveat]:
-        """The caveats of the search that leave its verdict green."""
+        """The caveats of the search that still allow a passing verdict."""
         yield from unreached(self)
         yield from cut_short(self)
         yield from runs_beyond(self)
@@ -108,7 +108,7 @@ class Result(EngineResult, Outcome, Shown):
             yield from unchecked(self, self.origin.protocol)
 
     def context(self) -> tuple[Caveat, ...]:
-        """Also the unused reductions, or what the fairness of an endless counterexample lacks."""
+        """Also the unused reductions, or the fairness that a liveness counterexample lacks."""
         if self.trace is None and self.unused_reductions and not self.stopped_in_audit:
             what = "reductions that would apply, and were not used"
             fix = "they replace the diagrams" if self.diagrams else ""
@@ -211,7 +211,7 @@ class Result(EngineResult, Outcome, Shown):
 
 
 def obstacles(result: Result) -> Iterator[Caveat]:
-    """What rules out a green verdict, each with its fix."""
+    """What rules out a passing verdict, each with its fix."""
     if result.unjudged is not None:
         found = f"{result.unjudged.violates} fails in the run above"
         fix = "raise the scope, or let a guard bound that action"
@@ -234,7 +234,7 @@ def obstacles(result: Result) -> Iterator[Caveat]:
 
 
 def unreached(result: Result) -> Iterator[Caveat]:
-    """What `assert_holds` must be told to allow: a verdict says less without these."""
+    """The caveats that weaken a verdict, so that `assert_holds` must be told to allow them."""
     blocked = _blocked(result)
     witnesses = [name for name, depth in result.witnesses.items() if depth is None]
     larger = _raising(result, result.left_scope)
@@ -253,15 +253,15 @@ def unreached(result: Result) -> Iterator[Caveat]:
 
 
 def cut_short(result: Result) -> tuple[Caveat, ...]:
-    """The temporal properties that bounds exclude. If there is no other, they are an obstacle."""
+    """The temporal properties that bounds exclude. If they are all there is, nothing passes."""
     names = result.not_checked if set(result.checked) - {DEADLOCK} else ()
     return naming("skipped", "not checked in a bounded search", names)
 
 
 def runs_beyond(result: Result) -> Iterator[Caveat]:
-    """The endless runs that a verdict on liveness has not seen."""
+    """The infinite runs that a liveness verdict does not cover."""
     if result.temporal and result.origin.protocol is not None:
-        yield from unjudged_runs(result.origin.protocol.ir, result.left_scope)
+        yield from unchecked_runs(result.origin.protocol.ir, result.left_scope)
 
 
 def never_taken(result: Result) -> tuple[Caveat, ...]:
@@ -294,14 +294,14 @@ def extent(result: Result) -> Iterator[Caveat]:
 def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     """The rules and the kinds of properties that a `check` says nothing about."""
     yield from unasked(protocol.ir, result.properties)
-    ladder = Ladder.of(type(protocol))
+    scope_list = ScopeList.of(type(protocol))
     if result.untested_rules:
-        yield Caveat("never_reached", _untested_rules(ladder, result), routine=True)
-    elif protocol.without and ladder.showing(protocol.without) is None:
+        yield Caveat("never_reached", _untested_rules(scope_list, result), routine=True)
+    elif protocol.without and scope_list.showing(protocol.without) is None:
         found = "a removed rule may matter only in a larger scope; the spec names none for it"
         yield Caveat("never_reached", found, routine=True)
     if DEADLOCK not in result.properties:
-        fix = _how_to_see_deadlocks(ladder, result) if result.eager else ""
+        fix = _how_to_see_deadlocks(scope_list, result) if result.eager else ""
         yield Caveat("skipped", NOT_COVERED, ("deadlocks",), fix, routine=True)
     if not result.temporal:
         # A spec without temporal properties says nothing about liveness either.
@@ -312,7 +312,7 @@ def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
 
 
 def fairness_hints(protocol: Protocol) -> Iterator[Caveat]:
-    """What may explain an endless counterexample better than a fault of the protocol."""
+    """Missing fairness, which may explain a lasso better than a bug in the protocol."""
     yield from misspelled_settings(type(protocol))
     if not Fairness(protocol).entries:
         example = next((action.name for action in protocol.ir.actions), "action")
@@ -340,21 +340,23 @@ def _raising(result: Result, actions: set[str]) -> str:
     return f"raise {' or '.join(options)}" if options else ""
 
 
-def _untested_rules(ladder: Ladder, result: Result) -> str:
-    # A ladder says nothing certain about the scopes between its rungs.
-    earlier = ladder.rungs[: ladder.rungs.index(ladder.showing(result.untested_rules))]
-    is_rung = any(rung.scope == result.origin.scope for rung in earlier)
+def _untested_rules(scope_list: ScopeList, result: Result) -> str:
+    # The list says nothing certain about the scopes between its entries.
+    earlier = scope_list.entries[
+        : scope_list.entries.index(scope_list.showing(result.untested_rules))
+    ]
+    is_listed = any(entry.scope == result.origin.scope for entry in earlier)
     rules = "rule" if len(result.untested_rules) == 1 else "rules"
-    names = ladder.written(result.untested_rules)
+    names = scope_list.written(result.untested_rules)
     count = len(result.untested_rules)
     which = f"the {rules} {names}" if count <= _MOST_NAMED else f"{count} of the spec's rules"
-    return f"this scope {'cannot' if is_rung else 'may not'} test {which}"
+    return f"this scope {'cannot' if is_listed else 'may not'} test {which}"
 
 
-def _how_to_see_deadlocks(ladder: Ladder, result: Result) -> str:
+def _how_to_see_deadlocks(scope_list: ScopeList, result: Result) -> str:
     """The options of a search without `--eager` that is known to end. Empty if there is none."""
     own = result.origin.scope.sizes
-    scope = ladder.unreduced_scope(result.origin.scope)
+    scope = scope_list.unreduced_scope(result.origin.scope)
     if scope is None or result.origin.without:
         return ""
     sizes = dict.fromkeys(own, 0) | dict(scope.sizes)

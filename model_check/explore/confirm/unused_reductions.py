@@ -1,4 +1,4 @@
-"""Names the reductions that a search could have used, if it has not ended."""
+"""Names the reductions that an unfinished search could have used."""
 
 from __future__ import annotations
 

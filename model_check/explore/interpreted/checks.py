@@ -42,7 +42,7 @@ class Checks:
     def holds(self, prop: ir.Property, state: State, after: State | None = None) -> bool:
         """The value of a property.
 
-        Raises SpecError with the place if an expression has no value.
+        Raises SpecError with the place if an expression is undefined.
         """
         with guarded(self.protocol, f"property `{prop.name}`", state):
             return self.protocol.holds(prop, state, after)
@@ -63,7 +63,7 @@ class Checks:
         return found
 
     def stutter(self, state: State) -> str:
-        """The first action property that forbids a stutter in a state, or has no value for it."""
+        """The first action property that forbids a stutter in a state, or is undefined for it."""
         for prop in self.action_properties:
             try:
                 if not self.holds(prop, state, state):
@@ -75,7 +75,7 @@ class Checks:
     def witness(
         self, reached: dict[str, int | None], depth: int, state: State, after: State | None = None
     ) -> None:
-        """Note the depth of each witness that a state, or the step to `after`, shows.
+        """Record the depth of each witness that a state, or the step to `after`, shows.
 
         Only the least depth of a witness is kept.
         """

@@ -1,6 +1,6 @@
-"""A short search by CPython: the second witness of `prove`, `bmc` and `induct`.
+"""A short search by CPython that cross-checks `prove`, `bmc` and `induct`.
 
-A solver's green rests on the parser and on a translation. This search calls the spec's own
+A solver's verdict trusts the parser and an encoding. This search calls the spec's own
 methods instead. It goes breadth first, then takes deep walks that prefer rare actions. Its work
 is bounded by counts and its choices are seeded, so it gives the same answer on every machine.
 """
@@ -37,11 +37,11 @@ _MAPPING = 20
 _ABSTRACT_STEP = 5
 """The work of mapping a step to an abstract protocol, and of trying one abstract step."""
 _WALK = 200
-"""The most steps of a walk."""
+"""The maximum number of steps of a walk."""
 _WIDEST = 1_000
 """If an action has more tuples of arguments than this, a sample of them is tried."""
 _MOST_FIRST = 5_000
-"""The most choices of maps and records for `init`, in each small scope after the first."""
+"""The maximum number of choices of maps and records for `init`, in each small scope after the first."""
 _SIZES = ((2, 2), (3, 3), (1, 1), (1, 3), (4, 2), (5, 5))
 """The small scopes of a proof: the size of unordered sorts, and that of ordered ones."""
 
@@ -87,7 +87,7 @@ class CrossCheck:
     seed: int = 0
     refutation: Refutation | None = None
     hidden: str = ""
-    """Programs of earlier releases read this. The edge of the scope hides no violation any more."""
+    """Kept for programs of earlier releases. The scope's bounds no longer hide violations."""
 
     @property
     def states(self) -> int:
@@ -96,13 +96,13 @@ class CrossCheck:
 
     @property
     def is_stuck(self) -> bool:
-        """Whether there are first states, and it is certain that none of them has a step."""
+        """Whether there are initial states, and it is certain that none of them has a step."""
         return self.states > 0 and all(
             each.complete and not each.has_steps for each in self.searched
         )
 
     def obstacles(self) -> Iterator[Caveat]:
-        """What the search has found against a green verdict, short of a violation."""
+        """What prevents a passing verdict, other than a violation."""
         if self.is_stuck:
             yield no_step()
 
@@ -123,7 +123,7 @@ def cross_check(
     seed: int = 0,
     effort: int = EFFORT,
 ) -> CrossCheck:
-    """Try to refute a claim in some scopes. Raises SpecError if an expression has no value."""
+    """Try to refute a claim in some scopes. Raises SpecError if an expression is undefined."""
     searched = []
     for done, protocol in enumerate(protocols):
         share = effort // (len(protocols) - done)
@@ -178,7 +178,7 @@ class _Search:
         self.values = {a.name: _fixed_domains(protocol, a) for a in protocol.ir.actions}
         self.for_state = _work(protocol, self.checks.invariants)
         self.for_step = _work(protocol, self.checks.action_properties)
-        self.dice = random.Random(seed)
+        self.rng = random.Random(seed)
         self.seen: set[State] = set()
         self.images: set[State] = set()
         self.taken = Counter[str]()
@@ -187,14 +187,18 @@ class _Search:
         self.refutation: Refutation | None = None
 
     def run(self) -> Searched:
-        """Spend half of the effort breadth first, and the rest on walks."""
-        start, loose = self.claim.start, not self.claim.history_fits
+        """Spend half of the effort breadth first, and the depend on walks."""
+        start, any_history = self.claim.start, not self.claim.history_fits
         with guarded(self.protocol, "init", None):
-            first = [start.states[-1]] if start else self.protocol.initial_states(any_history=loose)
+            first = (
+                [start.states[-1]]
+                if start
+                else self.protocol.initial_states(any_history=any_history)
+            )
         complete = self._breadth_first(first) and not self.sampled
         walks = 0
         while not complete and self._within(self.effort):
-            self._walk(_Visit(self.dice.choice(first)))
+            self._walk(_Visit(self.rng.choice(first)))
             walks += 1
         sizes = dict(self.protocol.scope.sizes)
         return Searched(sizes, len(self.seen), self.depth, walks, complete, self.has_steps)
@@ -229,7 +233,7 @@ class _Search:
             visit = after
 
     def _turn(self, action: ir.Action) -> float:
-        return self.dice.expovariate(1) * (1 + self.taken[action.name])
+        return self.rng.expovariate(1) * (1 + self.taken[action.name])
 
     def _successors(
         self,
@@ -243,7 +247,7 @@ class _Search:
             with guarded(self.protocol, f"a parameter of `{action.name}`", visit.state):
                 steps = self._choices(action, visit.state)
             if shuffled:
-                self.dice.shuffle(steps)
+                self.rng.shuffle(steps)
             self.spent += len(steps)
             for step in steps:
                 after = outcome(self.protocol, visit.state, step)
@@ -257,7 +261,7 @@ class _Search:
         values = dict(self.values[action.name])
         while math.prod(map(len, values.values())) > _WIDEST:
             widest = max(values, key=lambda name: len(values[name]))
-            values[widest] = self.dice.sample(values[widest], len(values[widest]) // 2)
+            values[widest] = self.rng.sample(values[widest], len(values[widest]) // 2)
             self.sampled = True
         return self.protocol.choices(action, state, values)
 

@@ -1,4 +1,4 @@
-"""The interpreter's random walks, and the way in which both engines choose their steps.
+"""The interpreter's random walks, which define how both engines choose their steps.
 
 1. A walk begins at an initial state, chosen uniformly from `Protocol.initial_states()`. This state
    is checked.
@@ -39,8 +39,8 @@ from ionian.model_check.explore.interpreted.walk_guide import (
     plan_walk,
     planned,
     tries,
+    visit_score,
     watched,
-    wear,
     weighted_action,
 )
 from ionian.model_check.shared.running.evaluation import attempts, guarded
@@ -49,9 +49,9 @@ from ionian.spec.language.errors import LeavesScope
 
 _MASK = (1 << 64) - 1
 ENDLESS = 1 << 62
-"""The number of walks of a task that only its time ends."""
+"""The number of walks of a task that runs until its time limit."""
 BATCH_STEPS, LEAST_BATCH = 1 << 19, 100
-"""A batch has as many walks as can take so many steps, but at least the second number of them."""
+"""The step budget of a batch, and its minimum number of walks."""
 
 
 class Draws:
@@ -80,7 +80,7 @@ class Draws:
 
 @dataclass(frozen=True)
 class Task:
-    """The task of random walks: a seed, the number of walks, and the most steps in each.
+    """The task of random walks: a seed, the number of walks, and the maximum number of steps in each.
 
     `properties` is as in `Options`.
     """
@@ -103,7 +103,7 @@ class Task:
             yield replace(self, seed=seed, walks=min(size, self.walks - done), max_time=None)
 
     def is_complete(self, walked: Walked) -> bool:
-        """Whether the walks have done what was asked. Endless ones only had to use the time."""
+        """Whether the task is complete. Without a number of walks, using up the time suffices."""
         if self.walks == ENDLESS:
             return walked.stopped == time_is_up(self.max_time) and walked.walks > 0
         return not walked.stopped
@@ -250,11 +250,11 @@ class Walker:
         drawn = [
             self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(tries(guide))
         ]
-        return min(drawn, key=self._wear)
+        return min(drawn, key=self._visit_score)
 
-    def _wear(self, move: _Move) -> int:
+    def _visit_score(self, move: _Move) -> int:
         marks = enumerate(self._marks(move.after))
-        return sum(wear(self.guide, number, mark) for number, mark in marks)
+        return sum(visit_score(self.guide, number, mark) for number, mark in marks)
 
     def _marks(self, state: State) -> list[int]:
         """A number for the value of each watched variable."""
@@ -267,7 +267,7 @@ class Walker:
         return planned(self.guide, len(self.path)) if self.guide else -1
 
     def _meet(self, state: State, depth: int, action: str = "") -> str:
-        """Check a state, and note the witnesses in it."""
+        """Check a state, and record the witnesses in it."""
         if state not in self.seen:
             self.seen.add(state)
             if action:
@@ -277,5 +277,5 @@ class Walker:
 
 
 def walk(protocol: Protocol, task: Task) -> Walked:
-    """Run random walks with CPython. Raises SpecError if an expression has no value."""
+    """Run random walks with CPython. Raises SpecError if an expression is undefined."""
     return Walker(protocol, task).run()

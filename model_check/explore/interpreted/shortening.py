@@ -36,27 +36,29 @@ class _Runs:
         self.after = functools.cache(self._after)
 
     def improved(self, run: Trace) -> Trace:
-        """Try to do without each step, from the last to the first."""
+        """Try to remove each step, from the last to the first."""
         for position in reversed(range(len(run.steps))):
             before = replace(run, steps=run.steps[:position])
             rest = [step for step, _ in run.steps[position + 1 :]]
             with suppress(SpecError):  # another run may have an error of its own
-                found = self.violation(before, rest) or self.violation(before, rest, mends=True)
+                found = self.violation(before, rest) or self.violation(before, rest, repairs=True)
                 if found is not None and len(found.steps) < len(run.steps):
                     run = found
         return run
 
-    def violation(self, before: Trace, steps: Iterable[Step], mends: bool = False) -> Trace | None:
-        """Go on with those steps that are enabled, up to a violation.
+    def violation(
+        self, before: Trace, steps: Iterable[Step], repairs: bool = False
+    ) -> Trace | None:
+        """Continue with those steps that are enabled, up to a violation.
 
-        With `mends`, a step whose message is no longer sent may receive another one.
+        With `repairs`, a step whose message is no longer sent may receive another one.
         """
         state, taken = before.states[-1], list(before.steps)
         name = self.checks.state(state)
         for step in steps:
             if name:
                 break
-            if mends and not self.after(state, step):
+            if repairs and not self.after(state, step):
                 step = self._like(state, step)
             if found := self.after(state, step):
                 state, name = found

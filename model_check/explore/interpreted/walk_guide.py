@@ -1,18 +1,18 @@
-"""Steers random walks to what is rare, in any spec.
+"""Steers random walks towards rare actions and values, in any spec.
 
 - **Rare actions weigh more**: those that the walks so far have seldom drawn.
-- **Each walk has its own mix.** It takes some actions hardly ever. With equal weights, crashes
+- **Each walk has its own action weights**, as in swarm testing. With equal weights, crashes
   and timeouts would end nearly every long exchange.
 - **A walk draws a few steps**, and takes the one after which the variables have the rarest values.
-- **Most walks return to a rare situation**, by the shortest known way, and go on from there.
+- **Most walks return to a rare situation** by the shortest known path, and continue from there.
 
 A *situation* is one value of an *aspect* of states. Each watched variable is an aspect, and so is
-the set of actions that can change the state. An engine tells values apart by *marks*: numbers of
-its own choice, not negative. A *way* is the number of an initial state, then the position of each
-step among the successors.
+the set of actions that can change the state. An engine identifies values by *marks*: non-negative
+numbers of its own choice. A path (`way`) is the number of an initial state, then the position of
+each step among the successors.
 
-Both engines call these functions, so those after `new_guide` keep to what
-`native/compiling/lowering.py` can compile. All that the guide knows is in one array of numbers.
+Both engines call these functions, so those after `new_guide` use only what
+`native/compiling/lowering.py` can compile. The guide's whole state is one array of numbers.
 """
 
 from __future__ import annotations
@@ -27,25 +27,25 @@ from ionian.spec.language.types import SetType
 Guide = MutableSequence[int]
 
 _SPREAD = 2
-"""The shares of actions in a mix differ by so many powers of 2, or twice as many."""
+"""The shares of actions in a mix differ by this many powers of 2, or twice as many."""
 _MOST_VARIABLES = 48
 _MOST_SITUATIONS = 512
 """The situations that are kept of one aspect."""
 _SLOTS = 1021
 """The size of an aspect's hash table."""
 _LONGEST = 77
-"""The most numbers of a way that is kept."""
+"""The maximum length of a stored path."""
 _MOST_TRIES = 8
-_RIVALS = 32
-"""A walk returns to the rarest of up to so many random situations."""
+_CANDIDATES = 32
+"""A walk returns to the rarest of up to this many random situations."""
 
 # The array has five fields, a record for each action, and a record for each aspect.
-_DICE, _ACTIONS, _ASPECTS, _GOAL, _TRIES, _HEAD = range(6)
+_RANDOM, _ACTIONS, _ASPECTS, _GOAL, _TRIES, _HEAD = range(6)
 _DRAWN, _SHARE, _ACTION_SIZE = range(3)
 # An aspect has the number of its situations, the hash table, and a record for each situation.
 _KNOWN, _TABLE = range(2)
-_MARK, _VISITS, _LENGTH, _WAY = range(4)
-_SITUATION_SIZE = _WAY + _LONGEST
+_MARK, _VISITS, _LENGTH, _PATH = range(4)
+_SITUATION_SIZE = _PATH + _LONGEST
 _ASPECT_SIZE = _TABLE + _SLOTS + _MOST_SITUATIONS * _SITUATION_SIZE
 
 _PRIME, _ROOT = 2**31 - 1, 48271
@@ -62,15 +62,15 @@ def new_guide(protocol: ir.ProtocolIR, seed: int) -> Guide:
     """A guide that has seen nothing."""
     actions, aspects = len(protocol.actions), len(watched(protocol)) + 1
     guide = array("q", [0]) * (_HEAD + actions * _ACTION_SIZE + aspects * _ASPECT_SIZE)
-    guide[_DICE] = 1 + seed % (_PRIME - 1)
+    guide[_RANDOM] = 1 + seed % (_PRIME - 1)
     guide[_ACTIONS] = actions
     guide[_ASPECTS] = aspects
     return guide
 
 
 def _below(guide: Numbers, count: int) -> int:
-    guide[_DICE] = guide[_DICE] * _ROOT % _PRIME
-    return guide[_DICE] * count // _PRIME
+    guide[_RANDOM] = guide[_RANDOM] * _ROOT % _PRIME
+    return guide[_RANDOM] * count // _PRIME
 
 
 def _action(number: int) -> int:
@@ -91,27 +91,27 @@ def plan_walk(guide: Numbers) -> None:
         guide[_action(action) + _SHARE] = 1 << _SPREAD * _below(guide, 3)
     goal = 0
     if guide[_aspect(guide, 0) + _KNOWN] > 0 and _below(guide, 4) > 0:
-        for _ in range(1 + _below(guide, _RIVALS)):
+        for _ in range(1 + _below(guide, _CANDIDATES)):
             aspect = _aspect(guide, _below(guide, guide[_ASPECTS]))
-            rival = _situation(aspect, _below(guide, guide[aspect + _KNOWN]))
-            if goal == 0 or guide[rival + _VISITS] < guide[goal + _VISITS]:
-                goal = rival
+            candidate = _situation(aspect, _below(guide, guide[aspect + _KNOWN]))
+            if goal == 0 or guide[candidate + _VISITS] < guide[goal + _VISITS]:
+                goal = candidate
     guide[_GOAL] = goal
     guide[_TRIES] = 1 + _below(guide, _MOST_TRIES)
 
 
 def tries(guide: Numbers) -> int:
-    """How many steps the present walk draws in a state. It takes the one with the least `wear`."""
+    """How many steps the walk draws in a state. It takes the one with the least `visit_score`."""
     return guide[_TRIES]
 
 
 def planned(guide: Numbers, steps: int) -> int:
-    """The number at `steps` in the way to the walk's goal. -1 once the walk is on its own."""
+    """Element `steps` of the path to the walk's goal, or -1 beyond the end of that path."""
     goal = guide[_GOAL]
     if goal == 0 or steps >= guide[goal + _LENGTH]:
         guide[_GOAL] = 0
         return -1
-    return guide[goal + _WAY + steps]
+    return guide[goal + _PATH + steps]
 
 
 def note_actions(guide: Numbers, moving: Numbers, way: Numbers, length: int) -> None:
@@ -134,10 +134,10 @@ def _slot(guide: Numbers, aspect: int, mark: int) -> int:
     return table + slot
 
 
-def wear(guide: Numbers, number: int, mark: int) -> int:
+def visit_score(guide: Numbers, number: int, mark: int) -> int:
     """The logarithm of the visits to a situation.
 
-    The wear of a state is the sum for its variables.
+    The score of a state is the sum over its variables.
     """
     situation = guide[_slot(guide, _aspect(guide, number), mark)]
     bits = 0
@@ -147,7 +147,7 @@ def wear(guide: Numbers, number: int, mark: int) -> int:
 
 
 def note_value(guide: Numbers, number: int, mark: int, way: Numbers, length: int) -> None:
-    """Count a visit to a situation of an aspect, after the first `length` numbers of a way."""
+    """Count a visit to a situation of an aspect, after the first `length` numbers of a path."""
     aspect = _aspect(guide, number)
     slot = _slot(guide, aspect, mark)
     situation = guide[slot]
@@ -163,7 +163,7 @@ def note_value(guide: Numbers, number: int, mark: int, way: Numbers, length: int
     if length <= guide[situation + _LENGTH]:
         guide[situation + _LENGTH] = length
         for i in range(length):
-            guide[situation + _WAY + i] = way[i]
+            guide[situation + _PATH + i] = way[i]
 
 
 def weighted_action(guide: Numbers, moving: Numbers) -> int:

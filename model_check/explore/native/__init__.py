@@ -4,24 +4,23 @@
 
 1. `layout.py` packs a state into 63-bit words. A set with up to 63 possible members is a bit mask
    in one word, with up to 504 in several. Members of larger sets are sorted words at the end of the
-   row, its *tail*. An action that builds such a set anew first collects the members elsewhere,
+   row, its *tail*. An action that rebuilds such a set first collects the members elsewhere,
    because they may depend on the old ones.
 2. `actions.py`, `properties.py` and `symmetry.py` write a function for each action and property,
    and the fingerprint. A guard moves up to the outermost loop that binds what it reads, but
-   never above an earlier guard. A guard that may have no value never moves above a set that may be
+   never above an earlier guard. A guard that may be undefined never moves above a set that may be
    empty, because CPython would not evaluate it there. The state is copied at the first effect, so
    an action that its first guards forbid copies nothing. `rewrites.py` turns quantified formulas
    into equal ones that are faster.
 
-If an expression has no value, the program notes the place and goes on within bounds. The
-interpreter repeats the slice and words the error.
+If an expression is undefined, the program records its location and continues with a safe value. The
+interpreter then repeats the same states, and produces the error message.
 
-**So that it compiles soon**
-- `lowering.py` writes LLVM's code straight from the program's syntax tree. The plain alternative is
-  Numba. For Paxos it took 6.9 s of processor time: 4.2 s to infer types and write LLVM's code, and
-  2.7 s in LLVM. This way takes 0.14 s, or 0.7 s with optimizing.
-- `compiler.py` optimizes only the loops that run for long, and keeps each of them in the cache by
-  itself.
+**Compile time**
+- `lowering.py` emits LLVM IR directly from the program's syntax tree. The obvious alternative is
+  Numba. For Paxos it took 6.9 s of processor time: 4.2 s to infer types and emit LLVM IR, and 2.7 s
+  in LLVM. This way takes 0.14 s, or 0.7 s with optimizing.
+- `compiler.py` optimizes only hot loops, and caches each of them separately.
 
 **Limits.** A value has at most 63 bits. For a larger one, the interpreter takes over, with a
 warning. Symmetry tries at most 50,000 permutations, and is rejected if the quorum system tells

@@ -1,6 +1,6 @@
 """The types of the functions that the native engine compiles.
 
-Each type of the machine has one name. Positions, counts and addresses are stored among the other
+Each machine type has one name. Positions, counts and addresses are stored among the other
 words, so they are words too.
 
 mypy checks that no annotation is missing, and tells numbers, truth values and arrays apart. The
@@ -43,10 +43,10 @@ class Array(Protocol[_Element]):
     def __setitem__(self, i: int, value: _Element, /) -> None: ...
 
 
-PrintArray: TypeAlias = Array[Hash] | Array[UInt32]
+FingerprintArray: TypeAlias = Array[Hash] | Array[UInt32]
 """Fingerprints. Each is one hash, or three numbers if it is wide."""
 
 
 def generated(*arguments: object) -> NoReturn:
-    """Stand for a function that each generated program defines."""
+    """A placeholder for a function that each generated program defines."""
     raise NotImplementedError("only a generated program has this function")

@@ -4,7 +4,7 @@ A protocol names the reductions that the command line uses by default (`default_
 Raft these are symmetry and the reduction of messages.
 
 - `stage.py`: validates the request, and finds the history that no property reads.
-- `decided_properties.py`: decides the properties that would cost a search its reductions.
+- `decided_properties.py`: decides in advance the properties that would disable reductions.
 - `normal_form/`: rewrites the uses of large sets, so that equivalent specs are equally fast.
 - `reduction/`: the analyses behind `--eager`, covering and boxes.
 """

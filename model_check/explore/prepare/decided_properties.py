@@ -1,9 +1,9 @@
-"""Decides the properties that would cost a search its reductions, before that search begins.
+"""Decides, before the search, the properties that would disable its reductions.
 
-Sending early could hide a violation of an invariant that demands a message, or of a property of
-steps that reads messages. But most of these follow from the text of each step, so a solver can
-prove them. It may assume the other invariants, because the search checks those: by induction, the
-first violation in a run is never one of a proved property alone.
+Sending eagerly could hide a violation of an invariant that requires a message, or of an action
+property that reads messages. But most such properties are inductive, so a solver can prove them. It
+may assume the other invariants, because the search checks those: by induction, the first violation
+in a run is never one of a proved property alone.
 
 A witness needs only one run, which a random walk may find. What is not decided stays in the search.
 """
@@ -19,10 +19,10 @@ from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.common.stages import Claims, Prover, Request
 from ionian.model_check.explore.common.time_limit import in_time
 from ionian.model_check.explore.interpreted.random_walks import Task, walk
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.message_sets import (
     evaluated,
-    hindrances,
+    obstacles,
     received_sets,
 )
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
@@ -67,14 +67,14 @@ def _costly(protocol: Protocol, options: Options) -> Claims:
     claims = [p for p in evaluated(protocol.ir, options) if p.kind != "constraint"]
     if not received & ir.reads(*claims):
         return ()
-    plain = respelled(protocol, options.cover)
+    plain = normalized(protocol, options.cover)
     gained = received & message_sets(_without(plain, [p.name for p in claims]), options)
-    places = {cause.place for cause in hindrances(plain.ir, options) if cause.variable in gained}
+    places = {cause.place for cause in obstacles(plain.ir, options) if cause.variable in gained}
     return [claim for claim in claims if claim.place in places]
 
 
 def _decide(protocol: Protocol, options: Options, costly: Claims, prover: Prover) -> Decided:
-    """CPython's walks look for the witnesses, and are the second opinion beside the solver."""
+    """Random walks under CPython look for the witnesses, and cross-check the solver."""
     wanted = [claim for claim in costly if claim.kind != "witness"]
     task = Task(0, _WALKS, _STEPS, tuple(claim.name for claim in wanted), None, guided=True)
     try:
@@ -85,7 +85,7 @@ def _decide(protocol: Protocol, options: Options, costly: Claims, prover: Prover
         raise KeyboardInterrupt
     if walked.violation is not None:
         return Decided()
-    # A walk does not heed constraints.
+    # Walks ignore constraints.
     depths = {p.name: walked.witnesses.get(p.name) for p in costly if not options.constraints}
     others = [p for p in evaluated(protocol.ir, options) if p.kind == "invariant"]
     proved = prover(protocol, wanted, others) if wanted else ()

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
-from ionian.model_check.explore.common.contract import ENGINES, FLEETS, Options
+from ionian.model_check.explore.common.contract import BACKENDS, ENGINES, Options
 from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
-from ionian.model_check.explore.prepare.reduction.message_sets import hindrances, received_sets
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
+from ionian.model_check.explore.prepare.reduction.message_sets import obstacles, received_sets
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.history import projected, unread_history, without_history
@@ -41,7 +41,7 @@ def prepare(request: Request) -> Prepared:
     protocol, options, save = request.protocol, request.options, request.options.save
     _check_options(options)
     check_cluster(options.engine, request.on)
-    untested = () if options.refinement else Ladder.of(type(protocol)).untested(protocol.scope)
+    untested = () if options.refinement else ScopeList.of(type(protocol)).untested(protocol.scope)
     decided = decide_properties(request)
     protocol, options = decided.rest_of(protocol, options)
     ignored = ignored_history(protocol, options)
@@ -88,8 +88,8 @@ def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
     Raises IonianError if no set is left.
     """
     if not options.as_written:
-        protocol = respelled(protocol, options.cover)
-    causes, warnings = list(hindrances(protocol.ir, options)), []
+        protocol = normalized(protocol, options.cover)
+    causes, warnings = list(obstacles(protocol.ir, options)), []
     for name in sorted(received_sets(protocol.ir)):
         own = [cause for cause in causes if cause.variable == name]
         if own and not any(is_shipped(cause.place.file) for cause in own):
@@ -107,7 +107,7 @@ def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
 
 
 def advice_at(place: ir.Place, found: str, instead: str) -> str:
-    """A warning about a line of the spec that costs a reduction."""
+    """A warning about a line of the spec that prevents a reduction."""
     return f"{short_path(place.file)}:{place.line}: {found}. Instead, {instead}."
 
 
@@ -129,7 +129,7 @@ def evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Ref
 
 def check_cluster(engine: str, on: str | None) -> None:
     """Reject an unknown kind of cluster, or an engine that cannot use one."""
-    check_names("fleet", () if on is None else (on,), FLEETS)
+    check_names("fleet", () if on is None else (on,), BACKENDS)
     if on and engine != "native":
         raise IonianError(f"only the native engine explores on Ray; leave --engine {engine} out")
 

@@ -7,15 +7,15 @@
 |---|---|
 | `interpreter.py` | whole states, under CPython: slow and exact |
 | `breadth_first/` | a fingerprint of each state, in memory or on disk |
-| `covering/` | only the states that no other state exceeds in messages |
+| `covering/` | only the states that no state with more messages subsumes |
 | `boxes/` | a set of local states for each node |
 | `decision_diagrams/` | sets of states, as decision diagrams |
 | `distributed/` | fingerprints or boxes, on many machines |
 
 The first two search in the same order (`../common/contract.py`), count the same things, and report
-the first violation in this order. So every figure of a run is the same in both, for any number of
+the first violation in this order. So their statistics are identical, for any number of
 workers. Tests compare them on the shipped protocols and on random ones. Covering, boxes and
-diagrams have orders of their own.
+decision diagrams have orders of their own.
 
 - `walks/`: random walks, for `simulate` and beside a long search.
 - `program/`: the compiled program of a search. `program_source.py` shows its text.

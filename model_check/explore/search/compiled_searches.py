@@ -30,7 +30,7 @@ def breadth_first(protocol: Protocol, options: Options) -> Ending:
 
 
 def covering(protocol: Protocol, options: Options) -> Ending:
-    """Leave out the states that only lack messages."""
+    """Skip the states that a state with more messages subsumes."""
     search = CoveringSearch(protocol, options)
     outcome = search.run()
     certificate = partial(certificate_of_covering, search)
@@ -49,7 +49,7 @@ def boxes(protocol: Protocol, options: Options) -> Ending:
 
 
 def after_boxes(search: Search, protocol: Protocol, options: Options) -> Ending:
-    """A search over states. If boxes have filled its folder, it takes one within that."""
+    """A search over states. It uses a subfolder if a search over boxes has used its folder."""
     return search(protocol, replace(options, save=options.save and for_states(options.save)))
 
 

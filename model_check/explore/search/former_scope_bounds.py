@@ -1,7 +1,7 @@
-"""Finds the actions of which a search saved by 0.3.0 or earlier may lack steps.
+"""Finds the actions whose steps a search saved by 0.3.0 or earlier may have skipped.
 
 In those releases, a step ended at the first value beyond its sort. That made no difference if the
-step went on to store this value for good.
+step would have stored this value in the next state anyway.
 """
 
 from __future__ import annotations

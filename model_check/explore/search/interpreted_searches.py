@@ -12,7 +12,7 @@ from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.endings import ending_of
 from ionian.spec.language import Protocol
 
-_SECOND_OPINION = 10.0
+_AFTER_FAILED_AUDIT = 10.0
 """The seconds in which the interpreter looks for a violation after an audit has failed."""
 
 
@@ -21,9 +21,9 @@ def interpreted(protocol: Protocol, options: Options) -> Ending:
     return ending_of(protocol, options, interpreter.explore(protocol, options))
 
 
-def second_opinion(search: Search, protocol: Protocol, options: Options) -> Ending:
+def search_after_audit(search: Search, protocol: Protocol, options: Options) -> Ending:
     """A short search after a failed audit. Only a violation counts, since Ionian has a bug."""
-    seconds = min(options.max_time or math.inf, seconds_with_preparation() + _SECOND_OPINION)
+    seconds = min(options.max_time or math.inf, seconds_with_preparation() + _AFTER_FAILED_AUDIT)
     ending = search(protocol, replace(options, max_time=seconds))
     if isinstance(ending, Violated):
         return ending

@@ -1,6 +1,6 @@
 """The reference explorer: CPython runs the spec itself and compares whole states.
 
-It is slow and exact, and right if engines differ.
+It is slow but exact, and authoritative if engines differ.
 
 The order of the search is the contract in `explore/common/contract.py`. It is breadth-first,
 so counterexamples are the shortest.
@@ -39,7 +39,7 @@ from ionian.spec.language.errors import LeavesScope
 
 _PROGRESS_EVERY = 0.25
 _LOOK_EVERY = 256
-"""The number of new states between two looks at the memory held."""
+"""The number of new states between two checks of the memory limit."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -79,7 +79,7 @@ class _Search:
         self.memory_limit = memory.limit_of(options.max_memory)
         self.frontier = 0
         self.leaves_scope = False
-        """Whether a step of the present state would leave the scope."""
+        """Whether a step of the current state would leave the scope."""
 
     def known(self, state: State) -> State | None:
         """The state already seen that equals this one, or None if this one is new.
@@ -214,7 +214,7 @@ class _Search:
         )
 
     def run(self) -> Outcome:
-        """Run the search. However it ends, the result has all figures so far."""
+        """Run the search. However it ends, the result has all statistics so far."""
         with ending_in_order(self.outcome):
             self.breadth_first()
         if self.options.audit:
@@ -223,7 +223,7 @@ class _Search:
         return self.outcome
 
     def sample(self) -> list[State]:
-        """Some of the states before the limit of the depth, for the audit of the reductions."""
+        """Some of the states before the depth limit, for the audit of the reductions."""
         states = [state for state, depth in self.seen.items() if depth != self.options.max_depth]
         sample = Sample[State]()
         sample.offer(len(states), states.__getitem__)

@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native.generating.layout import Layout
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.covering.program import CoveringProgram
@@ -29,7 +29,7 @@ def source(
     with generating():
         cover = cover or boxes
         options = Options(symmetry=symmetry, eager=eager or cover, cover=cover)
-        protocol = respelled(protocol, cover)
+        protocol = normalized(protocol, cover)
         if diagrams and not (symmetry or options.eager):
             with suppress(Unsuited):
                 return DiagramProgram(protocol).source

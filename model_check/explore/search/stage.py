@@ -57,7 +57,7 @@ def _ending(entry: Entry) -> Ending:
 
 
 def _unless_steps_were_skipped(protocol: Protocol, ending: Ending) -> Ending:
-    """The ending of a search that an earlier release has begun, if that can be believed."""
+    """The ending of a search that an earlier release started, if its result can be trusted."""
     match ending:
         case ClosedSet(outcome=outcome) | Violated(outcome=outcome) if not outcome.stopped:
             doubtful = may_lack_steps(protocol.ir) & outcome.left_scope

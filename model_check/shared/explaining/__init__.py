@@ -1,4 +1,4 @@
-"""Says why a property is false, or why a step is refused.
+"""Says why a property is false, or why a step is disabled.
 
 `explain.py` evaluates the property's source part by part. A false `and` is
 narrowed to its first false operand, a false `all` to the first values that falsify it, a helper to

@@ -1,7 +1,7 @@
-"""A behaviour in lanes: one row for each step, one lane for each node.
+"""A behaviour as a table: one row for each step, and one column for each node.
 
-The lanes are the elements of one sort: the sort of the spec's `@column` method or, without one, the
-sort that keys most variables. A cell sums up the state of one element. A caption says what
+The columns are the elements of one sort: the sort of the spec's `@column` method or, without one,
+the sort that keys most variables. A cell summarizes the state of one element. A caption says what
 happened. Both come from the spec, or are derived from its variables and steps.
 """
 
@@ -32,8 +32,8 @@ class Row:
     Attributes:
         number: The number of the step.
         caption: What happened, in words.
-        cells: The state of each lane.
-        acting: The lane in which the step happens; None if there is none.
+        cells: The state of each column.
+        acting: The column in which the step happens; None if there is none.
         sent: The number of the step that sent the message received here; None if no message is
             received.
         note: How a removed rule would have forbidden or changed the step; empty if it would not
@@ -50,24 +50,24 @@ class Row:
 
 @dataclass(frozen=True)
 class Diagram:
-    """A behaviour in lanes.
+    """A behaviour as a table.
 
     `legend` explains how to read a cell; it is empty if cells need no explanation.
     """
 
-    lanes: tuple[str, ...]
+    columns: tuple[str, ...]
     legend: str
     rows: tuple[Row, ...]
     loop: int | None = None
-    """For an endless behaviour, the number of the row after which the steps repeat for ever."""
+    """For an infinite behaviour, the number of the row after which the steps repeat forever."""
 
     def repeats(self, row: Row) -> bool:
-        """Whether a step repeats for ever."""
+        """Whether a step repeats forever."""
         return self.loop is not None and row.number > self.loop
 
 
 def for_ever(loop: int, steps: int) -> str:
-    """How an endless behaviour goes on after its last step.
+    """How an infinite behaviour continues after its last step.
 
     After the step `loop`, its steps repeat.
     """
@@ -79,18 +79,18 @@ def for_ever(loop: int, steps: int) -> str:
 
 
 def diagram(protocol: Protocol, trace: Trace) -> Diagram:
-    """A trace of a protocol in lanes."""
-    return Lanes(protocol).diagram(trace)
+    """A trace of a protocol as a table."""
+    return Columns(protocol).diagram(trace)
 
 
 def legend(protocol: Protocol) -> str:
-    """How to read the state of a lane. It is empty if it needs no explanation."""
+    """How to read the state of a column. It is empty if it needs no explanation."""
     text = getattr(type(protocol), protocol.ir.lane[0]).__doc__ or "" if protocol.ir.lane else ""
     return " ".join(text.strip().replace(".\n\n", "; ").split()).removesuffix(".")
 
 
-class Lanes:
-    """The lanes of a protocol, and the captions of its steps."""
+class Columns:
+    """The columns of a protocol, and the captions of its steps."""
 
     def __init__(self, protocol: Protocol) -> None:
         self.protocol = protocol
@@ -146,7 +146,7 @@ class Lanes:
         )
 
     def acting(self, step: Step) -> int | None:
-        """The lane in which a step happens; None if there is none."""
+        """The column in which a step happens; None if there is none."""
         return next(
             (
                 self.elements.index(value)
@@ -157,7 +157,7 @@ class Lanes:
         )
 
     def cells(self, initial: State, state: State) -> tuple[str, ...]:
-        """The state of each lane."""
+        """The state of each column."""
         activate(self.protocol.context)
         if self.method:
             frame = self._frame(state, initial)
@@ -206,7 +206,7 @@ class Lanes:
             return write_caption(text, names)
 
     def _frame(self, state: State, initial: State | None) -> Protocol:
-        """`self` for a caption or a lane. These may also read variables that are switched off."""
+        """`self` for a caption or a column. These may also read variables that are switched off."""
         if initial not in self._unchanged:
             self._unchanged[initial] = switched_off_values(self.protocol, initial)
         frame: Protocol = self.protocol.frame(state)
@@ -240,7 +240,7 @@ class Lanes:
 
 @contextmanager
 def _users_code(place: ir.Place, what: str) -> Iterator[None]:
-    """Captions and lanes are any Python. Their failure is an error of the spec."""
+    """Captions and columns run arbitrary Python. An exception in them is an error of the spec."""
     try:
         yield
     except (Exception, SystemExit) as error:

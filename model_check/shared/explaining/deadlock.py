@@ -41,7 +41,7 @@ def _failed_guard(protocol: Protocol, state: State, step: Step) -> NotEnabled | 
 
 
 def _untouched_entries(protocol: Protocol) -> dict[str, object]:
-    """The maps whose entries beyond the scope are known: only `init` sets all, and alike."""
+    """The maps whose entries beyond the scope are known: only `init` sets all, to one value."""
     spec = protocol.ir
     passed = sorts_passed(*spec.actions)
     maps = {

@@ -72,7 +72,7 @@ class Focus:
     with the arguments filled in.
     """
     is_negated: bool = False
-    """Whether the part stands under `not`, and so is true where the whole is false."""
+    """Whether the part is negated, and so is true where the whole is false."""
 
     @property
     def failure(self) -> str:

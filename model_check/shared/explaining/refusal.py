@@ -55,7 +55,7 @@ class Refusal:
         rule: The guard's safety rule; empty if it has none.
         given: The conditions under which the conjunct must hold (filters of a quantifier).
         values: Each part that the conjunct reads, with its value.
-        focus: The conjunct itself; None if an argument lies outside its domain or the step leaves
+        focus: The conjunct itself; None if an argument is outside its domain or the step leaves
             the scope.
     """
 
@@ -127,7 +127,7 @@ def refusal(protocol: Protocol, state: State, step: Step) -> Refusal:
     """Why a step is not enabled in a state.
 
     Raises ValueError if it is enabled, TypeError if an argument has another type than its
-    parameter, and SpecError if the step evaluates an expression without a value.
+    parameter, and SpecError if the step evaluates an undefined expression.
     """
     return _refusal(protocol, state, step)
 
@@ -318,7 +318,7 @@ def _values(focus: Focus) -> dict[str, str]:
     """The parts that a failing conjunct reads: fields, variables and names, each with its value."""
     found = []
     for node in (*_fields(focus), *reads(focus.node, focus.states), *_names(focus)):
-        with suppress(Undefined):  # behind `and` or `or`, a part may have no value
+        with suppress(Undefined):  # behind `and` or `or`, a part may be undefined
             if focus.can_evaluate(node):
                 found.append((text_of(node, focus.file), evaluate(node, focus.names)))
             elif isinstance(node, ast.Subscript):

@@ -18,7 +18,7 @@ from ionian.spec.language.values import show, sort_key
 from ionian.spec.language.values.sorts import Undefined
 
 _MOST = 2
-"""The greatest number of differences in a note."""
+"""The maximum number of differences in a note."""
 
 
 def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:

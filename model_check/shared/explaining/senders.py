@@ -49,7 +49,7 @@ def _links(protocol: Protocol, trace: Trace, variable: ir.Variable) -> Iterator[
 def _after_fault(
     protocol: Protocol, step: Step, name: str, sent_by: dict[Any, list[int]]
 ) -> dict[Any, list[int]]:
-    """A fault does not look into messages. So its own action can move their positions instead."""
+    """A fault ignores the contents of messages, so its action can run on their positions."""
     positions = Map(
         {key: Seq(ChannelSlot, 0, tuple(range(len(steps)))) for key, steps in sent_by.items()}
     )

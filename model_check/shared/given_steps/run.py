@@ -42,7 +42,7 @@ _LARGE_SET = 200
 
 
 class Run:
-    """A behaviour that is built step by step: the present state, and the steps that led to it.
+    """A behaviour that is built step by step: the current state, and the steps that led to it.
 
     Arguments and values are those of the spec language. Ordered sorts are never enumerated, so
     scopes may be huge.
@@ -91,7 +91,7 @@ class Run:
         """Take one step. Returns False, and keeps the state, if the step is not enabled.
 
         Raises TypeError if an argument has the wrong type, and SpecError if the step evaluates an
-        expression without a value.
+        undefined expression.
         """
         if (
             not self._fits(action, arguments)
@@ -126,7 +126,7 @@ class Run:
     def _take_whole(self, step: Step) -> bool:
         """Take a step from a copy of the whole state.
 
-        This repeats an error of the spec and finds its place, and judges values beyond the scope.
+        This reproduces an error of the spec with its location, and checks values beyond the scope.
         """
         if invalid_argument(self.protocol, self.state, step) is not None:
             return False
@@ -199,7 +199,7 @@ class Run:
         self._state = None
 
     def refusal(self, action: str, *arguments: Any) -> Refusal:
-        """Why a step is not enabled in the present state. Raises ValueError if it is enabled."""
+        """Why a step is not enabled in the current state. Raises ValueError if it is enabled."""
         return refusal(self.protocol, self.state, self._step(action, arguments))
 
     @property
@@ -214,13 +214,13 @@ class Run:
 
     @property
     def state(self) -> State:
-        """A copy of the whole present state. The time is proportional to its size."""
+        """A copy of the whole current state. The time is proportional to its size."""
         if self._state is None:
             self._state = State(tuple(self._held), tuple(map(frozen, self._held.values())))
         return self._state
 
     def value(self, variable: str, *keys: Any) -> Any:
-        """A copy of a variable's present value, or of one entry of a map variable.
+        """A copy of a variable's current value, or of one entry of a map variable.
 
         The time is proportional to its size.
         """
@@ -242,7 +242,7 @@ class Run:
     def peek_each(self, variables: Iterable[str], key: Any) -> list[Any]:
         """The entries of several map variables for one key, without a copy.
 
-        A sequence stays one.
+        A sequence is not converted to a list.
         """
         held = self._held
         return [held[variable][key] for variable in variables]
@@ -292,11 +292,11 @@ class Run:
         ]
 
     def mark(self) -> int:
-        """The present position, for `back`."""
+        """The current position, for `back`."""
         return len(self._journal)
 
     def marks(self) -> list[int]:
-        """The position before each step, and the present one."""
+        """The position before each step, and the current one."""
         return [0, *(i for i, change in enumerate(self._journal, 1) if change is _STEP_ENDS)]
 
     def back(self, mark: int) -> None:

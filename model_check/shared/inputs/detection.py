@@ -1,4 +1,4 @@
-"""Tells the format of a file from its contents. The first line with a sign of a format decides."""
+"""Detects the format of a file from its contents. The first recognizable line decides."""
 
 from __future__ import annotations
 
@@ -42,7 +42,10 @@ def field_pattern(names: str, values: str = "") -> str:
 
 
 def names_pattern(*names: str) -> str:
-    """A pattern for a text with all these fields, in any quotes or none. Each name is a pattern."""
+    """A pattern for a string with all these fields, in any quotes or none.
+
+    Each name is a pattern.
+    """
     return "^" + "".join(rf"(?=.*\b(?:{name})(?:&quot;|[^\w\s]){{0,4}}:)" for name in names)
 
 

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 from ionian.model_check.shared.inputs.input_lines import BadLine
 
 BEGINNING = re.compile(r'(?:[^{\n]*\n)*?[ \t]*\[\s*\{\s*"|\s*\{[ \t\r]*\n\s*"')
-"""Other output, such as a comment, may stand before an array."""
+"""Other output, such as a comment, may precede an array."""
 _SEPARATOR = re.compile(r"[\s,\ufeff]*")
 _ARRAY = re.compile(r'\[(?=\s*(?:\{\s*"|\]))')
 _OPEN_OBJECT = re.compile(r"\{[ \t\r]*\n")
@@ -57,7 +57,7 @@ class Document:
         self.is_unclosed = in_array
 
     def _end_of_part(self, start: int, in_array: bool) -> int:
-        """The end of an object. Of anything else, the end of the line: the reader judges that."""
+        """The end of an object. For anything else, the end of the line, which the reader checks."""
         text = self._text
         try:
             if in_array or _OPEN_OBJECT.match(text, start):

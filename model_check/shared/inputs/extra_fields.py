@@ -1,4 +1,4 @@
-"""Sorts the fields in and around a record: those of its format, and the others."""
+"""Separates the fields in and around a record into those of its format and the others."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
 from ionian.model_check.shared.inputs.log_lines import Enclosed, Fields
 
 ENCLOSING = "(enclosing field)"
-"""Stands among the other fields for the name under which a record is logged."""
+"""A pseudo-field that holds the key under which a record is logged."""
 _ASSIGNMENT = re.compile(r'(?<![^\s,\[({])([\w.]{1,60})=("[^"]*"|[^\s,\])}"]+)')
 _DEEPEST = 8
 WORD = "(word "
@@ -42,7 +42,7 @@ class Sorted:
 def sorted_fields(
     line: int, record: Fields, known: frozenset[str], skipped: dict[str, None], wanted: str = ""
 ) -> Sorted:
-    """The fields of a record. One of the format counts also if it stands beside the record.
+    """The fields of a record, including those of its format that are logged outside it.
 
     The names of the others go to `skipped`, except the one that is `wanted`. Raises BadLine.
     """
@@ -65,7 +65,7 @@ def sorted_fields(
 
 
 def fields_of_text(text: str) -> Fields:
-    """What a text around a record says: each `name=value`, and the words that not every log has."""
+    """The fields in the text around a record: each `name=value`, and all distinctive words."""
     found: Fields = {name: value.strip('"') for name, value in _ASSIGNMENT.findall(text)}
     rest = _OF_ANY_LOG.sub(" ", _ASSIGNMENT.sub(" ", text)[:_LONGEST_TEXT])
     for number, word in enumerate(_WORD.finditer(rest), start=1):

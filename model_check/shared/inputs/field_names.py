@@ -1,4 +1,4 @@
-"""Brings the fields of a logged object into the spelling of its format."""
+"""Normalizes the field names and values of a logged object to those of its format."""
 
 from __future__ import annotations
 

@@ -91,7 +91,7 @@ def caveats_of_reading(skipped: Skipped, cut_off: int | None, is_renumbered: boo
 class _Decompressed(io.RawIOBase):
     """The contents of a .gz file, as far as it is complete.
 
-    The file of a killed process may break off.
+    The file of a killed process may be truncated.
     """
 
     def __init__(self, file: gzip.GzipFile) -> None:
@@ -204,7 +204,7 @@ class InputFile:
         return text.replace("\r\n", "\n")
 
     def skip(self, number: int) -> None:
-        """Note that a line is other output. A line that is read again counts once."""
+        """Record that a line is other output. A line that is read again counts once."""
         if number > self._last_skipped:
             self._skipped_lines += 1
             self._first_skipped, self._last_skipped = self._first_skipped or number, number
@@ -215,7 +215,7 @@ class InputFile:
         return Skipped(self._skipped_lines, self._first_skipped or None, tuple(self.skipped_fields))
 
     def check_complete(self) -> None:
-        """Raise InputError if a compressed file breaks off: nobody knows how much is missing."""
+        """Raise InputError if a compressed file is truncated: an unknown amount is missing."""
         if self.breaks_off:
             advice = "copy it again, or unpack it with `gzip -dc` to check what is there"
             raise InputError(f"{self.path}: the compressed file ends too early; {advice}")
@@ -262,7 +262,7 @@ def as_file(lines: Iterable[tuple[int, str]]) -> InputFile:
 
 
 def check_text(number: int, text: str) -> None:
-    """Raise BadLine if a text that begins in this line has bytes that are not UTF-8."""
+    """Raise BadLine if a string that begins in this line has bytes that are not UTF-8."""
     if not text.isascii() and (found := _NO_TEXT.search(text)):
         raise BadLine(number + text.count("\n", 0, found.start()), "the line is not UTF-8 text")
 

@@ -1,7 +1,7 @@
 """Finds the JSON objects of a format among the lines of a log.
 
-An object may stand alone, after a prefix, in a field of the logger's own object, or in a quoted
-message. A line without such an object is other output, unless it shows remains of one.
+An object may fill its line, follow a prefix, or be in a field of the logger's own object or in a
+quoted message. A line without such an object is other output, unless it has fragments of one.
 """
 
 from __future__ import annotations
@@ -20,17 +20,17 @@ T = TypeVar("T")
 
 NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')
-"""Of an object, or of a quoted value in `key="value"`."""
+"""The start of an object, or of a quoted value in `key="value"`."""
 _LENIENT = json.JSONDecoder()
 _MOST_FAILURES, _MOST_RECENT = 20, 2048
 
 
 class Enclosed(dict[str, Any]):
-    """A record that does not stand alone in its line. What is around it may belong to it.
+    """A record that shares its line with other content, which may belong to it.
 
     Attributes:
-        path: The names of the fields in which it stands, the outermost first.
-        around: The other fields of the objects in which it stands.
+        path: The names of the enclosing fields, the outermost first.
+        around: The other fields of the enclosing objects.
         text: The text before and after it.
     """
 
@@ -47,7 +47,7 @@ class Records:
 
     Attributes:
         is_record: Whether an object is meant as one, even if it is malformed.
-        remains: Finds a piece of one in a text that is not JSON.
+        remains: Finds a piece of one in a string that is not JSON.
         names: A line with no other fields than these is a record, too.
         parse_float: Reads a number with a fraction.
     """
@@ -67,7 +67,7 @@ class Records:
         decode: Callable[[int, Fields], T],
         quickly: Callable[[int, str], T | None] | None = None,
     ) -> Iterator[tuple[int, T]]:
-        """The same, decoded. Many lines of a trace repeat a recent one, and share its result.
+        """The decoded records. Many lines of a trace repeat a recent one, and share its result.
 
         `quickly` gets each line first. It leaves the first record to `decode`.
         """
@@ -148,7 +148,7 @@ class Records:
 
 
 def _values(text: str) -> Iterator[tuple[int, int, object]]:
-    """The objects and quoted values in a text, each with its beginning and its end."""
+    """The objects and quoted values in a string, each with its beginning and its end."""
     end = failures = 0
     while failures < _MOST_FAILURES and (found := _BEGINNING.search(text, end)):
         try:

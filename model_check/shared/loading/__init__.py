@@ -1,4 +1,4 @@
-"""Finds the spec that a command names, and refuses what no engine can take.
+"""Finds the spec that a command names, and rejects what no engine supports.
 
 - `specs.py`, `spec_modules.py`: find the protocol, and import its file.
 - `scope_limits.py`, `nesting.py`: refuse a scope that is too large, and too deep a nesting.

@@ -1,4 +1,4 @@
-"""Words the error for a spec that is nested more deeply than a translation can follow."""
+"""Reports a spec that is nested too deeply for a translation."""
 
 from __future__ import annotations
 
@@ -8,12 +8,12 @@ from contextlib import contextmanager
 from ionian.spec.language import ir
 
 _SURELY_FITS = 60
-"""If the stack ends at a spec that is no deeper, that is a bug of Ionian."""
+"""A stack overflow on a spec that is no deeper than this is a bug in Ionian."""
 
 
 @contextmanager
 def blaming_nesting(protocol: ir.ProtocolIR) -> Iterator[None]:
-    """If Python's stack ends, raise SpecError at the most deeply nested action or property."""
+    """On a stack overflow, raise SpecError at the most deeply nested action or property."""
     try:
         yield
     except RecursionError:

@@ -8,7 +8,7 @@ from ionian.spec.language.protocol import refresh
 from ionian.spec.quorums import majorities
 
 LARGEST_WITH_QUORUMS = 24
-"""Such a sort has 2.5 million least majorities, which take gigabytes.
+"""Such a sort has 2.5 million minimal majorities, which take gigabytes.
 The command line stops earlier.
 """
 

@@ -1,4 +1,4 @@
-"""Imports a user's spec, and the files that it imports, from their present text.
+"""Imports a user's spec, and the files that it imports, from their current text.
 
 - No bytecode is read or written. Python would trust it after an edit that keeps size and time.
 - A file is one module, under whatever name it is imported. A second copy would have its own
@@ -161,7 +161,7 @@ def _execute(name: str, path: Path, importer: _Importer) -> ModuleType:
 
 
 def _relative_levels(path: Path) -> int:
-    """The most dots in a `from . import` of a file."""
+    """The maximum number of dots in a `from . import` of a file."""
     tree = tree_of_text(str(path), read_text(str(path)))
     return max(
         (node.level for node in top_level(tree) if isinstance(node, ast.ImportFrom)), default=0

@@ -112,7 +112,7 @@ def _located(reference: str) -> tuple[Path | str, str]:
 
 
 def _moved_file(path: Path) -> Path | None:
-    """The present place of a file of an earlier release. Stored traces name proofs by path."""
+    """The current place of a file of an earlier release. Stored traces name proofs by path."""
     root = PACKAGE.parent.resolve()
     if path.suffix != ".py" or not path.resolve().is_relative_to(root):
         return None

@@ -2,7 +2,7 @@
 
 - `workers.py`: shares the jobs of a proof among processes.
 - `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
-- `progress.py`, `interrupts.py`, `deadline.py`: the line of progress, and two ways to end early.
+- `progress.py`, `interrupts.py`, `deadline.py`: the progress line, Ctrl-C, and time limits for Z3.
 - `files.py`, `cache_folder.py`: output files, and the place of the cache.
 - `extras.py`: the command that installs an optional part of Ionian.
 """

@@ -1,7 +1,7 @@
 """A deadline for work with Z3, which `prove --suggest --max-time` sets.
 
 An interrupt from a timer could hit Z3's bindings between two of their reference counts, and would
-not end a running query. So this work looks at the clock itself, and gives each query what is left.
+not end a running query. So this work polls the clock, and gives each query the remaining time.
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 
 _MARGIN = 0.05
-"""A query ends so many seconds after the deadline, so that `check_deadline` then raises."""
+"""A query ends this many seconds after the deadline, so that `check_deadline` then raises."""
 
 _deadline: ContextVar[float] = ContextVar("deadline", default=math.inf)
 
@@ -24,7 +24,7 @@ class TimeIsUpError(Exception):
 
 @contextmanager
 def deadline(seconds: float) -> Iterator[None]:
-    """After so many seconds, `check_deadline` raises within the body."""
+    """Within this context, `check_deadline` raises after the given number of seconds."""
     token = _deadline.set(time.monotonic() + seconds)
     try:
         yield

@@ -1,4 +1,4 @@
-"""Knows when an interrupt comes too late.
+"""Tracks whether it is too late to interrupt a command.
 
 It is too late once a command's last search has ended, and the result is being reported.
 """
@@ -23,7 +23,7 @@ class Report:
 
     @contextmanager
     def search(self) -> Iterator[None]:
-        """The body is a search. It may contain others."""
+        """Mark the enclosed code as a search. Searches may be nested."""
         self._running += 1
         try:
             yield

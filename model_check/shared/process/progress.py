@@ -2,8 +2,8 @@
 
 A terminal has one line that disappears at the end; other outputs get a line every 30 seconds.
 
-An engine names its present task with `doing`. A command uses `live` to show that task, or the
-engine's latest figures.
+An engine names its current task with `doing`. A command uses `live` to show that task, or the
+engine's latest statistics.
 
 An engine calls `verdict_is_known` before it explains or shortens a violation. If that work is slow,
 `live` prints the verdict beside the progress. So the report itself never depends on the timing.
@@ -31,7 +31,7 @@ BRIEF = 0.3
 BETWEEN = 30.0
 """The time between two lines if there is no terminal, in seconds."""
 BLINK = 0.5
-"""A verdict waits so many seconds for its report."""
+"""A verdict waits this many seconds for its report."""
 _REFRESH = 0.25
 
 started = time.monotonic()
@@ -94,7 +94,7 @@ def live(
 ) -> Iterator[Callable[[T], None]]:
     """Show the progress of the body, after its first second.
 
-    The line shows its present task, or else its latest figures, or else `task`.
+    The line shows its current task, or else its latest statistics, or else `task`.
     """
     latest: list[T] = []
     outer = len(_tasks) + 1

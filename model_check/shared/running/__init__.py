@@ -2,7 +2,7 @@
 
 - `evaluation.py`, `trace.py`: steps, and behaviours from an initial state.
 - `itf.py`: traces as files in ITF, the format of Apalache and Quint.
-- `scope_bounds.py`, `switches.py`: what lies beyond the scope, and what the scope has turned off.
+- `scope_bounds.py`, `switches.py`: what is beyond the scope, and what the scope has turned off.
 - `fairness.py`, `lassos.py`: fairness conditions, and loops that violate liveness.
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
 """

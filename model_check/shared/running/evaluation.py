@@ -1,6 +1,6 @@
 """Evaluates a spec under CPython.
 
-An expression without a value becomes an error with its place, and types are checked.
+An undefined expression becomes an error with its place, and types are checked.
 
 All parts of the checker that run a spec's own methods use this module: exploring, replaying,
 simulating, explaining.
@@ -59,7 +59,7 @@ _OWN = (*Path(__file__).parents[1].iterdir(), _LANGUAGE, *_LANGUAGE.iterdir())
 
 @contextmanager
 def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Iterator[None]:
-    """Raise SpecError if an expression of the spec has no value.
+    """Raise SpecError if an expression of the spec is undefined.
 
     The message gives the place, what was evaluated, and the state.
     """
@@ -80,7 +80,7 @@ def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Itera
 
 
 def _reason(error: Exception) -> str:
-    """Why an expression has no value, and what to write instead."""
+    """Why an expression is undefined, and what to write instead."""
     if isinstance(error, LookupError) and not isinstance(error, Undefined):
         return "the table has no entry for this key; add a guard that excludes this case"
     if isinstance(error, (Undefined, ValueError)) or "None" not in str(error):
@@ -99,7 +99,7 @@ def _values_in(line: str, state: State | None) -> str:
 
 
 def outcome(protocol: Protocol, state: State, step: Step) -> State | NotEnabled:
-    """Like `Protocol.outcome`, but names the step and place of an expression without a value."""
+    """Like `Protocol.outcome`, but names the step and place of an undefined expression."""
     with guarded(protocol, step, state):
         return protocol.outcome(state, step)
 
@@ -126,7 +126,7 @@ def _outcomes(protocol: Protocol, state: State) -> Iterator[tuple[Step, State | 
 def successors(protocol: Protocol, state: State) -> Iterator[tuple[Step, State]]:
     """The steps to states that fit the scope, history included. A verdict needs `attempts`.
 
-    An expression without a value is reported with its step and place.
+    An undefined expression is reported with its step and place.
     """
     return ((step, after) for step, after in _outcomes(protocol, state) if type(after) is State)
 
@@ -142,7 +142,7 @@ def well_typed(protocol: Protocol, state: State) -> bool:
 
 
 def ill_typed(protocol: Protocol, state: State) -> list[str]:
-    """The variables whose values do not have their types or lie outside the scope."""
+    """The variables whose values do not have their types or are outside the scope."""
     sizes = protocol.context.sizes
     return [
         name
@@ -156,7 +156,7 @@ BOUNDLESS = sys.maxsize // 2
 
 
 def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:
-    """Whether a value has the right class and lies within the scope.
+    """Whether a value has the right class and is within the scope.
 
     `sizes` has the sort sizes by class.
     """

@@ -1,10 +1,10 @@
 """Fairness conditions: the entries of `weakly_fair` and `strongly_fair`, at a scope.
 
 An entry such as `"send(n) or receive(n)"` is one condition for each choice of its parameters. The
-condition is possible if one of its actions is, and happens if one of them does.
+condition is enabled if one of its actions is, and is met if one of them is taken.
 
-An action may stand in several entries. So a step does not have one condition. It has a *label*:
-its action, with each argument that some entry names. A label stands for a set of conditions.
+An action may appear in several entries, so a step may meet several conditions. It has a *label*:
+its action, with each argument that some entry names. A label represents a set of conditions.
 """
 
 from __future__ import annotations

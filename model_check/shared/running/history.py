@@ -14,8 +14,8 @@ whole protocol. The history may then exceed the scope.
 TLA+ has the same rule for auxiliary variables (Lamport and Merz, "Auxiliary variables in TLA+",
 2017). A loop is repeated until its history repeats, too, unless that outgrows the scope.
 
-**What is given up.** The updates of ignored history are not evaluated, so a search does not notice
-if one has no value.
+**Limits.** The updates of ignored history are not evaluated, so a search does not notice
+if one is undefined.
 """
 
 from __future__ import annotations
@@ -239,7 +239,7 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
             for block in (getattr(node, "body", []), getattr(node, "orelse", []))
         ):
             for i, statement in enumerate(block):
-                # The place of an assignment is that of its target, which may stand in parentheses.
+                # The location of an assignment is that of its target, which may be parenthesized.
                 starts = [
                     statement,
                     *(

@@ -54,7 +54,7 @@ from ionian.spec.language.values import SparseMap, sort_key
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 
 _LONGEST = 200
-"""The greatest length of data in a message, in characters."""
+"""The maximum length of data in a message, in characters."""
 _FORMAT = "https://apalache-mc.org/docs/adr/015adr-trace.html"
 
 

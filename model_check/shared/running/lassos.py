@@ -1,4 +1,4 @@
-"""Endless behaviours: whether a loop at the end of a trace violates a temporal property."""
+"""Infinite behaviours: whether a loop at the end of a trace violates a temporal property."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Instance:
     def wrong_for_ever(self, trace: Trace) -> State | None:
         """A state of the loop in which the predicate is false.
 
-        Returns None unless the endless behaviour violates the property.
+        Returns None unless the infinite behaviour violates the property.
         """
         if trace.loop is None or not self._alike(trace.states[trace.loop], trace.states[-1]):
             return None

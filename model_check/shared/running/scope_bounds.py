@@ -1,4 +1,4 @@
-"""What searches ask about the edge of the scope. `spec/language/scope_bounds` defines it."""
+"""Finds where a spec may exceed the bounds of its scope (`spec/language/scope_bounds`)."""
 
 from __future__ import annotations
 
@@ -38,14 +38,14 @@ def exceeding(protocol: ir.ProtocolIR, *actions: ir.Action) -> dict[str, set[Sor
     return found
 
 
-def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Caveat]:
-    """The endless runs that no scope holds, such as those of proposers that outbid each other.
+def unchecked_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Caveat]:
+    """The infinite runs that exceed every scope, such as those of duelling proposers.
 
     `leaving` are the actions of which a step has left the scope.
     """
     stored = exceeding(spec, *(action for action in spec.actions if action.name in leaving))
     sorts = {s for name in stored if spec.variable(name).kind != "history" for s in stored[name]}
-    chosen = set(_climbed_by_choice(spec))
+    chosen = set(_raised_by_choice(spec))
     steps = (node for node in ir.walk_all(spec.actions) if isinstance(node, ir.Shift))
     rings = {step.type for step in steps if ir.wraps_around(step)}
     if names := sorted(map(str, sorts | (chosen - rings))):
@@ -53,7 +53,7 @@ def unjudged_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Cav
         yield Caveat("skipped", what)
 
 
-def _climbed_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
+def _raised_by_choice(spec: ir.ProtocolIR) -> Iterator[Type]:
     """The sorts whose order matters, and of which a step may store an ever higher argument."""
     compared = set[Type]().union(*map(_compared_by_order, spec.actions))
     for action in spec.actions:

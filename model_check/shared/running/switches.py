@@ -1,4 +1,4 @@
-"""The parts of a protocol that its scope has switched off, for all that still names them."""
+"""Caveats, errors and values for the optional parts that a scope has switched off."""
 
 from __future__ import annotations
 

@@ -79,7 +79,7 @@ class Trace(Shown):
 
     `violates` names the violated property, if any.
 
-    `loop` is None for a finite behaviour. Else the steps after state `loop` repeat for ever. If
+    `loop` is None for a finite behaviour. Else the steps after state `loop` repeat forever. If
     there are none, the behaviour stays in that state.
     """
 

@@ -1,7 +1,7 @@
 """What the results of all engines share.
 
-- `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every green verdict must show.
+- `verdict.py`, `gate.py`: verdicts, exit statuses and JSON; what every passing verdict must show.
 - `overflow.py`: the verdict of a search whose history outgrows the scope.
-- `spec_caveats.py`: the caveats that lie in a spec itself.
+- `spec_caveats.py`: the caveats that follow from the spec itself.
 - `no_effect.py`, `redefined.py`, `quorum_notes.py`: what has no effect, is replaced, or is assumed.
 """

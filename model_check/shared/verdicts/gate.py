@@ -1,7 +1,7 @@
-"""The one gate for a green verdict, and so for exit status 0.
+"""The gate that every passing verdict, and so exit status 0, must go through.
 
-An engine that has found nothing wrong states its `Grounds`. The verdict is green only if the gate
-has no objection to them. Results ask the gate themselves, so commands and Python functions agree.
+An engine that has found no violation states its evidence as `Grounds`. The verdict passes only if
+that evidence suffices. Results call the gate themselves, so commands and Python functions agree.
 
 The conditions are:
 
@@ -64,13 +64,13 @@ def caveats_of(grounds: Grounds) -> tuple[Caveat, ...]:
 
 
 def objection(grounds: Grounds) -> str:
-    """Why the grounds do not carry a green verdict. Empty if they do."""
+    """Why the grounds do not support a passing verdict. Empty if they do."""
     found = obstacle(caveats_of(grounds))
     return "" if found is None else found.statement
 
 
 def no_step(constraints: tuple[str, ...] = (), fix: str = "") -> Caveat:
-    """The obstacle for an engine that has seen only first states."""
+    """The blocking caveat for an engine that has seen only initial states."""
     if constraints and not fix:
         fix = f"check that the first state satisfies {' and '.join(constraints)}, and the guards"
     fix = fix or "check the guards of the actions in the first state"

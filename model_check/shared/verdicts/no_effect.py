@@ -1,7 +1,7 @@
-"""Finds what a spec declares in vain.
+"""Finds the declarations of a spec that have no effect.
 
 That is a method that nothing calls, a `Volatile` variable that no crash clears, or a misspelled
-setting. Each may be meant, so a verdict only names them.
+setting. Each may be intentional, so a verdict only names them.
 """
 
 from __future__ import annotations
@@ -26,8 +26,8 @@ from ionian.spec.language.types import SetType
 _SETTINGS = [name for name in Protocol.__annotations__ if name not in ("ir", "syntax_tree")]
 
 
-def declared_in_vain(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
-    """The caveats for a class, whose IR at the present switches is `switched`."""
+def unused_declarations(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
+    """The caveats for a class, whose IR at the current switches is `switched`."""
     mark = "mark it with @action or @invariant, or delete it"
     crash = "write the crash as an action"
     return (

@@ -1,8 +1,8 @@
-"""Gives a search its verdict although history has outgrown the scope.
+"""Computes the verdict of a search in which a history variable exceeds the scope.
 
-No engine can go on from such a state, and to leave the step out could hide a violation. So the
+No engine can continue from such a state, and skipping the step could hide a violation. So the
 properties that do not read this history get a search without it. The others get a search in which
-it bounds the runs. That one can find a violation, but its verdict is never green.
+it bounds the runs. That search can find a violation, but never gives a passing verdict.
 """
 
 from __future__ import annotations
@@ -67,9 +67,9 @@ def despite_history(
         reached = vars(found)["witnesses"] if found is not None else {}
         depths = {each.name: reached.get(each.name) for each in lost}
         return _with(free, witnesses=vars(free)["witnesses"] | depths)
-    # As a plain variable, history counts for fairness. So only the first search judges the rest.
-    judged = {each.name for each in evaluated if each not in lost}
-    if found is None or (free is not None and found.property in judged):
+    # As a plain variable, history affects fairness. So only the first search decides the rest.
+    checked = {each.name for each in evaluated if each not in lost}
+    if found is None or (free is not None and found.property in checked):
         found = free
     if found is None:
         raise overflows[0]

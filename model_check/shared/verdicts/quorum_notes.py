@@ -27,13 +27,13 @@ def quorum_axioms(spec: ir.ProtocolIR, called: str = "quorums") -> Iterator[str]
 
 
 def unmet(protocol: Protocol) -> list[ir.Meeting]:
-    """The groups of `meeting_quorums` that are too small to meet in a scope."""
+    """The groups of `meeting_quorums` that are too small to intersect in a scope."""
     members, sizes = protocol.context.sizes, protocol.context.quorum_sizes
     return [group for group in protocol.ir.meetings if not always_meet(group, members, sizes)]
 
 
 def quorum_caveats(protocol: Protocol) -> Iterator[Caveat]:
-    """The sizes of the kinds of quorum in a scope, and the groups that need not meet there."""
+    """The size of each kind of quorum in a scope, and the groups that need not intersect."""
     members, sizes = protocol.context.sizes, protocol.context.quorum_sizes
     kinds = protocol.ir.quorum_kinds
     if each := tuple(f"{k.name} is any {sizes[k.cls]} of {members[k.sort.cls]}" for k in kinds):

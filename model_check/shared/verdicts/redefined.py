@@ -1,7 +1,7 @@
 """Finds where a class differs from the spec that it extends.
 
 Python lets a subclass replace a helper, a fixed value or a property, also by a mere clash of names.
-A proof is then about another protocol, and is not green unless its class is declared a variant.
+A proof is then about another protocol, and does not pass unless its class is declared a variant.
 """
 
 from __future__ import annotations
@@ -87,7 +87,7 @@ def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:
     """The helpers that a subclass replaces for the steps and properties of its base class.
 
     That is how a spec is corrected, and also what a clash of names does. So they are only named.
-    Among the shipped specs, a replacement is always meant.
+    Among the shipped specs, a replacement is always intentional.
     """
     classes = [cls for cls in spec.__mro__ if issubclass(cls, Protocol)]
     changed = redefinitions(spec)
@@ -190,7 +190,7 @@ def _helpers_and_claims(spec: ir.ProtocolIR) -> set[str]:
 
 
 def _is_fixed_value(spec: type[Protocol], name: str) -> bool:
-    """Whether a name stands for a value such as `CAREFUL = True`, or for a fixed table."""
+    """Whether a name denotes a value such as `CAREFUL = True`, or a fixed table."""
     is_setting = name.startswith("__") or hasattr(Protocol, name)
     is_read = name in reading_of(spec).numbers
     return not is_setting and (is_read or isinstance(getattr(spec, name), int))

@@ -1,11 +1,11 @@
-"""The caveats that lie in a spec itself. Every engine's result has them."""
+"""The caveats that follow from the spec itself. Every engine's result has them."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
 from ionian.model_check.shared.running.switches import left_out_properties, switches_off
-from ionian.model_check.shared.verdicts.no_effect import declared_in_vain
+from ionian.model_check.shared.verdicts.no_effect import unused_declarations
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
 from ionian.model_check.shared.verdicts.redefined import (
     changed_properties,
@@ -20,7 +20,7 @@ from ionian.spec.language.introspection.parse_record import reading_of
 
 
 def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
-    """The caveats of a protocol at its scope. None of them rules out a green verdict."""
+    """The caveats of a protocol at its scope. None of them rules out a passing verdict."""
     spec = type(protocol)
     changed = redefinitions(spec)
     theorems = [theorem.name for theorem in reading_of(spec).theorems]
@@ -36,9 +36,9 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 
 
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
-    """What a class declares in vain, replaces or leaves out, given its IR at some switches."""
+    """What a class leaves unused, replaces or omits, given its IR at some switches."""
     replaced = (*replaced_methods(spec), *replaced_helpers(spec), *changed_properties(spec))
-    return (*declared_in_vain(spec, switched), *replaced, *_left_out(spec))
+    return (*unused_declarations(spec, switched), *replaced, *_left_out(spec))
 
 
 def removed_rules(spec: type[Protocol], without: Collection[str]) -> Iterator[Caveat]:

@@ -57,7 +57,7 @@ def worst_status(statuses: Iterable[int]) -> int:
     return min(statuses, key=(2, 1, 3, 0).index)
 
 
-class Judged:
+class BaseResult:
     """The base of every result: it is true only if its command would have exit status 0.
 
     A subclass has `verdict` and `caveats`, as fields or as properties.
@@ -81,7 +81,7 @@ class Judged:
 class EngineError(InternalError):
     """CPython does not confirm an engine's answer.
 
-    This is a bug of the checker, never of the spec.
+    This is a bug in the checker, never of the spec.
     """
 
 
@@ -105,7 +105,7 @@ class Bounds:
 
 
 @dataclass(kw_only=True, repr=False)
-class EngineResult(Judged):
+class EngineResult(BaseResult):
     """The fields that every engine's result has.
 
     `trace` is a behaviour that violates a property, confirmed by CPython, and `explanation` says
@@ -118,7 +118,7 @@ class EngineResult(Judged):
     stopped: str = ""
     seconds: float = 0.0
     hidden = ""
-    """What history beyond the scope has kept from being judged, in words (`overflow.py`)."""
+    """What could not be checked because history exceeds the scope (`overflow.py`)."""
 
     __repr__ = short
 
@@ -169,7 +169,7 @@ class EngineResult(Judged):
         return () if protocol is None else (*switches_off(protocol), *quorum_caveats(protocol))
 
     def of_spec(self) -> tuple[Caveat, ...]:
-        """The caveats that lie in the spec itself."""
+        """The caveats that follow from the spec itself."""
         return () if self.origin.protocol is None else spec_caveats(self.origin.protocol)
 
     def so_far(self) -> str:
@@ -178,7 +178,7 @@ class EngineResult(Judged):
 
     @property
     def objection(self) -> str:
-        """Why a completed search without a violation is not green.
+        """Why a completed search without a violation does not pass.
 
         Empty if the gate has no objection.
         """

@@ -25,7 +25,7 @@ class Caveat:
         what: What is the matter with the names, or a whole statement if there are none.
         names: The actions, properties, variables, rules, keys or fields concerned.
         fix: What the user can do about it. Empty if there is nothing to say.
-        effect: A `note` is only named. With `not_green`, the gate refuses a green verdict.
+        effect: A `note` is only named. With `not_green`, the gate refuses a passing verdict.
             With `fails_assertion`, the status is 0, but `assert_holds` must be told to allow it.
         routine: Whether the user has chosen this limit, or the method always has it. A report
             names the other caveats in the verdict's own line.
@@ -66,10 +66,10 @@ def naming(
 
 
 def not_covered(kind: Kind, *parts: str) -> tuple[Caveat, ...]:
-    """A routine caveat about what lies beyond a verdict, or none if there are no parts."""
+    """A routine caveat about what is beyond a verdict, or none if there are no parts."""
     return naming(kind, NOT_COVERED, parts, routine=True)
 
 
 def obstacle(caveats: Iterable[Caveat]) -> Caveat | None:
-    """The first caveat that rules out a green verdict."""
+    """The first caveat that rules out a passing verdict."""
     return next((caveat for caveat in caveats if caveat.effect == "not_green"), None)

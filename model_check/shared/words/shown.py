@@ -1,6 +1,6 @@
 """Lets `print` and a notebook show a result as its report.
 
-Python and Jupyter ask the object itself, but all reports stand in a higher layer. So that layer is
+Python and Jupyter ask the object itself, but all reports are in a higher layer. So that layer is
 looked up by name, and only when a user shows a result. No engine does.
 """
 

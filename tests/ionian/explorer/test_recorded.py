@@ -18,7 +18,7 @@ from ionian.explorer.files import open_file, save_run
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.view import recorded_view
 from ionian.impl.raft.state import State
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.language import IonianError
 from ionian.spec.raft import Raft
@@ -54,7 +54,7 @@ def branch_off(behaviours: RecordedBehaviours) -> None:
 @pytest.mark.parametrize(("file", "invalid"), [(CONSUL, 123), (ETCD, 108)], ids=["consul", "etcd"])
 def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) -> None:
     behaviours, lines = opened(file.read_bytes()), gzip.decompress(file.read_bytes()).splitlines()
-    recording, lanes = behaviours.recording, Lanes(behaviours.usual)
+    recording, lanes = behaviours.recording, Columns(behaviours.usual)
     assert recording.divergence.event.place == f"line {invalid}"
     assert len(recording.events) > 50
     for (step, _), event in zip(recording.trace.steps, recording.events, strict=True):

@@ -15,7 +15,7 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.steps import steps_from
 from ionian.explorer.view import view
-from ionian.model_check.shared.explaining.columns import Lanes
+from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.raft import Raft
@@ -27,7 +27,7 @@ SMALL = Raft(Scope(node=3, term=1, index=1, value=1))
 @pytest.mark.parametrize("name", [*SHIPPED, "docs/two_phase_commit.py"])
 def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None:
     protocol = find_protocol(name)()
-    lanes, behaviours, chance = Lanes(protocol), Behaviours(protocol), random.Random(7)
+    lanes, behaviours, chance = Columns(protocol), Behaviours(protocol), random.Random(7)
     address = Address.of(protocol)
     for _ in range(12):
         state = behaviours.trace(address).states[-1]
@@ -67,7 +67,7 @@ def _fields(address: Address) -> dict[str, str]:
 def _reasons(path: str) -> dict[str, str]:
     behaviours = Behaviours(SMALL)
     address = read_address(SMALL, {"path": path}, [])
-    _, impossible = steps_from(SMALL, Lanes(SMALL), behaviours.trace(address).states[-1])
+    _, impossible = steps_from(SMALL, Columns(SMALL), behaviours.trace(address).states[-1])
     return {
         f"n{(found.lane or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}"
         for found in impossible
@@ -204,5 +204,5 @@ def test_a_removed_rule_is_not_blamed_for_a_refusal(load_spec) -> None:
     protocol = load_spec(GATE).Gate(Scope(node=2), without=["ask first"])
     start = protocol.initial_states()[0]
     state = protocol.attempt(start, protocol.choices(protocol.ir.action("wake"), start)[1])
-    _, impossible = steps_from(protocol, Lanes(protocol), state)
+    _, impossible = steps_from(protocol, Columns(protocol), state)
     assert [found.why for found in impossible if found.what == "go"] == ["Needs: ready[n]."]

@@ -6,8 +6,8 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from ionian.model_check.checking.thorough import climb
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.checking.thorough import check_thoroughly
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.rule_removal.experiments import experiments_for, with_covering
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
@@ -55,15 +55,15 @@ class Room(Protocol):
 def claims():
     """Each rule shows on its rung, and on no earlier one."""
     for spec in (Paxos, Raft, MultiPaxos, DeployedRaft):
-        rungs = Ladder.of(spec).rungs
-        for number, rung in enumerate(rungs):
-            for rule in (rule for later in rungs[number:] for rule in later.shows):
-                verdict = "violated" if rule in rung.shows else "holds"
-                is_dear = spec is Raft and (number > 1 or rule not in rung.shows[:1])
+        entries = ScopeList.of(spec).entries
+        for number, entry in enumerate(entries):
+            for rule in (rule for later in entries[number:] for rule in later.shows):
+                verdict = "violated" if rule in entry.shows else "holds"
+                is_dear = spec is Raft and (number > 1 or rule not in entry.shows[:1])
                 is_dear |= spec in (MultiPaxos, DeployedRaft)
                 marks = [pytest.mark.long] * is_dear
                 name = f"{spec.__name__}-{number}-{rule}"
-                yield pytest.param(spec, rung.scope, rule, verdict, marks=marks, id=name)
+                yield pytest.param(spec, entry.scope, rule, verdict, marks=marks, id=name)
 
 
 @pytest.mark.slow
@@ -75,9 +75,9 @@ def test_a_shipped_ladder_tells_the_truth(spec, scope, rule, verdict):
 
 @pytest.mark.parametrize(("spec", "voters"), [(Paxos, "acceptor"), (Raft, "node")])
 def test_a_shipped_ladder_has_every_rule_and_five_nodes(spec, voters):
-    ladder = Ladder.of(spec)
-    assert ladder.on_no_rung == ()
-    assert 5 in [rung.scope.sizes[voters] for rung in ladder.rungs]
+    scope_list = ScopeList.of(spec)
+    assert scope_list.rules_without_scope == ()
+    assert 5 in [entry.scope.sizes[voters] for entry in scope_list.entries]
 
 
 @pytest.mark.long
@@ -89,11 +89,11 @@ def test_a_shipped_spec_holds_on_its_ladder(spec, capsys):
 
 @pytest.mark.parametrize("spec", [MultiPaxos, DeployedRaft])
 def test_a_ladder_has_the_rules_behind_switches_too(spec):
-    assert Ladder.of(spec).on_no_rung == ()
+    assert ScopeList.of(spec).rules_without_scope == ()
 
 
 def test_figure_8_gets_four_terms_and_no_constraints():
-    scope = Ladder.of(Raft).scope_for([FIGURE_8], Raft.default_scope)
+    scope = ScopeList.of(Raft).scope_for([FIGURE_8], Raft.default_scope)
     experiment = with_covering(Raft, experiments_for(Raft)[-1], cover=True)
     assert scope == experiment.scope == Scope(node=3, term=4, index=1, value=1)
     assert experiment.constraints == ()
@@ -124,8 +124,8 @@ def test_thorough_has_a_row_for_each_rung(ionian, tmp_path):
     status, out = ionian(f"check --thorough --json {tmp_path}/out.json")
     assert (status, out.count(" holds")) == (0, 3)
     assert "HOLDS in every reachable state of 3 scopes; the spec's ladder has one for each" in out
-    rungs = json.loads((tmp_path / "out.json").read_text())["rungs"]
-    assert [rung["distinct_states"] for rung in rungs] == [3, 9, 80]
+    entries = json.loads((tmp_path / "out.json").read_text())["rungs"]
+    assert [entry["distinct_states"] for entry in entries] == [3, 9, 80]
 
 
 def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
@@ -163,10 +163,12 @@ def test_a_removed_rule_without_a_rung_is_not_called_needless(ionian):
 
 
 def test_an_interrupted_climb_keeps_its_rows(load_spec):
-    def interrupt(found, rung):
+    def interrupt(found, entry):
         raise KeyboardInterrupt
 
-    found = climb(load_spec(ROOM).Room(), lambda each: check(each, engine="interpreter"), interrupt)
+    found = check_thoroughly(
+        load_spec(ROOM).Room(), lambda each: check(each, engine="interpreter"), interrupt
+    )
     assert (found.verdict, found.stopped, len(found.results)) == ("inconclusive", "interrupted", 1)
 
 
@@ -202,8 +204,8 @@ def test_a_ladder_that_does_not_fit(ionian, old, new, status, text):
 def test_a_ladder_is_inherited_with_the_default_scope(load_spec):
     more = "class Same(Room): pass\nclass Other(Room):\n    default_scope = Scope(node=3)\n"
     module = load_spec(ROOM + more + "class Wider(Room):\n    spare: Constant\n")
-    assert Ladder.of(module.Same).rungs == Ladder.of(module.Room).rungs
-    assert Ladder.of(module.Other).rungs == Ladder.of(module.Wider).rungs == ()
+    assert ScopeList.of(module.Same).entries == ScopeList.of(module.Room).entries
+    assert ScopeList.of(module.Other).entries == ScopeList.of(module.Wider).entries == ()
 
 
 def test_without_a_ladder_a_removed_rule_leads_to_break(capsys):

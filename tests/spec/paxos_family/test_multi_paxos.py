@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ionian import check
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.spec.abstract.consensus_log import ConsensusLog
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.paxos import Paxos
@@ -121,5 +121,5 @@ def test_with_leases_a_successor_reads_alone(explore: Explore) -> None:
     "rule", sorted(dict(MultiPaxos.ir.rules).keys() - dict(MultiPaxos().ir.rules).keys())
 )
 def test_the_rung_of_leases_shows_each_of_their_rules(rule: str) -> None:
-    rung = Ladder.of(MultiPaxos).showing([rule])
+    rung = ScopeList.of(MultiPaxos).showing([rule])
     assert check(MultiPaxos(rung.scope, without=(rule,)), symmetry=True).verdict == "violated"

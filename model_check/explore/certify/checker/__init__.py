@@ -9,7 +9,7 @@ The search is not trusted. This package imports no search and no reduction, and 
 By induction, the properties then hold in every reachable state. A rejection proves nothing,
 because the invariant may contain states that are not reachable.
 
-**What the checker establishes itself**, by rules on the syntax of the spec:
+**What the checker establishes itself**, by static analysis of the spec:
 
 - *Monotonicity*: more messages disable no step, change no effect, and repair no violation. So it
   is enough to evaluate a state with all messages that it may have.

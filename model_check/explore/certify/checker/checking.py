@@ -34,11 +34,11 @@ _REASONS = {
 _ANSWER = ((np.dtype(np.int64), True), *[(np.int64, False)] * 4)
 _SECONDS_PER_ANSWER = 0.2e-6
 _SLICE_SECONDS = 0.1
-"""Compiled code cannot be interrupted, so it gets about so much work at a time."""
+"""Compiled code cannot be interrupted, so each call gets about this much work."""
 ENTRIES_PER_WORKER = 5000
-"""With fewer, a further worker would only repeat the results of the first."""
+"""With fewer entries, another worker would only recompute the results of the first."""
 CACHE_WORDS = 1 << 25
-"""A worker starts with empty memory once it has used so many words."""
+"""A worker starts with empty memory once it has used this many words."""
 
 Loop = Callable[..., None]
 
@@ -108,7 +108,7 @@ class Checker:
 
     def _call(self, loop: Loop, worker: Worker, numbers: range) -> None:
         words, certificate = worker.words, self.certificate
-        # The program is optimized once it has answered often.
+        # The program is optimized once it has been called often.
         seconds, words[At.QUESTIONS] = words.item(At.QUESTIONS) * _SECONDS_PER_ANSWER, 0
         words[At.PROGRAM] = address_of(self.code.answer, _ANSWER, seconds)
         hints = certificate.initial_links if certificate.node else self._index

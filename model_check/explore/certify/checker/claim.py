@@ -8,7 +8,7 @@ from ionian.spec.language import Protocol, State, ir
 
 
 class Rejected(Exception):
-    """A certificate does not prove its claim. The text is the reason."""
+    """A certificate does not prove its claim. The message gives the reason."""
 
 
 @dataclass(frozen=True)

@@ -101,9 +101,9 @@ class Locality:
 
 
 def conjuncts(e: ir.Expr, terms: Terms, value: bool = True) -> list[list[Access]]:
-    """Split the demand that a condition has a value into parts, and list the reads of each.
+    """Split the claim that a condition equals a value into parts, and list the reads of each.
 
-    If the demand fails in a state, it fails wherever the reads of one part give the same values.
+    If the claim fails in a state, it fails wherever the reads of one part give the same values.
     """
     both, every = ("and", "all") if value else ("or", "any")
     match e:

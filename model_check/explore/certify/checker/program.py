@@ -135,7 +135,7 @@ class Program:
         return groups
 
     def _grouped(self, locality: Locality, calls: dict[str, ir.Property]) -> list[Group]:
-        """The tests of the states of a box. A property of steps is tested with a stutter."""
+        """The tests of the states of a box. An action property is tested with a stutter."""
         tests = {
             Footprint(shared=True): [_WELL_TYPED],
             Footprint(1, locality.local): [_WELL_TYPED],

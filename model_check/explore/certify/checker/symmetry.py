@@ -46,7 +46,7 @@ def _is_symmetric(protocol: Protocol, conditions: Sequence[object], sort: SortTy
 
 
 def _has_symmetric_quorums(protocol: Protocol, domain: ir.QuorumDomain) -> bool:
-    """Whether the quorums survive each exchange of neighbours. These generate all permutations."""
+    """Whether each adjacent transposition preserves the quorums, and so every permutation."""
     size = protocol.context.sizes[domain.sort.cls]
     quorums = set(protocol.context.quorums[domain.cls](size))
     pairs = [{i, i + 1} for i in range(size - 1)]

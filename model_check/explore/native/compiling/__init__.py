@@ -1,9 +1,9 @@
-"""Ionian's compiled Python: the compiler, and the functions that every program has.
+"""The compiler for a subset of Python, and the runtime of the generated programs.
 
-- `lowering.py`: translates a small part of Python to LLVM's code. It does the statements, and uses
+- `lowering.py`: translates that subset to LLVM IR. It handles statements, and uses
   `expressions.py` and `instructions.py`. `signatures.py` checks the annotations.
   `definitions.py` is the interface between statements and expressions.
-- `compiler.py`: makes machine code, and calls it. `identity.py` names that code in the cache.
+- `compiler.py`: emits machine code, and calls it. `identity.py` computes its cache key.
 - `runtime.py`, `orders.py`: hashing, tails of rows, and permutations.
 - `pages.py`: reserves the memory of a heap.
 - `kernel.py`: the buffers and the functions that all loops share.

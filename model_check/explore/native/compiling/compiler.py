@@ -48,7 +48,7 @@ _RESULTS: dict[tuple[str, ...], Any] = {
 }
 _ONE_AT_A_TIME = threading.Lock()
 PATIENCE = 75e-6
-"""A function is optimized after it has run for so many seconds per instruction: about three
+"""A function is optimized after it has run for this many seconds per instruction: about three
 quarters of the time that optimizing takes.
 """
 
@@ -83,7 +83,7 @@ def compiled(function: Callable[..., Any]) -> Callable[..., Any]:
 def address_of(function: Callable[..., Any], types: Types, seconds: float) -> int:
     """What `runtime.call_at` needs to call a result of `compiled`, while that result lives.
 
-    The function has run for `seconds` since the last question, and may be optimized now.
+    The function has run for `seconds` since the last call, and may be optimized now.
     """
     if not isinstance(function, Entry):
         return id(function)
@@ -114,7 +114,7 @@ def with_arrays(function: Callable[..., Any], *arrays: Any) -> Callable[..., Any
 
 
 class Entry:
-    """A function that runs as machine code, without Python's lock.
+    """A function that runs as machine code, without the GIL.
 
     It takes integers and contiguous arrays, and returns one integer or nothing.
     """
@@ -212,7 +212,7 @@ class _Version:
         self._load(code, lines)
 
     def _load(self, code: bytes, lines: int) -> None:
-        """Use some code, of which so many instructions are still to be optimized."""
+        """Use some code, of which this many instructions are still to be optimized."""
         engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
         engine.add_object_file(llvm.ObjectFileRef.from_data(code))
         engine.finalize_object()
@@ -251,7 +251,7 @@ def _processor() -> tuple[str, str, str]:
     llvm.initialize_native_asmprinter()
     try:
         features = llvm.get_host_cpu_features().flatten()
-    except RuntimeError:  # not every system says
+    except RuntimeError:  # not every system reports them
         features = ""
     return llvm.get_process_triple(), llvm.get_host_cpu_name(), features
 

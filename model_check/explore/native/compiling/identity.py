@@ -1,4 +1,4 @@
-"""Describes all that a function's intermediate code depends on, far sooner than it is lowered.
+"""Computes the cache key of a function's LLVM IR, much faster than lowering the function.
 
 The description follows the live objects, as `lowering.py` does. So it changes with any file that
 holds a called function, and also when a function or a constant is replaced in memory.

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple, NoReturn
 
 
 class Value(NamedTuple):
-    """An operand in LLVM's code, with the name of its NumPy type.
+    """An operand in LLVM IR, with the name of its NumPy type.
 
     An array has the operand of its `size`, and perhaps rows of `width` elements.
     """
@@ -22,7 +22,7 @@ class Value(NamedTuple):
 
     @property
     def constant(self) -> bool:
-        """Whether the value is a number that the text states."""
+        """Whether the value is an integer literal."""
         return self.code[0] not in "%@"
 
 
@@ -54,7 +54,7 @@ def _definitions(text: str) -> dict[str, ast.FunctionDef]:
 
 
 def result_type(count: int) -> str:
-    """The type of a function's result, which has so many numbers."""
+    """The type of a function's result, which has this many numbers."""
     return {0: "void", 1: "i64"}.get(count, f"[{count} x i64]")
 
 
@@ -72,7 +72,7 @@ class Instructions:
         self._count = 0
 
     def refuse(self, reason: str) -> NoReturn:
-        """The present statement is outside the compiled part of Python."""
+        """Reject the current statement, which is outside the compiled subset of Python."""
         raise TypeError(
             f"cannot compile `{ast.unparse(self.at).splitlines()[0]}` in `{self.tree.name}`: "
             f"{reason}; see {__package__}.lowering"
@@ -90,13 +90,13 @@ class Instructions:
         return name
 
     def slot(self, type_: str = "i64") -> str:
-        """The address of new room on the stack."""
+        """Allocate a stack slot, and return its address."""
         name = self.name()
         self.slots.append(f"{name} = alloca {type_}")
         return name
 
     def end_block(self, instruction: str, following: str = "") -> None:
-        """End the present block with an instruction, and begin the following one."""
+        """End the current block with an instruction, and begin the following one."""
         self.lines.append(f"{instruction}\n{(following or self.name())[1:]}:")
 
     def address(self, array: Value, index: Value) -> Value:

@@ -4,7 +4,7 @@ The text of these functions is added to the generated ones, such as `successors`
 and compiled with them. So are the loops of breadth-first search (`search_kernel.py`) and of random
 walks (`walk_kernel.py`).
 
-Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_print` fingerprints,
+Buffers: `found` has rows, `found_at` offsets (one more than rows), `found_hash` fingerprints,
 `found_meta` (parent << 40 | position of the step << 24 | its label << 8 | action), and `accepted`
 flags. `evaluated` counts the argument tuples tried for each action; after these, it has for each
 action the last state in which it would have left the scope, plus 1; then the number of states that
@@ -26,13 +26,13 @@ import numpy as np
 
 from ionian.model_check.explore.native.compiling.runtime import (
     extra_at,
-    insert_print,
-    print_at,
+    fingerprint_at,
+    insert_fingerprint,
 )
 from ionian.model_check.explore.native.kernel_types import (
     Array,
+    FingerprintArray,
     Hash,
-    PrintArray,
     UInt8,
     Word,
     generated,
@@ -46,7 +46,7 @@ STEP_BAD, STEP_PROPERTY, STATE_BAD, STATE_PROPERTY, NEXT_PARENT, ACCEPTED, READ_
 REMOVED_RULES, WANTED_STATES, WANTED_STEPS, WANTED_CONSTRAINTS = range(16, 20)
 NOTES = 20
 MOSTLY_NEW = ACCEPTED
-"""Until `absorb`, this note says that several workers leave all look-ups to `claim`."""
+"""Until `absorb`, this note says that several workers leave all lookups to `claim`."""
 BATCH = 2048
 AHEAD = 256
 # The position of a step, its label and a state's number of children have 16 bits, the number of an
@@ -55,7 +55,7 @@ MOST_SUCCESSORS = 65_535
 MOST_ACTIONS = 256
 NONE = -1
 STOPPED = -1
-"""In `notes[UNDEFINED]`: the time is up. Loops then end, as if an expression had no value."""
+"""In `notes[UNDEFINED]`: the time is up. Loops then end, as if an expression was undefined."""
 
 NEVER = np.iinfo(np.int64).max
 
@@ -82,7 +82,7 @@ check_step: Callable[
 ] = generated
 expandable: Callable[[Array[Word], Word, Word, Array[Word]], bool] = generated
 note_end: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], None] = generated
-print_of: Callable[[Array[Word], Word, Word, Hash], Hash] = generated
+fingerprint_of: Callable[[Array[Word], Word, Word, Hash], Hash] = generated
 extra_of: Callable[[Array[Word], Word, Word], Hash] = generated
 only_sends: Callable[[Array[Word], Word, Word, Array[Word], Word, Word], bool] = generated
 forget: Callable[[Array[Word], Word, Word, Hash, Array[Word]], tuple[Word, Hash]] = generated
@@ -90,17 +90,17 @@ truth_of: Callable[[Array[Word], Word, Word, Array[Word], Array[UInt8], Word], W
 FIXED_WORDS = STEP_PROPERTIES = EAGER = GRAPH = WIDE = TAILS = 0
 
 
-def move_prints(
-    old: PrintArray, low: Word, high: Word, new: PrintArray, shard: Word, new_size: Word
+def move_fingerprints(
+    old: FingerprintArray, low: Word, high: Word, new: FingerprintArray, shard: Word, new_size: Word
 ) -> None:
     """Copy the fingerprints at the places low..high-1 of one shard into the new, larger table.
 
     Their order stays the same.
     """
     for i in range(low, high):
-        mark = print_at(old, i, WIDE)
+        mark = fingerprint_at(old, i, WIDE)
         if mark != Hash(0):
-            insert_print(new, shard, new_size, mark, extra_at(old, i, WIDE), WIDE)
+            insert_fingerprint(new, shard, new_size, mark, extra_at(old, i, WIDE), WIDE)
 
 
 def length_at(offsets: Array[Word], k: Word) -> Word:

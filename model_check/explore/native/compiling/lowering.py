@@ -1,4 +1,4 @@
-"""Translates a small part of Python to LLVM's intermediate code, in one pass over the syntax tree.
+"""Translates a small subset of Python to LLVM IR, in one pass over the syntax tree.
 
 A compiled function may use:
 
@@ -13,7 +13,7 @@ A compiled function may use:
   several numbers. A recursive function returns one signed number.
 - annotations: those of `kernel_types.py`. They are checked, and do not change the code.
 
-Within this part, a function means what it means under CPython with NumPy's integers. One exception:
+Within this subset, a function behaves as under CPython with NumPy's integers. One exception:
 a shift counts modulo 64. Everything else is refused. The text has no names of locals and no line
 numbers, so an edit of a spec changes only the text that it concerns.
 """
@@ -36,7 +36,7 @@ from ionian.model_check.explore.native.compiling.signatures import Annotations, 
 
 ENTRY = "entry"
 _MOST_INLINED = 150
-"""Longer functions, in instructions, stay apart. LLVM would optimize them again in each caller:
+"""Functions with more instructions are not inlined. LLVM would optimize them again in each caller:
 twice the time, and the code is no faster.
 """
 
@@ -100,7 +100,7 @@ class _Function(Expressions):
         self.results: tuple[str, ...] | None = None
         self.loops: list[tuple[str, str]] = []
         """The blocks that `continue` and `break` go to, for each loop around the
-        present statement.
+        current statement.
         """
 
     def define(self, name: str, signature: Signature, linkage: str) -> tuple[str, ...]:

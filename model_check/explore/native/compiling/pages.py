@@ -13,7 +13,7 @@ _MAP_NORESERVE = 0x4000
 
 
 def reserved(most: int, fixed: int) -> npt.NDArray[np.int64]:
-    """Addresses for a heap, which never moves. The system provides a page when it is written.
+    """Reserve address space for a heap, which never moves. Pages are allocated on first write.
 
     The first `fixed` words are used sparsely, so they get small pages.
     """

@@ -17,7 +17,13 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.native.kernel_types import Array, Hash, Int32, PrintArray, Word
+from ionian.model_check.explore.native.kernel_types import (
+    Array,
+    FingerprintArray,
+    Hash,
+    Int32,
+    Word,
+)
 
 TAG_SHIFT = 56
 """A word of a tail has the number of its variable from this bit on."""
@@ -53,8 +59,8 @@ def count_bits(mask: Word | Hash) -> Word:
     return count
 
 
-def prefetch(array: Array[Word] | PrintArray, i: Word) -> None:
-    """Ask the processor to load an element into its cache. It may lie outside the array."""
+def prefetch(array: Array[Word] | FingerprintArray, i: Word) -> None:
+    """Prefetch an element. Its index may be out of bounds."""
 
 
 def read_anew(array: Array[Word], i: Word) -> Word:
@@ -215,85 +221,105 @@ def ascending(order: Array[Word], marks: Array[Hash]) -> bool:
     return True
 
 
-def shard_of(print_: Hash, shards: Word) -> Word:
+def shard_of(value_hash: Hash, shards: Word) -> Word:
     """The shard of a fingerprint.
 
     It is computed from the low bits by a multiplication, which is faster than a division.
     """
-    return Word(((print_ & _LOW) * Hash(shards)) >> _S32)
+    return Word(((value_hash & _LOW) * Hash(shards)) >> _S32)
 
 
-def home(print_: Hash, shard_size: Word) -> Word:
+def home(value_hash: Hash, shard_size: Word) -> Word:
     """The place in a shard where the search for a fingerprint begins.
 
     A greater fingerprint never has an earlier place.
     """
-    return Word(((print_ >> _S32) * Hash(shard_size)) >> _S32)
+    return Word(((value_hash >> _S32) * Hash(shard_size)) >> _S32)
 
 
-def print_at(prints: PrintArray, k: Word, wide: Word) -> Hash:
+def fingerprint_at(hashes: FingerprintArray, k: Word, wide: Word) -> Hash:
     """The first 64 bits of fingerprint k of an array."""
     if wide:
-        return Hash(prints[3 * k]) | Hash(prints[3 * k + 1]) << _S32
-    return Hash(prints[k])
+        return Hash(hashes[3 * k]) | Hash(hashes[3 * k + 1]) << _S32
+    return Hash(hashes[k])
 
 
-def extra_at(prints: PrintArray, k: Word, wide: Word) -> Hash:
+def extra_at(hashes: FingerprintArray, k: Word, wide: Word) -> Hash:
     """The extra bits of fingerprint k of an array; 0 if it has none."""
-    return Hash(prints[3 * k + 2]) if wide else _ZERO
+    return Hash(hashes[3 * k + 2]) if wide else _ZERO
 
 
-def put_print(prints: PrintArray, k: Word, print_: Hash, extra: Hash, wide: Word) -> None:
+def put_fingerprint(
+    hashes: FingerprintArray, k: Word, value_hash: Hash, extra: Hash, wide: Word
+) -> None:
     """Write fingerprint k of an array."""
     if wide:
-        prints[3 * k] = print_ & _LOW
-        prints[3 * k + 1] = print_ >> _S32
-        prints[3 * k + 2] = extra
+        hashes[3 * k] = value_hash & _LOW
+        hashes[3 * k + 1] = value_hash >> _S32
+        hashes[3 * k + 2] = extra
     else:
-        prints[k] = print_
+        hashes[k] = value_hash
 
 
 def place_of(
-    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+    table: FingerprintArray,
+    shard: Word,
+    shard_size: Word,
+    value_hash: Hash,
+    extra: Hash,
+    wide: Word,
 ) -> Word:
     """The place of a fingerprint in the table.
 
     If the table does not have it: the empty place where it belongs.
     """
     base = shard * shard_size
-    slot = home(print_, shard_size)
+    slot = home(value_hash, shard_size)
     while True:
-        found = print_at(table, base + slot, wide)
-        if found == _ZERO or (found == print_ and extra_at(table, base + slot, wide) == extra):
+        found = fingerprint_at(table, base + slot, wide)
+        if found == _ZERO or (found == value_hash and extra_at(table, base + slot, wide) == extra):
             return base + slot
         slot += 1
         if slot == shard_size:
             slot = 0
 
 
-def holds_print(
-    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+def has_fingerprint(
+    table: FingerprintArray,
+    shard: Word,
+    shard_size: Word,
+    value_hash: Hash,
+    extra: Hash,
+    wide: Word,
 ) -> bool:
     """Whether a shard contains a fingerprint."""
-    return print_at(table, place_of(table, shard, shard_size, print_, extra, wide), wide) != _ZERO
+    return (
+        fingerprint_at(table, place_of(table, shard, shard_size, value_hash, extra, wide), wide)
+        != _ZERO
+    )
 
 
-def insert_print(
-    table: PrintArray, shard: Word, shard_size: Word, print_: Hash, extra: Hash, wide: Word
+def insert_fingerprint(
+    table: FingerprintArray,
+    shard: Word,
+    shard_size: Word,
+    value_hash: Hash,
+    extra: Hash,
+    wide: Word,
 ) -> bool:
     """Insert a fingerprint into its shard. Returns whether it was new."""
-    place = place_of(table, shard, shard_size, print_, extra, wide)
-    if print_at(table, place, wide) != _ZERO:
+    place = place_of(table, shard, shard_size, value_hash, extra, wide)
+    if fingerprint_at(table, place, wide) != _ZERO:
         return False
-    put_print(table, place, print_, extra, wide)
+    put_fingerprint(table, place, value_hash, extra, wide)
     return True
 
 
-def number_states(prints: Array[Hash], pairs: Array[Hash]) -> None:
+def number_states(hashes: Array[Hash], pairs: Array[Hash]) -> None:
     """Fill a hash table with pairs of words: the fingerprint of each state, and its number."""
-    for k in range(prints.size):
-        at = pair_of(pairs, prints[k])
-        pairs[at], pairs[at + 1] = prints[k], k
+    for k in range(hashes.size):
+        at = pair_of(pairs, hashes[k])
+        pairs[at], pairs[at + 1] = hashes[k], k
 
 
 def pair_of(pairs: Array[Hash], wanted: Hash) -> Word:
@@ -320,7 +346,7 @@ def number_edges(
 
     Steps within the scope go to `ends[0]` and upwards, the others to below `ends[1]`.
 
-    It reads ahead as `search_kernel.py` does, so its result has no meaning.
+    It prefetches by reading ahead, and its result has no meaning.
     """
     front, back, ahead = ends[0], ends[1], _ZERO
     for low in range(0, edges.size, 512):

@@ -61,7 +61,7 @@ def write_actions(
 class ActionTranslator(Translator):
     """Writes one action: the loops over its parameters, its guards, then its effects.
 
-    A guard stands in the outermost loop that binds what it reads.
+    A guard is hoisted to the outermost loop that binds what it reads.
     """
 
     def __init__(self, writer: Writer, number: int, fair: Declaration | None) -> None:
@@ -79,7 +79,7 @@ class ActionTranslator(Translator):
         return super().value(e)
 
     def _Within(self, s: ir.Within) -> None:
-        """End the action if it leaves the scope, and note the state.
+        """End the action if it leaves the scope, and record the state.
 
         EV has a word for this after the counts of all actions.
         """
@@ -111,9 +111,9 @@ class ActionTranslator(Translator):
 
     def write(self, act: ir.Action) -> None:
         """Write the body of the action's function."""
-        edge = explicit(self.layout.protocol.ir, act)
-        self.tight = {sort for sort in edge.roomy if sort.cls in self.layout.tight}
-        act = replace(act, body=edge.body)
+        bounded = explicit(self.layout.protocol.ir, act)
+        self.tight = {sort for sort in bounded.roomy if sort.cls in self.layout.tight}
+        act = replace(act, body=bounded.body)
         check_ranges(self.layout, [act])
         self._count(act)
         guards, effects = _split(act)
@@ -153,7 +153,7 @@ class ActionTranslator(Translator):
             self._level(act, guards, effects, level + 1)
 
     def _copy(self) -> None:
-        """Copy the present row: the successor's row begins with the same contents."""
+        """Copy the current row: the successor's row begins with the same contents."""
         if self.copied:
             return
         self.copied = True
@@ -250,7 +250,7 @@ class ActionTranslator(Translator):
     def _store_map(self, slot: Slot, s: ir.Store) -> None:
         assert isinstance(s.value, ir.MapComprehension)
         self._copy()
-        # The new entries may depend on the old ones, so first note them all.
+        # The new entries may depend on the old ones, so first record them all.
         entries, binders = (
             self.writer.local(f"np.empty({slot.count}, np.int64)", "entries"),
             s.value.binders,
@@ -269,7 +269,7 @@ class ActionTranslator(Translator):
     def _store_large(self, slot: Slot, s: ir.Store) -> None:
         """Assign to a large set.
 
-        The new value may depend on the old one, so first note the members that are added or
+        The new value may depend on the old one, so first record the members that are added or
         removed.
         """
         self._copy()
@@ -389,10 +389,10 @@ def _writes(s: ir.Statement) -> bool:
 def _split(act: ir.Action) -> tuple[list[list[ir.Statement]], list[ir.Statement]]:
     """The leading guards and lets by loop level, then the remaining statements.
 
-    Each stands at the first level that binds its parameters and keeps the order of the guards.
+    Each is placed at the first level that binds its parameters and keeps the order of the guards.
     """
     names = [b.name for b in act.parameters]
-    # CPython evaluates nothing below a set that is empty. So an expression that may have no value
+    # CPython evaluates nothing below a set that is empty. So an expression that may be undefined
     # must not move above such a set.
     sure = max(
         (i + 1 for i, b in enumerate(act.parameters) if isinstance(b.domain, ir.SetDomain)),

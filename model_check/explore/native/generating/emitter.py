@@ -1,7 +1,7 @@
 """Collects the lines of generated code.
 
-It keeps the indentation, fresh names, constant tables, and the places of expressions that may have
-no value.
+It keeps the indentation, fresh names, constant tables, and the places of expressions that may
+be undefined.
 """
 
 from __future__ import annotations
@@ -40,17 +40,17 @@ class Writer:
         self.field_masks: dict[tuple[Type, str], str] = {}
         """The name of the table for each field of a record. Two records may have one name."""
         self.places: list[ir.Place] = []
-        """The places of expressions that may have no value."""
+        """The places of expressions that may be undefined."""
         self.may_stop = is_costly(layout.protocol)
         """Whether loops end when the time is up. Only a costly state is worth the test."""
         self.depth = 1
         self._fresh = 0
         self.loops = 0
         self.leaves = False
-        """Whether the present action may fail within a loop."""
+        """Whether the current action may fail within a loop."""
 
     def line(self, text: str) -> None:
-        """Append one line at the present indentation."""
+        """Append one line at the current indentation."""
         self.lines.append("    " * self.depth + text)
 
     @contextmanager
@@ -84,7 +84,7 @@ class Writer:
     def leave(self) -> None:
         """End the action, which has failed here.
 
-        The code leaves the innermost loop, or goes on with the next arguments.
+        The code leaves the innermost loop, or continues with the next arguments.
         """
         if self.loops:
             self.leaves = True

@@ -24,7 +24,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 
 _MOST_VOTERS = 8
-"""With more, a table of all sets of voters takes too long to make."""
+"""With more voters, a table of all their subsets takes too long to build."""
 _Loop = Callable[[str], AbstractContextManager[None]]
 """Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its
 parameters.
@@ -51,7 +51,7 @@ class Translator(Values):
 
     def _MapComprehension(self, e: ir.MapComprehension) -> str:
         name = self.writer.local("0", "map")
-        # The binders go through the keys in order, and the first entry stands highest.
+        # The binders iterate over the keys in order. The first entry gets the highest bits.
         with self.over(e.binders):
             self.writer.line(
                 f"{name} = {name} << {self.layout.width(e.value.type)} | {self.code(e.value)}"

@@ -100,9 +100,9 @@ class Layout:
     slots: dict[str, Slot] = field(default_factory=dict)
     fixed_words: int = 0
     coded: dict[type, int] = field(default_factory=dict)
-    """The sizes of the sorts with their room (`spec/language/scope_bounds`). Codes are made for these."""
+    """The sizes of the sorts, including their headroom (`spec/language/scope_bounds`)."""
     most_bits: int = 0
-    """A set with so many possible members is a mask, even beyond `BITSET_LIMIT`."""
+    """A set with this many possible members is a mask, even beyond `BITSET_LIMIT`."""
 
     def __post_init__(self) -> None:
         self._decoded: dict[tuple[Type, int], Any] = {}
@@ -115,7 +115,7 @@ class Layout:
         except NotCompilable:
             self._place_with_room_for([], given)
         self.tight = {cls for cls, size in needed.items() if self.coded[cls] < size}
-        """The sorts that lack room. If a step does need it, the interpreter takes over."""
+        """The sorts without headroom. If a step does need it, the interpreter takes over."""
 
     def _place_with_room_for(self, actions: list[ir.Action], given: dict[type, int]) -> None:
         part = replace(self.protocol.ir, actions=tuple(actions))
@@ -146,7 +146,7 @@ class Layout:
     def parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
         """The lowest bit and the type of each field of a record, or of each entry of a map.
 
-        The first one stands highest.
+        The first one occupies the highest bits.
         """
         types = (
             [t for _, t in type_.fields]
@@ -306,7 +306,7 @@ class Layout:
 
     @property
     def tagged(self) -> list[Slot]:
-        """The slots whose members lie in the tail, by tag."""
+        """The slots whose members are in the tail, by tag."""
         return sorted((s for s in self.slots.values() if s.form == "tail"), key=lambda s: s.tag)
 
     # --- values to codes and back
@@ -480,7 +480,7 @@ class Layout:
 
 
 def _uses_room(spec: ir.ProtocolIR, action: ir.Action) -> bool:
-    """Whether an action is likely to use room, which makes every row longer.
+    """Whether an action is likely to need headroom, which makes every row longer.
 
     A sum of positions seldom does, because their sort has a position after the longest sequence.
     """

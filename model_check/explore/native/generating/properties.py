@@ -18,7 +18,7 @@ def write_property(writer: Writer, p: ir.Property) -> None:
 
 
 def write_type_invariant(writer: Writer) -> None:
-    """Check that every code lies within its type's range.
+    """Check that every code is within its type's range.
 
     The bits of a code can hold larger numbers.
     """

@@ -1,7 +1,7 @@
 """Computes the range of each number and index before code is generated.
 
 Compiled code has 64 bits, and does not check indexes. So each plain number must fit, and each
-element must lie within the scope, unless it is only compared. Otherwise the interpreter answers.
+element must be within the scope, unless it is only compared. Otherwise the interpreter answers.
 
 An element is within the scope if it comes from a state or a binder, or if the generated code
 caps it, as after `x + 1`. That leaves the elements that a spec writes as numbers.

@@ -164,7 +164,7 @@ def _given(test: ir.Expr, member: str) -> tuple[str, ir.Expr] | None:
 
 
 def _total(e: ir.Expr, member: str) -> bool:
-    """Whether an expression always has a value and does not depend on the member."""
+    """Whether an expression is always defined and does not depend on the member."""
     if ir.may_lack_value(e) or ir.may_leave_scope(e):
         return False
     return not any(

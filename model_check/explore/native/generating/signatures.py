@@ -2,7 +2,7 @@
 
 A signature is a hash that does not depend on names. It has an element's own entries of maps, and
 the values that mention the element. In the generated code, `F[e]` hashes the own entries of e,
-`G[e]` is its signature, and `w` says where a value stands.
+`G[e]` is its signature, and `w` identifies the position of a value.
 """
 
 from __future__ import annotations

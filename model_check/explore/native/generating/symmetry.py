@@ -3,8 +3,8 @@
 States that are permutations of each other get the same fingerprint: the least one over all
 permutations. To try only a few of them, each element of the largest sort gets a signature that does
 not depend on names (`signatures.py`). The elements are sorted by their signatures, and only ties
-are permuted. This choice is the same for every state of an orbit. *Twins* are elements whose
-exchange leaves the state as it is. One order of them is enough.
+are permuted. This choice is the same for every state of an orbit. If swapping two elements leaves
+the state unchanged, only one of their orders is tried.
 """
 
 from __future__ import annotations
@@ -60,13 +60,13 @@ def symmetric_sorts(layout: Layout) -> list[SortType]:
     return sorted(found, key=lambda s: -layout.size(s))
 
 
-def print_function(writer: Writer, symmetry: bool, wide: bool) -> None:
-    """Write `print_of(C, c, m, th)` and `extra_of(C, c, m)`.
+def fingerprint_function(writer: Writer, symmetry: bool, wide: bool) -> None:
+    """Write `fingerprint_of(C, c, m, th)` and `extra_of(C, c, m)`.
 
     The first gives the fingerprint of a row or, with symmetry, of its orbit. The second gives the
     fingerprint's extra bits.
     """
-    Orbit(writer, symmetric_sorts(writer.layout) if symmetry else []).write_prints(wide)
+    Orbit(writer, symmetric_sorts(writer.layout) if symmetry else []).write_fingerprints(wide)
 
 
 class Orbit:
@@ -80,20 +80,20 @@ class Orbit:
         self.ranks: dict[Type, str] = {}
         self.signatures = Signatures(writer, sorts, self._permuter)
 
-    def write_prints(self, wide: bool) -> None:
-        """Write `print_of` and `extra_of`, and what they call."""
+    def write_fingerprints(self, wide: bool) -> None:
+        """Write `fingerprint_of` and `extra_of`, and what they call."""
         writer, fixed = self.writer, self.layout.fixed_words
         if self.sorts:
             self.write()
 
         def hashed(tail_hash: str, salt: str) -> str:
             return (
-                f"orbit_print(C, c, m, {tail_hash}, {salt})"
+                f"orbit_hash(C, c, m, {tail_hash}, {salt})"
                 if self.sorts
                 else f"fingerprint(C, c, {fixed}, {tail_hash})"
             )
 
-        define(writer, "print_of(C, c, m, th)")
+        define(writer, "fingerprint_of(C, c, m, th)")
         writer.line(f"return {hashed('th', 'np.uint64(0)')}")
         define(writer, "extra_of(C, c, m)")
         writer.line(
@@ -103,21 +103,21 @@ class Orbit:
         )
 
     def write(self) -> None:
-        """Write `image_print`, the signatures, and `orbit_print`.
+        """Write `image_hash`, the signatures, and `orbit_hash`.
 
-        `image_print` is the fingerprint under one permutation of each sort.
+        `image_hash` is the fingerprint under one permutation of each sort.
         """
         self.write_permuters()
         if separable(self.layout, self.sorts[0]):
-            write_separable_print(self)
+            write_separable_hash(self)
             return
-        self._image_print()
-        # Among three elements, ties are cheaper than a look at all messages.
+        self._image_hash()
+        # With three elements, trying all ties is cheaper than hashing all messages.
         many = self.signatures.size > 3
         self.signatures.write(
             "sign", [slot for slot in self.slots if many or self.sorts[0] in slot.variable.keys]
         )
-        self._print_of()
+        self._fingerprint_of()
 
     def write_permuters(self) -> None:
         """Write the functions that rename the values of all variables."""
@@ -264,9 +264,9 @@ class Orbit:
             self.writer.line(f"return {' + '.join(terms)}")
         return f"{self.ranks[key]}({rank}, {self._arguments})"
 
-    def _image_print(self) -> None:
+    def _image_hash(self) -> None:
         line, fixed = self.writer.line, self.layout.fixed_words
-        define(self.writer, f"image_print(C, c, m, th, salt, {self._arguments}, R)")
+        define(self.writer, f"image_hash(C, c, m, th, salt, {self._arguments}, R)")
         with self.writer.block(f"for j in range({fixed}):"):
             line("R[j] = 0")
         for slot in self.slots:
@@ -332,32 +332,32 @@ class Orbit:
 
     # --- choosing permutations
 
-    def _print_of(self) -> None:
+    def _fingerprint_of(self) -> None:
         line, size = self.writer.line, self.layout.size(self.sorts[0])
-        define(self.writer, "orbit_print(C, c, m, th, salt)")
+        define(self.writer, "orbit_hash(C, c, m, th, salt)")
         line(f"R = np.empty({self.layout.fixed_words}, np.int64)")
         line(f"G = np.empty({size}, np.uint64)")
         line(f"p0 = np.empty({size}, np.int64)")
         line("sign(C, c, m, G)")
         line("order, ties = sorted_by(G)")
         if size > 2:
-            self._untie_twins(size)
+            self._drop_symmetric_ties(size)
         line("least = np.uint64(0xFFFFFFFFFFFFFFFF)")
         with self.writer.block("while order != NO_ORDER:"):
             line("matching(order, IN_ORDER, p0)")
             with self.other_sorts():
-                line(f"least = min(least, image_print(C, c, m, th, salt, {self._arguments}, R))")
+                line(f"least = min(least, image_hash(C, c, m, th, salt, {self._arguments}, R))")
             line("order = next_order(order, ties)")
         # The least of several fingerprints is near 0, and places in the table rise with the
         # fingerprint. So hash it once more.
         line("least = mix(least)")
         line("return least if least != np.uint64(0) else np.uint64(1)")
 
-    def _untie_twins(self, size: int) -> None:
-        """Drop the ties of groups that are all twins, if three elements have one signature."""
+    def _drop_symmetric_ties(self, size: int) -> None:
+        """If three elements tie, drop the ties of groups whose swaps leave the state unchanged."""
         line, block = self.writer.line, self.writer.block
         others = "".join(f"PERMS_{i}[0], " for i in range(1, len(self.sorts)))
-        image = f"image_print(C, c, m, th, salt, p0, {others}R)"
+        image = f"image_hash(C, c, m, th, salt, p0, {others}R)"
         with block("if ties & (ties >> 1) != 0:"):
             line("matching(order, IN_ORDER, p0)")
             line(f"plain = {image}")
@@ -378,10 +378,10 @@ class Orbit:
         return loops
 
 
-def write_separable_print(orbit: Orbit) -> None:
-    """Write `orbit_print`. `G[e]` adds up the parts of e, and `G[size]` those without an owner."""
+def write_separable_hash(orbit: Orbit) -> None:
+    """Write `orbit_hash`. `G[e]` adds up the parts of e, and `G[size]` those without an owner."""
     writer, size = orbit.writer, orbit.layout.size(orbit.sorts[0])
-    define(writer, "orbit_print(C, c, m, th, salt)")
+    define(writer, "orbit_hash(C, c, m, th, salt)")
     writer.line(f"p0 = {writer.table('ALL_FIRST', [0] * size)}")
     writer.line("least = np.uint64(0xFFFFFFFFFFFFFFFF)")
     with orbit.other_sorts():

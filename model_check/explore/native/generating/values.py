@@ -3,7 +3,7 @@
 This covers values, records, sequences, state variables and sets.
 
 `value` returns the source of an expression. Before that, it writes the statements that the
-expression needs, such as checks that it has a value. They stand in the branches in which CPython
+expression needs, such as definedness checks. They are placed in the branches in which CPython
 would evaluate the expression.
 """
 
@@ -121,7 +121,7 @@ class Values:
         return f"({name} != 1)" if e.type == BOOL else f"({name} - 1)"
 
     def _undefined_if(self, condition: str, place: ir.Place, instead: str) -> None:
-        """Note an expression without a value, and go on with one that keeps the code in bounds."""
+        """Record an undefined expression, and substitute a value that keeps the code in bounds."""
         with self.writer.block(f"if {condition}:"):
             noted = f"notes[{UNDEFINED}]"
             self.writer.line(f"{noted} = {noted} if {noted} else {self.writer.number(place)}")
@@ -360,7 +360,7 @@ class Values:
         left, right = self.atom(e.left), self._named(e.right)
         length = self.writer.local(self.last(left, e.type))
         self.writer.when(f"{length} + {self.last(right, e.type)} > {capacity}", f"{right} = 0")
-        # The lengths stand above the entries, so they add up.
+        # The lengths occupy the bits above the entries, so they add up.
         entries = f"({right} & {(1 << capacity * width) - 1})"
         return (
             f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> "

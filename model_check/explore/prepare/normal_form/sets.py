@@ -89,7 +89,7 @@ class Sets:
         if id(helper) not in self._helpers:
             body = self.rewritten(helper.body)
             new = helper if body is helper.body else replace(helper, body=body)
-            self._helpers[id(helper)] = helper, new  # the first keeps its identity in use
+            self._helpers[id(helper)] = helper, new  # keeps `helper` alive, so its id stays unique
         return self._helpers[id(helper)][1]
 
     def _visiting(self, node: object) -> object:
@@ -198,7 +198,7 @@ class Sets:
         return joined("and", list(map(self.evaluation, parts)))
 
     def _after(self, members: ir.Expr, body: ir.Expr) -> ir.Expr:
-        """A visit may end early, and so miss an error that CPython meets as it builds the set."""
+        """Iteration may stop early, and so miss an error that CPython hits in building the set."""
         if is_total(members):
             return body
         name, value = self.copier.fresh("unused"), self.evaluation(members)

@@ -18,12 +18,14 @@ Body = tuple[ir.Statement, ...]
 
 
 def searched(protocol: Protocol, options: Options) -> Protocol:
-    """The protocol as the engines of a search get it: respelled, and without ignored history."""
+    """The protocol that a search explores: in normal form, and without ignored history."""
     smaller = without_history(protocol, options.ignored)
-    return smaller if options.as_written else respelled(smaller, options.cover, options.with_counts)
+    return (
+        smaller if options.as_written else normalized(smaller, options.cover, options.with_counts)
+    )
 
 
-def respelled(protocol: Protocol, cover: bool = False, with_counts: bool = True) -> Protocol:
+def normalized(protocol: Protocol, cover: bool = False, with_counts: bool = True) -> Protocol:
     """The protocol with the new IR. It is the same object if there is nothing to rewrite."""
     spec, sets = protocol.ir, Sets(protocol.context.sizes)
     actions = tuple(
@@ -87,7 +89,7 @@ class _Action:
         return (s,)
 
     def _is_repeated(self, guard: ir.Expr) -> bool:
-        """Whether a guard only says again where a parameter comes from, as `super()` may."""
+        """Whether a guard only repeats the domain of a parameter, as one from `super()` may."""
         match guard:
             case ir.Member(element=ir.Name(name=name), set=ir.Read(variable=variable) as members):
                 domains = {p.name: p.domain for p in self.action.parameters}
@@ -177,7 +179,7 @@ def _united(e: ir.Expr) -> Iterator[ir.Expr]:
 
 
 def _read(e: ir.Expr) -> set[str]:
-    """The variables whose present value an expression reads."""
+    """The variables whose current value an expression reads."""
     return {x.variable for x in ir.walk(e) if type(x) is ir.Read}
 
 

@@ -26,7 +26,7 @@ from ionian.spec.language.types import (
 
 
 class _Unknown:
-    """The unknown value: it may be any."""
+    """The top element of the abstract domain: any value."""
 
     def __repr__(self) -> str:
         return "UNKNOWN"
@@ -88,10 +88,10 @@ class Message:
 
 
 @dataclass(frozen=True)
-class World:
-    """One possible course of an action.
+class Branch:
+    """One possible execution of an action.
 
-    It has the values chosen, the present contents of cells, and the messages sent. `more` says
+    It has the values chosen, the current contents of cells, and the messages sent. `more` says
     whether anything else may have changed.
     """
 
@@ -102,5 +102,5 @@ class World:
 
     @property
     def identity(self) -> tuple[Any, ...]:
-        """A key that is equal for equal courses."""
+        """A key that is equal for equal branches."""
         return frozenset(self.chosen.items()), frozenset(self.now.items()), self.sent, self.more

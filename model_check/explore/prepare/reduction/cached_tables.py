@@ -1,6 +1,6 @@
 """Keeps the tables of dead messages in the cache.
 
-With covering, they take longer than the search.
+With covering, computing them takes longer than the search.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import Type, closure
 
 WORTH_KEEPING = 0.1
-"""Tables that take fewer seconds are made again."""
+"""Tables that take fewer seconds to compute are not cached."""
 
 
 class _Stored(TypedDict):

@@ -1,4 +1,4 @@
-"""Covering: a state is left out if a kept state differs from it only by having more messages.
+"""Subsumption, or *covering*: a state is skipped if a stored one differs only by more messages.
 
 The *core* of a state is all but its sets of messages. S *covers* C if both have one core, and each
 message of C is in S or is dead there. S can then take every step of C that has an effect, and
@@ -32,7 +32,7 @@ class Link:
 
 
 def obstacle(options: Options, on: str | None) -> str:
-    """Why a search must go without covering; empty if it need not."""
+    """Why a search cannot use covering; empty if it can."""
     if options.save:
         return "a saved search keeps only fingerprints"
     if on:
@@ -65,7 +65,7 @@ def sends_towards(reduction: MessageReduction, state: State, goal: State) -> lis
 
 
 def replay(reduction: MessageReduction, first: State, path: Sequence[Link]) -> Trace:
-    """The behaviour for a path of the search, with all messages. It sends none in vain."""
+    """The behaviour for a path of the search, including only the sends that it needs."""
     protocol, states = reduction.protocol, [first]
     steps: list[Step] = []
     sends: list[int] = []

@@ -1,12 +1,13 @@
 """Finds dead messages: their receipt can never have an effect again.
 
-The result is a table over what the receiver knows.
+The result is a table, indexed by the receiver's state. It gives the *status* of each message: live,
+dead, or dead once a certain reply (its *answer*) has been sent.
 
 A receipt is an action with one parameter that is a member of a set of messages. The analysis
 follows a few cells of the state: those that the receipt reads with its own parameters and the
 message's fields as keys, such as `current_term[n]`.
 
-A message is dead for a receiver if, from the present contents of these cells on, its receipt can
+A message is dead for a receiver if, from the current contents of these cells on, its receipt can
 never change anything or send a new message. `abstract_run.py` runs the actions with everything else
 unknown. So the analysis may overlook a dead message, but it never drops a live one. A state without
 its dead messages has the same future as the state with them, apart from messages: see
@@ -29,13 +30,13 @@ from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
 
 MOST_CONTENTS, MOST_MESSAGES = 1024, 4096
-"""The greatest numbers of contents of the cells and of messages. Cells and fields beyond these
+"""The maximum numbers of cell valuations and of messages. Cells and fields beyond these
 limits are treated as unknown.
 """
 LIVE, DEAD, ANSWERED = 0, 1, 2
 
 Renaming: TypeAlias = Mapping[type, Mapping[int, int]]
-Fates: TypeAlias = dict[tuple[Any, ...], Any]
+Statuses: TypeAlias = dict[tuple[Any, ...], Any]
 """Maps a message's fields and the cells' contents to DEAD, or to the answer that must have been
 sent.
 """
@@ -126,7 +127,7 @@ class Tabulation:
             variable,
             action,
         )
-        self.courses: dict[
+        self.executions: dict[
             tuple[Cell, ...], list[tuple[Mapping[Cell, Any], Mapping[Cell, Any]]]
         ] = {}
 
@@ -159,10 +160,10 @@ class Tabulation:
         return [*(f.type for f in self.fields), *(self._held(v) for v, _ in self.cells)]
 
     @cached_property
-    def fates(self) -> dict[tuple[Any, ...], Fates]:
-        """The fates of messages, for the first arguments of each kind."""
+    def statuses(self) -> dict[tuple[Any, ...], Statuses]:
+        """The statuses of messages, for the first arguments of each kind."""
         return {
-            arguments: self._fates(arguments)
+            arguments: self._statuses(arguments)
             for arguments in self._combinations(self.parameters)
             if self._first_names(arguments)[0] == arguments
         }
@@ -170,15 +171,15 @@ class Tabulation:
     @property
     def any_dead(self) -> bool:
         """Whether any message may be dead."""
-        return any(self.fates.values())
+        return any(self.statuses.values())
 
     @property
     def matter(self) -> list[int]:
-        """The parts of a situation that change a message's fate."""
+        """The parts of a situation that change a message's status."""
         return [
             i
             for i, t in enumerate(self.types)
-            if any(_matters(i, len(self._values(t)), fate) for fate in self.fates.values())
+            if any(_matters(i, len(self._values(t)), status) for status in self.statuses.values())
         ]
 
     def receipt(self, kept: list[int]) -> Receipt:
@@ -197,15 +198,15 @@ class Tabulation:
             ):
                 for i, value in zip(kept, chosen, strict=True):
                     situation[i] = value
-                fate = self.fates[first].get(tuple(situation), LIVE)
-                if isinstance(fate, tuple):
-                    variable, message = fate
+                status = self.statuses[first].get(tuple(situation), LIVE)
+                if isinstance(status, tuple):
+                    variable, message = status
                     of = self.protocol.ir.variable(variable).type
                     assert isinstance(of, SetType)
-                    fate = ANSWERED + answers.setdefault(
+                    status = ANSWERED + answers.setdefault(
                         (variable, self._rename(message, of.of, back)), len(answers)
                     )
-                table.append(fate)
+                table.append(status)
         fields = tuple(self.fields[i] for i in kept if i < len(self.fields))
         cells = tuple(self.cells[i - len(self.fields)] for i in kept if i >= len(self.fields))
         axes = tuple(
@@ -260,13 +261,13 @@ class Tabulation:
             case _:
                 return value
 
-    # --- fates
+    # --- statuses
 
-    def _fates(self, arguments: tuple[Any, ...]) -> Fates:
-        """The fates of messages for these values of the parameters."""
+    def _statuses(self, arguments: tuple[Any, ...]) -> Statuses:
+        """The statuses of messages for these values of the parameters."""
         chosen = {p.key: v for p, v in zip(self.parameters, arguments, strict=True)}
         keys = tuple(f for f in self.fields if any(f in names for _, names in self.cells))
-        found: Fates = {}
+        found: Statuses = {}
         for key in self._combinations(keys):
             given = chosen | {f.key: v for f, v in zip(keys, key, strict=True)}
             found |= Situations(self, given).found()
@@ -277,7 +278,7 @@ class Tabulation:
 
         Each pair has the contents that an action needs, and those that it leaves.
         """
-        if cells not in self.courses:
+        if cells not in self.executions:
             run = Possibilities(self.protocol, self.messages, cells)
             changes = (ir.Store, ir.Insert, ir.Remove)
             actions = [
@@ -285,16 +286,16 @@ class Tabulation:
                 for a in self.protocol.ir.actions
                 if any(isinstance(s, changes) and s.variable in run.followed for s in ir.walk(a))
             ]
-            worlds = [w for a in actions for w in run.run(a, {}) if w.now]
+            branches = [w for a in actions for w in run.run(a, {}) if w.now]
             pairs = {
                 (
                     frozenset((c, v) for c, v in w.chosen.items() if c in run.cells),
                     frozenset(w.now.items()),
                 )
-                for w in worlds
+                for w in branches
             }
-            self.courses[cells] = [(dict(before), dict(after)) for before, after in pairs]
-        return self.courses[cells]
+            self.executions[cells] = [(dict(before), dict(after)) for before, after in pairs]
+        return self.executions[cells]
 
 
 class _Analysis(Tabulation):
@@ -331,22 +332,22 @@ class _Analysis(Tabulation):
     def effects(self, situations: Situations, held: tuple[Any, ...]) -> dict[Any, int]:
         """For each message that a receipt may send, the messages whose receipt may send it.
 
-        None stands for any other effect.
+        The key None means any other effect.
         """
         run = Possibilities(self.protocol, self.messages, situations.cells, watched=True)
         before = dict(zip(situations.cells, held, strict=True))
         found: dict[Any, int] = {}
-        for world in run.run(self.action, {**situations.given, **before}):
-            mask = situations.matching(world.chosen)
-            changed = world.more or any(before[c] != v for c, v in world.now.items())
-            for sent in [None] if changed else world.sent:
+        for branch in run.run(self.action, {**situations.given, **before}):
+            mask = situations.matching(branch.chosen)
+            changed = branch.more or any(before[c] != v for c, v in branch.now.items())
+            for sent in [None] if changed else branch.sent:
                 known = sent if sent is not None and sent[0] in self.later else None
                 found[known] = found.get(known, 0) | mask
         return found
 
 
 class Situations:
-    """The fates of messages whose receipt reads the same cells."""
+    """The statuses of messages whose receipt reads the same cells."""
 
     def __init__(self, analysis: Tabulation, given: Mapping[tuple[Any, ...], Any]) -> None:
         self.analysis, self.given = analysis, given
@@ -370,11 +371,11 @@ class Situations:
             for f, value in zip(analysis.fields, message, strict=True):
                 self.having[f.key, value] = self.having.get((f.key, value), 0) | 1 << bit
 
-    def found(self) -> Fates:
-        """The fates of all dead messages. Live ones are left out."""
+    def found(self) -> Statuses:
+        """The statuses of all dead messages. Live ones are left out."""
         effects = self._ever([self.analysis.effects(self, held) for held in self.contents])
         every = (1 << len(self.messages)) - 1
-        found: Fates = {}
+        found: Statuses = {}
         for held, effect in zip(self.contents, effects, strict=True):
             there = dict(zip(self.cells, held, strict=True))
             live = effect.get(None, 0)
@@ -401,7 +402,7 @@ class Situations:
     def _ever(self, effects: list[dict[Any, int]]) -> list[dict[Any, int]]:
         """The effects that are possible now or later.
 
-        They are the effects of all contents that actions can reach from the present ones.
+        They are the effects of all contents that actions can reach from the current ones.
         """
         number = {held: i for i, held in enumerate(self.contents)}
         onward: list[set[int]] = [set() for _ in self.contents]
@@ -431,11 +432,11 @@ class Situations:
         return [values(protocol, protocol.ir.variable(v).value_type) for v, _ in self.cells]
 
 
-def _matters(i: int, count: int, fates: Fates) -> bool:
-    """Whether part i of the situation, which has `count` values, changes a message's fate."""
+def _matters(i: int, count: int, statuses: Statuses) -> bool:
+    """Whether part i of the situation, which has `count` values, changes a message's status."""
     groups: dict[tuple[Any, ...], list[Any]] = {}
-    for situation, fate in fates.items():
-        groups.setdefault((*situation[:i], *situation[i + 1 :]), []).append(fate)
+    for situation, status in statuses.items():
+        groups.setdefault((*situation[:i], *situation[i + 1 :]), []).append(status)
     return any(len(group) < count or len(set(group)) > 1 for group in groups.values())
 
 

@@ -1,4 +1,4 @@
-"""The monotone guards of version 0.4, which knew no counts. Its saved searches still need them.
+"""The monotone guards of version 0.4, which excluded counts. Its saved searches need them.
 
 These guards decide which sets are sets of messages, and so what the saved boxes mean.
 """

@@ -3,8 +3,8 @@
 A set of messages keeps its reductions if more messages can never undo a finding. A state then has
 the findings of all states that it covers. Such a set is *watched*.
 
-A finding rests on some messages. Its `Case`s say what is true of any two of them, and so tell
-`observed_messages.py` which messages must not be dropped yet. A case may say too little, but never too much.
+A finding depends on certain messages. Its `Case`s constrain any two of them, and so tell
+`observed_messages.py` which messages must not be dropped yet. Cases are over-approximations.
 """
 
 from __future__ import annotations
@@ -129,12 +129,12 @@ def _of_loop(e: _Loop) -> _Parts | None:
 
 @dataclass(frozen=True)
 class Case:
-    """One way to a finding: values of the binders, some of them messages, pass all the tests."""
+    """One cause of a finding: values of the binders, some of them messages, pass all tests."""
 
     binders: tuple[ir.Binder, ...] = ()
     tests: tuple[ir.Expr, ...] = ()
     needs_send: bool = True
-    """Whether only the sending of one of its messages can bring it about."""
+    """Whether only sending one of its messages can make it true."""
     is_error: bool = False
     """Whether it ends at an expression that may be undefined. That must be found, too."""
 
@@ -173,7 +173,7 @@ class Cases:
                     return _in_turn(self._cases(operand, value) for operand in operands)
                 if is_total(e) or not ir.reads(e) - self.watched:
                     return [case for operand in operands for case in self._cases(operand, value)]
-                # A change of the state may let an earlier operand give way to an undefined one.
+                # After a state change, an earlier operand may no longer guard an undefined one.
                 cases = (case for operand in operands for case in self._cases(operand, value))
                 return [replace(c, needs_send=c.needs_send and not c.is_error) for c in cases]
             case ir.Quantifier(operator=operator, binders=binders) if (operator == "any") == value:
@@ -206,7 +206,7 @@ class Cases:
         return _in_turn([chosen, *(self._cases(test, True) for test in binder.filters)])
 
     def _together(self, condition: ir.Expr) -> list[Case]:
-        """The cases of a condition that may rest on many messages, such as a count: any two."""
+        """The cases of a condition that may depend on many messages, such as a count: any two."""
         if not is_total(condition):
             return [*self._error(condition), *self._any_message(condition)]
         one, other = (list(self._counted(self.copier.copy(condition), True)) for _ in range(2))
@@ -233,9 +233,9 @@ class Cases:
             yield from (case for part in parts.opposed for case in self._counted(part, not value))
 
     def _excluding(self, binders: tuple[ir.Binder, ...]) -> Iterator[Case]:
-        """The cases in which a message takes a choice from a loop, as in `if m not in self.sent`.
+        """The cases in which a message filters out an iteration, as in `if m not in self.sent`.
 
-        The finding then rests on the messages that make a filter false, not true.
+        The finding then depends on the messages that make a filter false, not true.
         """
         choices = []
         for binder in binders:

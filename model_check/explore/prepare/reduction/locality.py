@@ -1,6 +1,6 @@
 """Finds in the IR which node owns each step, and how many nodes each property relates.
 
-This is the premise of the search over boxes (`search/boxes/`). A variable is *local* if its
+The search over boxes (`search/boxes/`) requires this analysis. A variable is *local* if its
 first key is a node, and *shared* if it is neither local nor a set of messages.
 """
 
@@ -24,7 +24,7 @@ _ACCESSES = (ir.Read, ir.Store, ir.Insert, ir.Remove)
 
 
 class NotLocal(IonianError):
-    """Boxes do not suit a search, so it goes state by state. The text is the reason."""
+    """Boxes do not apply, so the search enumerates states. The message gives the reason."""
 
 
 class Unsuited(NotLocal):
@@ -46,15 +46,15 @@ class Owned:
     """The local variables that it may read of other nodes. If there are any, it is *joint*."""
     relaxed: ir.Action | None = None
     """A joint action without its guards on other nodes, if nothing else reads these nodes."""
-    may_be_loose: bool = False
-    """Whether `relaxed` may replace the action: the lost guards always have a value."""
+    may_be_relaxed: bool = False
+    """Whether `relaxed` may replace the action: the dropped guards are always defined."""
     needs_several: bool = False
     """Whether one step may need several messages, such as a quorum of replies."""
 
 
 @dataclass(frozen=True)
 class Reach:
-    """What a property reads. One conjunct reads at most `nodes` nodes; None stands for all."""
+    """What a property reads. One conjunct reads at most `nodes` nodes; None means all."""
 
     local: frozenset[str]
     reads_shared: bool
@@ -135,12 +135,12 @@ class Locality:
         action = owned.action
         lost = list(filter(is_foreign, (*action.parameters, *action.body)))
         partial = [part for part in lost if ir.may_lack_value(part) or ir.may_leave_scope(part)]
-        # A later guard must not hide that a lost one has no value.
+        # A later guard must not hide that a dropped one is undefined.
         is_last = all(part is action.body[-1] for part in partial)
         if not is_last or not all(isinstance(part, ir.Require) for part in lost):
             return owned
         relaxed = replace(action, body=tuple(s for s in action.body if not is_foreign(s)))
-        return replace(owned, relaxed=relaxed, may_be_loose=not partial)
+        return replace(owned, relaxed=relaxed, may_be_relaxed=not partial)
 
     def _uses(self, parts: Iterable[object], names: Names) -> Iterator[_Use]:
         """All accesses to local variables, those of helpers included."""
@@ -212,7 +212,7 @@ def _passed(call: ir.Call | ir.Perform, names: Names) -> Names:
 
 
 def _within(body: Sequence[object], outer: Names) -> Names:
-    """The names that stand for one term throughout a body. A name that is bound twice does not."""
+    """The names that denote one term throughout a body. A name that is bound twice does not."""
     items = (x for part in body for x in ir.walk(part, into_helpers=False))
     bound = [x for x in items if isinstance(x, ir.Binder | ir.Let | ir.LetIn)]
     times = Counter([*outer, *(x.name for x in bound)])

@@ -1,4 +1,4 @@
-"""Finds the sets of messages of a search, and says why another set is none (`messages.py`)."""
+"""Finds the reducible sets of messages (`messages.py`), and says why other sets do not qualify."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ _APART = "check it alone in a small scope, and name the other properties with --
 
 
 @dataclass(frozen=True)
-class Hindrance:
+class Obstacle:
     """A use of a set that keeps it from being a set of messages, and what to write instead."""
 
     variable: str
@@ -41,7 +41,7 @@ def evaluated(spec: ir.ProtocolIR, options: Options) -> list[ir.Property]:
     return [*claims, *spec.of_kind("witness"), *bounds]
 
 
-def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
+def obstacles(spec: ir.ProtocolIR, options: Options) -> Iterator[Obstacle]:
     """All that keeps a variable from being a set of messages."""
     for action in spec.actions:
         yield from _in_action(action, options)
@@ -50,22 +50,22 @@ def hindrances(spec: ir.ProtocolIR, options: Options) -> Iterator[Hindrance]:
     claims = evaluated(spec, options)
     for claim in (*claims, *spec.safety_properties):
         for name in ir.reads(claim.body) - watchable:
-            yield Hindrance(name, claim.place, f"`{claim.name}` reads it", _APART)
+            yield Obstacle(name, claim.place, f"`{claim.name}` reads it", _APART)
     for claim in claims:
         if ir.reads(claim.body) & watchable:
             yield from _in_property(claim)
     for mapping in (r for r in spec.refinements if r.name == options.refinement):
         for name in ir.reads(*(value for _, value in mapping.assignments)):
             instead = "map a `History` variable that records only what the abstract spec needs"
-            yield Hindrance(name, mapping.place, f"`{mapping.name}` reads it", instead)
+            yield Obstacle(name, mapping.place, f"`{mapping.name}` reads it", instead)
 
 
-def _in_action(action: ir.Action, options: Options) -> Iterator[Hindrance]:
+def _in_action(action: ir.Action, options: Options) -> Iterator[Obstacle]:
     for item in ir.walk(action):
         if isinstance(item, ir.Store | ir.Remove):
             found = f"`{action.name}` may take messages out of it"
             instead = f"only add them, with `self.{item.variable} |= {{m}}`; none has to arrive"
-            yield Hindrance(item.variable, item.place, found, instead)
+            yield Obstacle(item.variable, item.place, found, instead)
     for statement in action.body:
         names = (
             other_reads((statement,), options.with_counts) if options.cover else ir.reads(statement)
@@ -76,10 +76,10 @@ def _in_action(action: ir.Action, options: Options) -> Iterator[Hindrance]:
                 f"receive one with `require(m in self.{read.variable})`, "
                 "and note in a variable what a node has sent or seen"
             )
-            yield Hindrance(read.variable, read.place, found, instead)
+            yield Obstacle(read.variable, read.place, found, instead)
 
 
-def _in_property(claim: ir.Property) -> Iterator[Hindrance]:
+def _in_property(claim: ir.Property) -> Iterator[Obstacle]:
     name = f"`{claim.name}`"
     if claim.kind == "constraint":
         found, instead = f"the constraint {name} reads it", "bound the variables of the nodes"
@@ -95,7 +95,7 @@ def _in_property(claim: ir.Property) -> Iterator[Hindrance]:
         instead = f"{_PROVABLE}; or {_APART}"
     is_of_states = claim.kind != "constraint" and not claim.on_step
     for read in against(finding_of(claim)) if is_of_states else _reads_in(claim.body):
-        yield Hindrance(read.variable, claim.place, found, instead)
+        yield Obstacle(read.variable, claim.place, found, instead)
 
 
 def _reads_in(node: object) -> list[ir.Read]:

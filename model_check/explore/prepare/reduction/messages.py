@@ -7,11 +7,11 @@ of a message may read it, with `require(m in self.messages)`: no other guard and
 Covering also allows the guards of `monotone.py`. A property may read it as `findings.py` says.
 
 Take two states that differ only in messages, where the second has more. The second can do whatever
-the first can, step by step, and it violates as much. So if a step only adds messages, it
-can be taken first and alone. The other steps of the state are still possible afterwards, with more
-messages. So nothing is lost. (A stubborn set of one step, by simulation instead of commutation:
-Valmari, "Stubborn sets for reduced state space generation", 1991; Abdulla and others,
-"Well-structured transition systems", 1996, for the order.)
+the first can, step by step, and it has all violations of the first. So if a step only adds
+messages, it can be taken first and alone. The other steps of the state are still possible
+afterwards, with more messages. So nothing is lost. (A stubborn set of one step, by simulation
+instead of commutation: Valmari, "Stubborn sets for reduced state space generation", 1991; Abdulla
+and others, "Well-structured transition systems", 1996, for the order.)
 
 A message is dead if its receipt can never have an effect again (`dead_messages.py`). Dead messages
 are removed from every state. If two states differ only in dead messages, each can do what the other
@@ -37,7 +37,7 @@ from ionian.model_check.explore.prepare.reduction.dead_messages import (
     Receipt,
     receipts,
 )
-from ionian.model_check.explore.prepare.reduction.message_sets import evaluated, hindrances
+from ionian.model_check.explore.prepare.reduction.message_sets import evaluated, obstacles
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
 from ionian.model_check.explore.prepare.reduction.observed_messages import Watching, watches
 from ionian.spec.language import Protocol, State, ir
@@ -94,9 +94,10 @@ class MessageReduction:
         """Whether a message is dead: no receipt of it can ever have an effect."""
         for receipt in self.receipts[variable]:
             for place in self._places(receipt, message, state):
-                fate = receipt.table[place]
-                if fate == LIVE or (
-                    fate != DEAD and not self._answered(*receipt.answers[fate - ANSWERED], state)
+                status = receipt.table[place]
+                if status == LIVE or (
+                    status != DEAD
+                    and not self._answered(*receipt.answers[status - ANSWERED], state)
                 ):
                     return False
         return True
@@ -184,7 +185,7 @@ def message_sets(protocol: Protocol, options: Options) -> frozenset[str]:
     """The sets of messages of a search. Empty without `eager`."""
     if not options.eager:
         return frozenset()
-    return growing_sets(protocol.ir) - {h.variable for h in hindrances(protocol.ir, options)}
+    return growing_sets(protocol.ir) - {h.variable for h in obstacles(protocol.ir, options)}
 
 
 def is_eager_by_default(protocol: Protocol) -> bool:

@@ -11,7 +11,8 @@ run with a finding, and a message on which the finding rests.
   `m.term <= self.current_term[m.candidate]`, that keeps no message, because terms only grow.
 
 Either way the message is alive in that state, and in all states before it. So the search sees the
-finding. Like `dead_messages.py`, this follows a few cells of one node, and knows nothing else.
+finding. Like `dead_messages.py`, the analysis tracks a few cells of one node, and treats the rest
+as unknown.
 """
 
 from __future__ import annotations
@@ -25,9 +26,9 @@ from typing import Any
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
 from ionian.model_check.explore.prepare.reduction.abstract_values import (
     UNKNOWN,
+    Branch,
     Cell,
     Free,
-    World,
     values,
 )
 from ionian.model_check.explore.prepare.reduction.dead_messages import (
@@ -45,7 +46,7 @@ from ionian.spec.language.types import RecordType, SetType, is_ordered
 
 NODE = ("node",)
 """The parameter of a `Watch`."""
-_MOST_CONTENTS, _MOST_COURSES = 256, 2000
+_MOST_CONTENTS, _MOST_BRANCHES = 256, 2000
 
 Known = frozenset[tuple[str, object]]
 """Some fields of a message, or some cells of a node, by name. The others may have any value."""
@@ -83,9 +84,9 @@ def _watches(
         if own and not (case.needs_send and asked.from_start):
             tables.append(_WhileFitting(protocol, variable, case, own))
         elif own:
-            worlds = _Tests(protocol, frozenset(), ()).run(_as_action(case), {})
+            branches = _Tests(protocol, frozenset(), ()).run(_as_action(case), {})
             for sent in (binder for binder in case.binders if set_of(binder) in asked.sets):
-                pairs = (_Pair(_fields(w, sent.name), _fields(w, x)) for w in worlds for x in own)
+                pairs = (_Pair(_fields(w, sent.name), _fields(w, x)) for w in branches for x in own)
                 partners.setdefault(set_of(sent), set()).update(pairs)
     for name, found in partners.items():
         senders = (action for action in protocol.ir.actions if name in ir.written(action))
@@ -96,7 +97,7 @@ def _watches(
 
 @dataclass(frozen=True)
 class _Pair:
-    """When one message is sent, a finding may rest on it and on a kept one."""
+    """When one message is sent, a finding may depend on it and on a kept one."""
 
     sent: Known
     kept: Known
@@ -121,7 +122,7 @@ class _Needs(Tabulation):
         nodes = Counter(key for _, key in read if values(protocol, key.type))
         self.owner = [key for key, _ in nodes.most_common(1)]
         self.parameters = tuple(Free(NODE, key.type) for key in self.owner)
-        # An ordered cell, such as a term, is the most likely never to get its value back.
+        # An ordered cell, such as a term, is the least likely to return to an earlier value.
         names = [name for name, key in read if key in self.owner]
         names.sort(key=lambda name: not is_ordered(self._held(name)))
         self.cells = tuple(
@@ -163,8 +164,8 @@ class _WhileFitting(_Needs):
         super().__init__(protocol, variable, _as_action(case))
 
     def _needs(self, cells: list[Cell], given: Mapping[tuple[Any, ...], int]) -> Iterator[_Need]:
-        for world in _Tests(self.protocol, frozenset(), cells).run(self.action, given):
-            yield from (_Need(_contents(world, cells), _fields(world, name)) for name in self.own)
+        for branch in _Tests(self.protocol, frozenset(), cells).run(self.action, given):
+            yield from (_Need(_contents(branch, cells), _fields(branch, name)) for name in self.own)
 
 
 class _UntilSent(_Needs):
@@ -179,9 +180,9 @@ class _UntilSent(_Needs):
     def _needs(self, cells: list[Cell], given: Mapping[tuple[Any, ...], int]) -> Iterator[_Need]:
         fields = {name for pair in self.pairs for name, _ in pair.sent}
         after: dict[Known, set[Known]] = {}
-        for world in _Sends(self.protocol, self.sent, cells, fields).run(self.action, given):
-            for _, message in world.sent:
-                after.setdefault(message, set()).add(_contents(world, cells))
+        for branch in _Sends(self.protocol, self.sent, cells, fields).run(self.action, given):
+            for _, message in branch.sent:
+                after.setdefault(message, set()).add(_contents(branch, cells))
         for message, contents in after.items():
             known = dict(message)
             fitting = (p for p in self.pairs if all(known.get(n, v) == v for n, v in p.sent))
@@ -191,15 +192,15 @@ class _UntilSent(_Needs):
 
 
 class _Tests(Possibilities):
-    """Leaves out the remaining guards once there are many courses. That only adds courses."""
+    """Skips the remaining guards once there are many branches, which over-approximates."""
 
-    def _all(self, statements: tuple[ir.Statement, ...], worlds: list[World]) -> list[World]:
+    def _all(self, statements: tuple[ir.Statement, ...], branches: list[Branch]) -> list[Branch]:
         if not all(isinstance(statement, ir.Require) for statement in statements):
-            return super()._all(statements, worlds)
+            return super()._all(statements, branches)
         for guard in statements:
-            if len(worlds) <= _MOST_COURSES:
-                worlds = super()._all((guard,), worlds)
-        return worlds
+            if len(branches) <= _MOST_BRANCHES:
+                branches = super()._all((guard,), branches)
+        return branches
 
 
 class _Sends(Possibilities):
@@ -216,12 +217,12 @@ class _Sends(Possibilities):
             self.mattering[id(s)] = True
         return super()._matters(s)
 
-    def _send(self, s: ir.Insert, world: World) -> list[World]:
+    def _send(self, s: ir.Insert, branch: Branch) -> list[Branch]:
         assert isinstance(s.element.type, RecordType)
         wanted = {name: type_ for name, type_ in s.element.type.fields if name in self.fields}
         parts = [ir.Field(type=t, record=s.element, name=name) for name, t in wanted.items()]
         found = []
-        for row, after in self._each(parts, world, self._one):
+        for row, after in self._each(parts, branch, self._one):
             known = frozenset((n, v) for n, v in zip(wanted, row, strict=True) if v is not UNKNOWN)
             found.append(replace(after, sent=after.sent | {(s.variable, known)}))
         return found
@@ -234,11 +235,11 @@ def _as_action(case: Case) -> ir.Action:
     return ir.Action("case", parameters, guards, "", ir.NOWHERE)
 
 
-def _fields(world: World, message: str) -> Known:
-    chosen = ((key[-1], value) for key, value in world.chosen.items() if key[:-1] == (message,))
+def _fields(branch: Branch, message: str) -> Known:
+    chosen = ((key[-1], value) for key, value in branch.chosen.items() if key[:-1] == (message,))
     return frozenset((name, value) for name, value in chosen if isinstance(name, str))
 
 
-def _contents(world: World, cells: Iterable[Cell]) -> Known:
-    known = {**world.chosen, **world.now}
+def _contents(branch: Branch, cells: Iterable[Cell]) -> Known:
+    known = {**branch.chosen, **branch.now}
     return frozenset((cell[0], known[cell]) for cell in cells if cell in known)

@@ -17,7 +17,7 @@ from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import IonianError, State, Step
 
 _MOST_PERMUTATIONS = 1500
-"""With more, the audit does not try whether two states are renamings of each other."""
+"""With more permutations, the audit does not test whether two states are symmetric."""
 
 
 @dataclass(frozen=True)

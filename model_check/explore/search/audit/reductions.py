@@ -15,7 +15,7 @@ from ionian.spec.language import Protocol, Sort, State
 from ionian.spec.language.values import elements
 
 _WALK = 12
-"""The most steps of a walk that keeps all messages."""
+"""The maximum number of steps of a walk that keeps all messages."""
 
 
 def audit_symmetry(reference: Reference, states: Iterable[State]) -> None:

@@ -58,7 +58,7 @@ class Reference:
         return found
 
     def reduced(self, state: State) -> State:
-        """The state without the messages that the search takes for dead."""
+        """The state without the messages that the search considers dead."""
         if not self.reduction.receipts:
             return state
         if state not in self._reduced:
@@ -92,7 +92,7 @@ class Reference:
 
 
 def _surcharge(cost: int) -> float:
-    """The work of an evaluation that costs far more than its state is large."""
+    """The extra cost of an evaluation that is far more expensive than its state's size implies."""
     return cost / _NODES_PER_WORK if cost > COSTLY else 0
 
 

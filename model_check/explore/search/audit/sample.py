@@ -11,7 +11,7 @@ T = TypeVar("T")
 
 SEED = 0
 _FIRST = 200
-"""All of so many first states are picked."""
+"""The sample includes this many states from the start of the search."""
 _GAP = 64
 """After n states, the next pick is at most n / _GAP states away."""
 _LEAST_WORK = 60_000
@@ -37,7 +37,7 @@ class Sample(Generic[T]):
         self._offered += count
 
     def __iter__(self) -> Iterator[T]:
-        """The first states in their order, in turn with later ones. Any beginning has both."""
+        """The earliest states, interleaved with later ones, so that every prefix has both."""
         split = min(_FIRST, (len(self.picked) + 1) // 2)
         later = self.picked[split:]
         random.Random(SEED).shuffle(later)
@@ -46,7 +46,7 @@ class Sample(Generic[T]):
 
 
 class Budget:
-    """The work that one part of an audit may do after a search of so many steps."""
+    """The work that one part of an audit may do after a search of this many steps."""
 
     def __init__(self, steps: int, share: float = 1.0) -> None:
         self.left = share * (_LEAST_WORK + _WORK_PER_STEP * steps)

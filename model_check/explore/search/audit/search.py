@@ -12,7 +12,7 @@ from ionian.model_check.explore.search.audit.sample import Budget
 from ionian.spec.language import Protocol, State
 
 _STEPS_PER_BOX = 200
-"""For the budget: a box takes about as long as so many steps of a search over states."""
+"""For the budget: a box takes about as long as this many steps of a search over states."""
 
 
 def audit_search(
@@ -35,7 +35,7 @@ def audit_search(
     if options.symmetry:
         audit_symmetry(reference, outcome.sample)
     if options.eager:
-        # The states of the sample have lost their dead messages, the first states have not.
+        # The states of the sample have lost their dead messages, the initial states have not.
         first = options.start or protocol.initial_states()
         reference.budget = Budget(steps, share=0.7)
         audit_messages(reference, [*first[:1], *outcome.sample, *first[1:]])

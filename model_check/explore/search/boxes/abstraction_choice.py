@@ -1,4 +1,4 @@
-"""Chooses what is loose, by searches at a small scope. Any choice is sound; a good one is fast."""
+"""Chooses what to over-approximate, by trials at a small scope. Every choice is sound."""
 
 from __future__ import annotations
 
@@ -8,38 +8,38 @@ from dataclasses import replace
 from functools import partial
 
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.common.scope_lists import Ladder
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.sweep import Sweep
-from ionian.model_check.explore.search.boxes.worker import Looseness
-from ionian.model_check.explore.search.boxes.worker_pool import Crew
+from ionian.model_check.explore.search.boxes.worker import Relaxation
+from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
 from ionian.spec.language import IonianError, Protocol, Scope
 from ionian.spec.language.declarations.scope_sizes import kind_names
 
 _ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
-"""A trial begins no round after the first number, and the pilot gives up at the second."""
+"""A trial starts no new round after the first number. All trials end at the second."""
 
 
-def loose_choices(program: BoxProgram) -> dict[str, Looseness]:
-    """All that may be loose, by name: joint actions, and kinds of messages."""
+def relaxation_choices(program: BoxProgram) -> dict[str, Relaxation]:
+    """Everything that may be relaxed, by name: joint actions, and kinds of messages."""
     joint = enumerate(program.locality.joint, 1)
-    actions = {o.action.name: Looseness(permits=1 << i) for i, o in joint if o.may_be_loose}
-    return actions | {name: Looseness(kinds=1 << i) for i, name in enumerate(program.kinds)}
+    actions = {o.action.name: Relaxation(permits=1 << i) for i, o in joint if o.may_be_relaxed}
+    return actions | {name: Relaxation(kinds=1 << i) for i, name in enumerate(program.kinds)}
 
 
-def looseness_of(program: BoxProgram, names: Collection[str]) -> Looseness:
-    """The looseness in which the named things are loose."""
-    chosen = [choice for name, choice in loose_choices(program).items() if name in names]
-    return Looseness(sum(c.kinds for c in chosen), sum(c.permits for c in chosen))
+def relaxation_of(program: BoxProgram, names: Collection[str]) -> Relaxation:
+    """The relaxation of the named actions and kinds of messages."""
+    chosen = [choice for name, choice in relaxation_choices(program).items() if name in names]
+    return Relaxation(sum(c.kinds for c in chosen), sum(c.permits for c in chosen))
 
 
-def pilot_of(protocol: Protocol, options: Options) -> BoxEngine | None:
+def small_engine_of(protocol: Protocol, options: Options) -> BoxEngine | None:
     """The spec at a small scope. None if the search is small itself, or has no such scope."""
     spec = type(protocol)
     default, sizes = _small_scope(spec), dict(protocol.scope.sizes)
-    if options.start or (default and Ladder(spec, ()).includes(default, protocol.scope)):
+    if options.start or (default and ScopeList(spec, ()).includes(default, protocol.scope)):
         return None
     for name, sort in protocol.sort_names().items():
         if name in sizes:  # a sort may be switched off
@@ -63,14 +63,14 @@ def _small_scope(spec: type[Protocol]) -> Scope | None:
     return own.replace(**known.sizes) if own and known else own
 
 
-def choose_loose(pilot: BoxEngine) -> list[str]:
-    """Loosen one thing after the other, as long as all properties still hold."""
+def choose_relaxations(small_engine: BoxEngine) -> list[str]:
+    """Add relaxations greedily, as long as all properties still hold at the small scope."""
     chosen: list[str] = []
     with suppress(NotLocal):
-        crew = Crew(pilot)
-        for name in loose_choices(pilot.program):
-            sweep = Sweep(crew, looseness_of(pilot.program, [*chosen, name]))
-            while sweep.goes_on and sweep.boxes < _ENOUGH_BOXES:
+        worker_pool = WorkerPool(small_engine)
+        for name in relaxation_choices(small_engine.program):
+            sweep = Sweep(worker_pool, relaxation_of(small_engine.program, [*chosen, name]))
+            while sweep.has_work and sweep.boxes < _ENOUGH_BOXES:
                 sweep.round(partial(_demand_small, sweep))
             if not sweep.is_stuck:
                 chosen.append(name)

@@ -29,8 +29,8 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
         if reason := search.run().stopped:
             raise Stopped(reason)
     sweep = search.sweep
-    program, worker = sweep.crew.engine.program, sweep.crew.own
-    sweep.crew.members.clear()  # their memory is no longer needed
+    program, worker = sweep.worker_pool.engine.program, sweep.worker_pool.own
+    sweep.worker_pool.members.clear()  # their memory is no longer needed
     worker.renew(worker.heap.capacity)
     rows = np.concatenate(sweep.kept)
     is_listed = rows[:, Box.IS_COVERED] == 0
@@ -41,13 +41,13 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
     heap = worker.heap
     for start in range(0, len(rows), _ROWS_PER_CALL):
         heap.run(Command.EXPORT, effect_rows, rows=rows[start : start + _ROWS_PER_CALL])
-    values = heap.words[heap[Arena.PASSING + Arena.START] : heap[Arena.PASSING + Arena.NEXT]]
+    values = heap.words[heap[Arena.PER_TASK + Arena.START] : heap[Arena.PER_TASK + Arena.NEXT]]
 
     size = BoxEntry.SETS + program.nodes
     lists = np.full((len(rows), 1 + size), size, np.int64)
     boxes = lists[:, 1:]
     boxes[:, BoxEntry.SHARED] = rows[:, Box.SHARED]
-    boxes[:, BoxEntry.MESSAGES] = rows[:, Box.MAIL]
+    boxes[:, BoxEntry.MESSAGES] = rows[:, Box.MESSAGE_SET]
     boxes[:, BoxEntry.LINKS] = len(values) + links.positions[1:]
     boxes[:, BoxEntry.SETS :] = rows[:, Box.SETS :]
     data = np.concatenate([values, links.data, lists.ravel()])
@@ -67,14 +67,14 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
 
 def _number_messages(sweep: Sweep, heap: Heap) -> int:
     """Number the messages in an empty heap, replies first. Returns the rows that effects need."""
-    program = sweep.crew.engine.program
+    program = sweep.worker_pool.engine.program
     heap.words[At.JOINTS] = heap.new_list([])  # no numbers for permits
     heap.words[Long.MESSAGES + Item.COUNT] = 1
     for receipt in itertools.chain(*program.reduction.receipts.values()):
         for word in answer_words(program.layout, receipt):
             heap.run(Command.MESSAGE_OF, word)
     effect_rows = heap[Long.MESSAGES + Item.COUNT]
-    for word in sorted(sweep.crew.messages - {0}):
+    for word in sorted(sweep.worker_pool.messages - {0}):
         heap.run(Command.MESSAGE_OF, word)
     return effect_rows
 
@@ -83,7 +83,7 @@ class _Links:
     """The lists of links, at `positions` of `data`: for the initial states, then for each box."""
 
     def __init__(self, sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -> None:
-        self.after = _compositions(sweep.crew.engine.program)
+        self.after = _compositions(sweep.worker_pool.engine.program)
         sizes = [len(rows) for rows in sweep.kept]
         self.task_of = np.repeat(np.arange(len(sizes), dtype=np.int32), sizes)
         links = _with_global_numbers(sweep, is_listed)

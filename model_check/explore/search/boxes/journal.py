@@ -1,10 +1,10 @@
 """The folder of a saved search over boxes: the results of its finished tasks.
 
-Each round's tasks follow from the earlier results. So a search goes on by beginning again, and
-taking a result from here in place of doing its task. Seals, locks and checksums are those of
+Each round's tasks follow from the earlier results. So a resumed search starts from the beginning,
+and reads each saved result instead of running its task. Seals, locks and checksums are those of
 `../storing/saved.py`. A checkpoint has three files:
 
-    *.pages    for each page of a catalog: its dialect, its length and its words
+    *.pages    for each page of a catalog: the catalog's id, the page's length and its words
     *.tasks    for each task: eight numbers, then the counts and first boxes of the flags
     *.boxes    for each task: the rows that it has kept, then those that it has sent
 """
@@ -22,7 +22,7 @@ from ionian.model_check.explore.common.saved_options import asked_of
 from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.search.boxes.kernel.records import Box
 from ionian.model_check.explore.search.boxes.store import BoxEngine
-from ionian.model_check.explore.search.boxes.worker import Done, Looseness, Page, Task
+from ionian.model_check.explore.search.boxes.worker import Done, Page, Relaxation, Task
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.breadth_first.on_disk import asked_for
 from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, opening
@@ -62,18 +62,18 @@ class Journal:
         with opening(save):
             self.checkpoints = Checkpoints(save, asked)
             self.pages = list(self._read_pages())
-            self._saved = {(d.looseness, d.number): d for d in self._read_tasks(program.nodes)}
+            self._saved = {(d.relaxation, d.number): d for d in self._read_tasks(program.nodes)}
         self.earlier_seconds: float = self.checkpoints.figures.get("seconds", 0.0)
         self._unsealed: list[tuple[Page, list[Done]]] = []
         self._sealed_at = time.monotonic()
 
     def take(self, tasks: Iterable[Task]) -> list[Done]:
         """The saved results among some tasks."""
-        found = (self._saved.pop((task.looseness, task.number), None) for task in tasks)
+        found = (self._saved.pop((task.relaxation, task.number), None) for task in tasks)
         return [done for done in found if done is not None]
 
     def add(self, page: Page, done: list[Done]) -> None:
-        """Note some results, and the page that their rows need."""
+        """Record some results, and the page that their rows need."""
         self._unsealed.append((page, done))
 
     @property
@@ -86,10 +86,10 @@ class Journal:
         results = [done for _, some in self._unsealed for done in some]
         if not results:
             return
-        # Forget first. After an interrupt, a page must not be written twice; the search ends then.
+        # Clear the list first, so that no page is written twice after an interrupt.
         pages, self._unsealed = [page for page, _ in self._unsealed], []
         draft = Draft(self.checkpoints.begin()).extended(
-            pages=(np.concatenate([[p.dialect, len(p.words)], p.words]) for p in pages),
+            pages=(np.concatenate([[p.catalog_id, len(p.words)], p.words]) for p in pages),
             tasks=map(_figures, results),
             boxes=(rows.ravel() for done in results for rows in (done.kept, done.sent)),
         )
@@ -114,10 +114,10 @@ class Journal:
                 number, kinds, permits, beam, offers, states, new, leaving = words[:8].tolist()
                 counts, first_box = np.split(words[8:], 2)
                 kept, sent, rows = np.split(rows, [new, new + leaving])
-                looseness = Looseness(kinds, permits, beam)
-                yield Done(number, looseness, offers, states, counts, first_box, kept, sent)
+                relaxation = Relaxation(kinds, permits, beam)
+                yield Done(number, relaxation, offers, states, counts, first_box, kept, sent)
 
 
 def _figures(done: Done) -> Words:
-    head = [done.number, *astuple(done.looseness), done.offers, done.states]
+    head = [done.number, *astuple(done.relaxation), done.offers, done.states]
     return np.concatenate([[*head, len(done.kept), len(done.sent)], done.counts, done.first_box])

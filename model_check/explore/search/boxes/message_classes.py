@@ -1,4 +1,4 @@
-"""Writes the functions that classify one message: its fate at a node, and its kind."""
+"""Writes the functions that classify one message: its status at a node, and its kind."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ionian.model_check.explore.prepare.reduction.locality import Locality, Term
 from ionian.model_check.explore.prepare.reduction.observed_messages import NODE, Watch
 from ionian.model_check.explore.search.program.dead_messages import (
     Receipts,
-    _Gone,
+    _DeadTest,
     answer_code,
     word_of,
 )
@@ -34,7 +34,7 @@ def answer_words(layout: Layout, receipt: Receipt) -> list[int]:
     ]
 
 
-def fate_tables(layout: Layout, receipts: Receipts) -> list[int]:
+def status_tables(layout: Layout, receipts: Receipts) -> list[int]:
     """For each receipt: the words of its answers, then its table."""
     found: list[int] = []
     for receipt in itertools.chain(*receipts.values()):
@@ -43,28 +43,28 @@ def fate_tables(layout: Layout, receipts: Receipts) -> list[int]:
     return found
 
 
-def write_fates(writer: Writer, locality: Locality, receipts: Receipts) -> None:
-    """Write `fate_of`, for a row with one message and the local state of node p.
+def write_statuses(writer: Writer, locality: Locality, receipts: Receipts) -> None:
+    """Write `status_of`, for a row with one message and the local state of node p.
 
     It returns -1 if the message is live there. Else it lists the answers for which it waits.
     """
-    define(writer, "fate_of(S, o, n, p, notes, out)")
+    define(writer, "status_of(S, o, n, p, notes, out)")
     writer.line("k = 0")
     offset = NOTES
     for name, group in receipts.items():
         readers = [owned for owned in locality.actions if name in ir.reads(owned.action)]
-        fate = _Fate(writer, name, {})
-        with fate.translator.over(members_of(writer.layout.slots[name])):
-            writer.line(f"x = {fate.translator.names['x']}")
+        status = _Status(writer, name, {})
+        with status.translator.over(members_of(writer.layout.slots[name])):
+            writer.line(f"x = {status.translator.names['x']}")
             for number, receipt in enumerate(group):
                 owner = NODE if isinstance(receipt, Watch) else readers[number].owner
-                fate.write_for(receipt, offset, locality, owner)
+                status.write_for(receipt, offset, locality, owner)
                 offset += len(receipt.answers) + len(receipt.table)
             writer.line("return k")
     writer.line("return -1")
 
 
-class _Fate(_Gone):
+class _Status(_DeadTest):
     def write_for(
         self, receipt: Receipt, offset: int, locality: Locality, owner: Term | None
     ) -> None:
@@ -85,9 +85,11 @@ class _Fate(_Gone):
             index = "0"
             for part, size in zip(self._parts(receipt), receipt.axes, strict=True):
                 index = f"({index}) * {size} + {part}"
-            writer.line(f"fate = notes[{offset + len(receipt.answers)} + {index}]")
-            writer.when(f"fate == {LIVE} or k == out.size", "return -1")
-            writer.when(f"fate != {DEAD}", f"out[k] = notes[{offset - ANSWERED} + fate]", "k += 1")
+            writer.line(f"status = notes[{offset + len(receipt.answers)} + {index}]")
+            writer.when(f"status == {LIVE} or k == out.size", "return -1")
+            writer.when(
+                f"status != {DEAD}", f"out[k] = notes[{offset - ANSWERED} + status]", "k += 1"
+            )
 
 
 def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:

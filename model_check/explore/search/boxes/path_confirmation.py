@@ -1,7 +1,7 @@
-"""An exact search that follows a path of boxes, to see whether a flag at its end is real.
+"""An exact search along a path of boxes, which checks that a flag at its end is not spurious.
 
-A loose path lacks the steps that send loose messages. So the scout tries *detours*, few at first.
-Its boxes are never loose and never renamed: whatever it finds is reachable.
+An over-approximate path omits the steps that send relaxed messages. So this search tries detours,
+few at first. Its boxes are exact and never renamed, so whatever it finds is reachable.
 """
 
 from __future__ import annotations
@@ -13,12 +13,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, At, Box, Long, Short
+from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, At, Box, Long, Short
 from ionian.model_check.explore.search.boxes.store import Heap, Rows, numbers_in
 from ionian.model_check.explore.search.boxes.worker import EXACT, BoxWorker
 
 _PROGRESS = 2
-"""A step along the path makes up for so many detours."""
+"""In the search's priority, one step along the path offsets this many detours."""
 
 
 @dataclass(frozen=True)
@@ -31,7 +31,7 @@ class Visit:
     exit: list[int]
 
 
-class Scout:
+class PathSearch:
     """One attempt. `depths` has each flag that it has seen."""
 
     def __init__(self, worker: BoxWorker, path: Rows, wanted: int, left_out: int = 0) -> None:
@@ -52,7 +52,7 @@ class Scout:
             visit = Visit(box, before.depth + 1 if before else 0, before, step)
             flags = heap.run(Command.EXAMINE, box)
             key = heap[box + Box.SHARED], heap.messages(box + Box.MESSAGES), *heap.sets(box)
-            if key in seen or flags & DOUBT:
+            if key in seen or flags & UNDECIDED:
                 continue
             seen.add(key)
             for bit in numbers_in(flags):
@@ -67,11 +67,11 @@ class Scout:
     def _exits(self, box: int, position: int) -> Iterator[tuple[list[int], int]]:
         """The exits that stay near the path, each with the position that it reaches."""
         heap = self.heap
-        shadow = heap.messages(box + Box.MESSAGES + heap.capacity)
+        cover_mask = heap.messages(box + Box.MESSAGES + heap.capacity)
         ahead = []
         for further, (shared, messages) in enumerate(self.script[position:], position + 1):
-            if shared or messages & ~shadow:
-                ahead.append((further, shared, messages & ~shadow))
+            if shared or messages & ~cover_mask:
+                ahead.append((further, shared, messages & ~cover_mask))
                 break
             if not messages:  # a joint step
                 ahead.append((further, 0, 0))

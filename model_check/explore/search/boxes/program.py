@@ -1,4 +1,4 @@
-"""The generated program of a search over boxes. It has no loops: it answers questions on rows."""
+"""The generated program of a search over boxes. It only evaluates the spec on single rows."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetr
 from ionian.model_check.explore.prepare.reduction.locality import Owned, Reach, Term
 from ionian.model_check.explore.search.boxes.applicability import locality_of
 from ionian.model_check.explore.search.boxes.kernel import answers
-from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION
+from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, VIOLATION
 from ionian.model_check.explore.search.boxes.message_classes import (
-    fate_tables,
     kinds_of,
-    write_fates,
+    status_tables,
     write_kinds,
+    write_statuses,
 )
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.shared.running.fairness import Fairness
@@ -72,15 +72,15 @@ class BoxProgram(Program):
     loops = (answers,)
 
     @property
-    def fates(self) -> list[int]:
+    def statuses(self) -> list[int]:
         """The tables of dead messages."""
-        return fate_tables(self.layout, self.reduction.receipts)
+        return status_tables(self.layout, self.reduction.receipts)
 
     def _actions(self, fairness: Fairness | None) -> None:
         actions = self.protocol.ir.actions
         self.locality = locality_of(self.protocol, self.options)
         self.nodes = self.layout.size(self.locality.node)
-        flags = (DOUBT << i for i in itertools.count(1))
+        flags = (UNDECIDED << i for i in itertools.count(1))
         self.witness_flags = {witness.name: next(flags) for witness in self.witnesses}
         self.action_flags = {action.name: next(flags) for action in actions}
         self.leaving_flags = {a.name: next(flags) for a in actions if ir.may_leave_scope(a)}
@@ -135,13 +135,13 @@ class BoxProgram(Program):
 
     def _reductions(self, symmetry: bool) -> None:
         self._write_renaming(symmetric_sorts(self.layout) if symmetry else [])
-        write_fates(self.writer, self.locality, self.reduction.receipts)
+        write_statuses(self.writer, self.locality, self.reduction.receipts)
         self.kinds = write_kinds(self.writer, self.locality.sent)
         probed = list(self._probed())
         self.tests = self._grouped(probed)
         self._write_tests()
         define(self.writer, "step_flags(S, o, n, C, c, m, notes)")
-        self.writer.line(f"flags = 0 if well_typed(C, c, m) else {DOUBT}")
+        self.writer.line(f"flags = 0 if well_typed(C, c, m) else {UNDECIDED}")
         for p in probed:
             if p.on_step and p.reach.is_narrow:
                 self.writer.when(p.found, f"flags |= {p.flag}")
@@ -176,7 +176,7 @@ class BoxProgram(Program):
                 yield Probed(refused, VIOLATION, True, locality.reach_of_mapping(mapping))
 
     def _grouped(self, probed: list[Probed]) -> list[TestGroup]:
-        """Each property has a test of states; for a property of steps, that tests a stutter.
+        """Each property has a test of states; for an action property, that tests a stutter.
 
         A narrow one is also tested with each step of a node alone. A *wide* one needs the others.
         """
@@ -200,7 +200,7 @@ class BoxProgram(Program):
         for number, test in enumerate(self.tests):
             with writer.block(f"if test == {number}:"):
                 for p in test.members:
-                    flag = p.flag if p.on_step == test.on_step else DOUBT
+                    flag = p.flag if p.on_step == test.on_step else UNDECIDED
                     writer.when(f"wanted & {p.flag} != 0 and {p.found}", f"flags |= {flag}")
         writer.line("return flags")
 

@@ -1,8 +1,8 @@
 """Turns a path of exact boxes into a run, which CPython takes step by step.
 
-Forwards, the boxes are made again, and each local state gets the cheapest *way* to it. Backwards,
-one local state of each node is followed to the start. A message is sent only if a later step
-receives it.
+A forward pass rebuilds the boxes, and finds the cheapest path to each local state. A backward pass
+follows one local state of each node to the start. A message is sent only if a later step receives
+it.
 """
 
 from __future__ import annotations
@@ -71,7 +71,7 @@ class _JointStage:
 
 
 class Unfolding:
-    """The run to the violation in a box that a scout has found."""
+    """The run to the violation in a box that a `PathSearch` has found."""
 
     def __init__(self, heap: Heap, first: State, visit: Visit) -> None:
         self.heap, self.first, self.protocol = heap, first, heap.engine.protocol
@@ -139,7 +139,7 @@ class Unfolding:
         return costs, ways
 
     def _moves(self, node: int) -> dict[int, list[_Move]]:
-        """The moves of each local state of a node, in the present box."""
+        """The moves of each local state of a node, in the current box."""
         heap, closure = self.heap, self.heap[self.box + Box.CLOSURES + node]
         width = heap[closure + Closure.WIDTH]
         received = heap.items(closure + Closure.BITS + width, width) + [0] * (heap.capacity - width)
@@ -194,8 +194,8 @@ class Unfolding:
             for local in some:
                 if any(move.flags & VIOLATION for move in moves[local]):
                     yield [*cheapest[:node], local, *cheapest[node + 1 :]]
-        if test := heap[Short.CULPRIT]:
-            *views, transition = heap.items(Short.CULPRIT + 1, heap[test + Test.NODES] + 1)
+        if test := heap[Short.VIOLATING]:
+            *views, transition = heap.items(Short.VIOLATING + 1, heap[test + Test.NODES] + 1)
             seen = [(view, heap[test + Test.VIEW]) for view in views]
             seen += [(heap[transition], STEP_VIEW)] if heap[test + Test.ON_STEP] else []
             # The other nodes had their samples, which may be a part of the cause.
@@ -260,7 +260,7 @@ class Unfolding:
 
 
 def _spread(costs: Costs, moves: Mapping[int, list[_Move]]) -> dict[int, _Move]:
-    """Lower the costs by moves that keep the shared value. Returns the last move of each way."""
+    """Lower the costs by moves that keep the shared value. Returns the last move of each path."""
     ways = {}
     waiting = sorted((cost, local) for local, cost in costs.items() if local in moves)
     while waiting:

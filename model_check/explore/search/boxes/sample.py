@@ -21,7 +21,7 @@ _MOST_PER_BOX = 64
 
 def sample_of(sweep: Sweep) -> Iterator[State]:
     """States of random boxes. They do not depend on the number of workers."""
-    chance, worker, values = random.Random(SEED), sweep.crew.own, list(sweep.tasks_of)
+    chance, worker, values = random.Random(SEED), sweep.worker_pool.own, list(sweep.tasks_of)
     for _ in range(min(4 * sweep.states, _MOST_PER_BOX * sweep.boxes)):
         rows = np.concatenate(sweep.uncovered(chance.choice(values)))
         if len(rows):

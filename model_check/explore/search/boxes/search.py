@@ -1,4 +1,4 @@
-"""Runs a search over boxes: a loose sweep if that may help, and an exact one if it is needed."""
+"""Runs a search over boxes: an over-approximate sweep if it may help, then an exact one if needed."""
 
 from __future__ import annotations
 
@@ -23,63 +23,67 @@ from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.abstraction_choice import (
-    choose_loose,
-    loose_choices,
-    looseness_of,
-    pilot_of,
+    choose_relaxations,
+    relaxation_choices,
+    relaxation_of,
+    small_engine_of,
 )
 from ionian.model_check.explore.search.boxes.journal import Journal
 from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION
-from ionian.model_check.explore.search.boxes.path_confirmation import Scout, Visit
+from ionian.model_check.explore.search.boxes.path_confirmation import PathSearch, Visit
 from ionian.model_check.explore.search.boxes.runs import Unfolding
 from ionian.model_check.explore.search.boxes.store import BoxEngine
-from ionian.model_check.explore.search.boxes.sweep import Sighting, Sweep
-from ionian.model_check.explore.search.boxes.worker import EXACT, Looseness
-from ionian.model_check.explore.search.boxes.worker_pool import Crew, Hire
+from ionian.model_check.explore.search.boxes.sweep import FlaggedBox, Sweep
+from ionian.model_check.explore.search.boxes.worker import EXACT, Relaxation
+from ionian.model_check.explore.search.boxes.worker_pool import StartWorkers, WorkerPool
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol
 
 _EFFORTS = (50, 500, 5000)
-"""The most boxes of a scout, in one attempt after the other. A real path mostly needs few."""
-_IN_DOUBT = "only single states can show whether a property fails, or an expression is undefined"
+"""The box budgets of successive path searches. A real path usually needs few boxes."""
+_UNDECIDED = "only single states can show whether a property fails, or an expression is undefined"
 
 
 class BoxSearch:
     """One search. It raises NotLocal if it meets what only a search over states can decide."""
 
-    def __init__(self, protocol: Protocol, options: Options, hire: Hire | None = None) -> None:
+    def __init__(
+        self, protocol: Protocol, options: Options, start_workers: StartWorkers | None = None
+    ) -> None:
         self.created = time.perf_counter()
-        self.protocol, self.options, self.hire = protocol, options, hire
+        self.protocol, self.options, self.start_workers = protocol, options, start_workers
         self.engine = BoxEngine(protocol, options)
-        self.pilot = pilot_of(protocol, options)
+        self.small_engine = small_engine_of(protocol, options)
 
-    def run(self, loose: Sequence[str] | None = None) -> Outcome:
-        """Search until a verdict or a limit. `loose` replaces the choice of the pilot."""
+    def run(self, relaxed: Sequence[str] | None = None) -> Outcome:
+        """Search until a verdict or a limit. `relaxed` overrides `choose_relaxations`."""
         self.outcome = Outcome(exact=True, boxes=True)
         self.real: dict[int, int] = {}
         """The flags that an exact box has shown, with the depth of each."""
         out, save = self.outcome, self.options.save
         with closing(Journal(self.engine, save)) if save else nullcontext() as self.journal:
-            self.crew = Crew(self.engine, self.journal, self.hire)
-            self.sweep = self.exact = Sweep(self.crew, EXACT)
+            self.worker_pool = WorkerPool(self.engine, self.journal, self.start_workers)
+            self.sweep = self.exact = Sweep(self.worker_pool, EXACT)
             self.began = self.reported_at = time.perf_counter()
             self.compiled_before = self.engine.compile_seconds
             with ending_in_order(out):
-                if loose is None:
-                    loose = choose_loose(self.pilot) if self.pilot else ()
-                self._decide(loose)
+                if relaxed is None:
+                    relaxed = choose_relaxations(self.small_engine) if self.small_engine else ()
+                self._decide(relaxed)
             self._report()
             if self.journal:
                 with ending_in_order(out):
                     self.journal.seal(out.depth, out.seconds)
         return out
 
-    def _decide(self, loose: Sequence[str]) -> None:
+    def _decide(self, relaxed: Sequence[str]) -> None:
         program, exact = self.engine.program, self.exact
-        if (looseness := looseness_of(program, loose)) != EXACT:
-            self.outcome.loose = tuple(name for name in loose_choices(program) if name in loose)
-            self._finish(Sweep(self.crew, looseness))
+        if (relaxation := relaxation_of(program, relaxed)) != EXACT:
+            self.outcome.loose = tuple(
+                name for name in relaxation_choices(program) if name in relaxed
+            )
+            self._finish(Sweep(self.worker_pool, relaxation))
             if not self.sweep.is_stuck:
                 self._confirm_flags(exact)
                 return
@@ -88,80 +92,88 @@ class BoxSearch:
             self.outcome.loose = ()
         self._finish(exact)
         if exact.is_stuck and not self._finds_run():
-            raise NotLocal(_IN_DOUBT)
+            raise NotLocal(_UNDECIDED)
 
     def _finish(self, sweep: Sweep) -> None:
         self.sweep = sweep
-        while sweep.goes_on:
+        while sweep.has_work:
             self._round(sweep)
 
     def _round(self, sweep: Sweep) -> None:
         sweep.round(partial(self._look, sweep))
-        if not sweep.looseness.adds_states:
-            self.real = {flag: seen[0].depth for flag, seen in sweep.sightings.items()} | self.real
+        if not sweep.relaxation.adds_states:
+            self.real = {
+                flag: seen[0].depth for flag, seen in sweep.flagged_boxes.items()
+            } | self.real
 
     def _confirm_flags(self, exact: Sweep) -> None:
-        """Find an exact box for each witness and action of a loose sweep, or show that none is."""
+        """Confirm or refute each witness and action that an over-approximate sweep reached."""
         program, sweep = self.engine.program, self.sweep
         flags = [*program.witness_flags.values(), *program.action_flags.values()]
-        # The deepest first, because the others may lie on its way.
-        seen = sorted(sweep.sightings.keys() & flags, key=lambda f: (sweep.sightings[f][0], f))
+        # The deepest first, because the others may be on its path.
+        seen = sorted(
+            sweep.flagged_boxes.keys() & flags, key=lambda f: (sweep.flagged_boxes[f][0], f)
+        )
         for most in _EFFORTS[:2]:
             for flag in reversed(seen):
-                for sighting in sweep.sightings[flag]:
+                for flagged in sweep.flagged_boxes[flag]:
                     if flag not in self.real:
-                        self.crew.own.with_room(partial(self._scout, sighting, flag, most))
-            self._look_for(seen, Sweep(self.crew, Looseness(beam=4 * most)))
+                        self.worker_pool.own.with_room(
+                            partial(self._search_path, flagged, flag, most)
+                        )
+            self._look_for(seen, Sweep(self.worker_pool, Relaxation(beam=4 * most)))
         self._look_for(seen, exact)
 
     def _look_for(self, flags: list[int], sweep: Sweep) -> None:
-        """Go on with a sweep of exact boxes, until all of some flags are real."""
-        while sweep.goes_on and not self.real.keys() >= set(flags):
+        """Continue a sweep of exact boxes until all the given flags are confirmed."""
+        while sweep.has_work and not self.real.keys() >= set(flags):
             self._round(sweep)
         if VIOLATION in self.real:
             raise AuditError("loose boxes lack a violation that exact ones have")
         if sweep.is_stuck:
-            raise NotLocal(_IN_DOUBT)
+            raise NotLocal(_UNDECIDED)
 
-    def _scout(self, sighting: Sighting, flag: int, most: int) -> tuple[Scout, Visit | None]:
-        program, left_out = self.engine.program, self.sweep.looseness.permits
-        # With their guards, the loose actions are costly. Few flags need them.
+    def _search_path(
+        self, flagged: FlaggedBox, flag: int, most: int
+    ) -> tuple[PathSearch, Visit | None]:
+        program, left_out = self.engine.program, self.sweep.relaxation.permits
+        # With their guards, the relaxed actions are costly. Few flags need them.
         for permit, owned in enumerate(program.locality.joint, 1):
             if program.action_flags[owned.action.name] == flag:
                 left_out &= ~(1 << permit)
         wanted = self.sweep.flags & ~sum(self.real)
-        scout = Scout(self.crew.own, self.sweep.path(sighting), wanted, left_out)
-        visit = scout.find(flag, most)
-        self.real = scout.depths | self.real
-        return scout, visit
+        path_search = PathSearch(self.worker_pool.own, self.sweep.path(flagged), wanted, left_out)
+        visit = path_search.find(flag, most)
+        self.real = path_search.depths | self.real
+        return path_search, visit
 
     def _finds_run(self) -> bool:
-        """Whether CPython confirms a violation of the present sweep. It goes to the outcome."""
-        worker = self.crew.own
+        """Whether CPython confirms a violation of the current sweep. It goes to the outcome."""
+        worker = self.worker_pool.own
         worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
-        attempts = itertools.product(_EFFORTS, self.sweep.sightings.get(VIOLATION, ()))
+        attempts = itertools.product(_EFFORTS, self.sweep.flagged_boxes.get(VIOLATION, ()))
         runs = (worker.with_room(partial(self._run_to, at, most)) for most, at in attempts)
         run = next((run for run in runs if run is not None), None)
         if run is not None:
             self.outcome.violation = Violation(run.violates, (), run)
         return run is not None
 
-    def _run_to(self, sighting: Sighting, most: int) -> Trace | None:
-        scout, visit = self._scout(sighting, VIOLATION, most)
+    def _run_to(self, flagged: FlaggedBox, most: int) -> Trace | None:
+        path_search, visit = self._search_path(flagged, VIOLATION, most)
         if visit is None:
             return None
         checks = Checks(self.protocol, self.options.properties, (), self.options.refinement)
-        steps = Unfolding(scout.heap, scout.first, visit).steps(checks)
-        return None if steps is None else shortened(checks, scout.first, steps)
+        steps = Unfolding(path_search.heap, path_search.first, visit).steps(checks)
+        return None if steps is None else shortened(checks, path_search.first, steps)
 
     def _report(self) -> None:
         out, program, sweep = self.outcome, self.engine.program, self.sweep
         self._note_costs()
         out.distinct_states = max(sweep.boxes, out.distinct_states if out.stopped else 0)
-        # Loose boxes may take steps that the spec never takes. The verdict must not rest on these.
-        flags = sweep.flags if self.exact.goes_on or out.stopped else self.exact.flags
+        # Over-approximate boxes may take spurious steps, which must not count for the verdict.
+        flags = sweep.flags if self.exact.has_work or out.stopped else self.exact.flags
         if flags & sum(program.action_flags.values()):
-            out.generated_states = max(0, sweep.offers - len(self.crew.first_rows))
+            out.generated_states = max(0, sweep.offers - len(self.worker_pool.first_rows))
         out.depth = sweep.depth
         out.witnesses = {name: self.real.get(flag) for name, flag in program.witness_flags.items()}
         out.left_scope = {name for name, flag in program.leaving_flags.items() if flag & flags}
@@ -170,17 +182,17 @@ class BoxSearch:
             out.coverage[name] = ActionCoverage(sweep.boxes, enabled)
 
     def _note_costs(self) -> float:
-        """Note time and memory. Returns the seconds that this process has searched."""
+        """Record time and memory. Returns the seconds that this process has searched."""
         out = self.outcome
-        paused = self.engine.compile_seconds - self.compiled_before + self.crew.start_seconds
+        paused = self.engine.compile_seconds - self.compiled_before + self.worker_pool.start_seconds
         seconds = time.perf_counter() - self.began - paused
         out.compile_seconds = self.began - self.created + paused
         out.seconds = seconds + (self.journal.earlier_seconds if self.journal else 0)
-        out.memory = max(out.memory, memory.held() + self.crew.memory_elsewhere)
+        out.memory = max(out.memory, memory.held() + self.worker_pool.memory_elsewhere)
         return seconds
 
     def _look(self, sweep: Sweep, boxes: int, tasks: int) -> None:
-        """Save, report progress, and end the search at a limit of time or memory."""
+        """Save, report progress, and end the search at a time or memory limit."""
         out, seconds = self.outcome, self._note_costs()
         out.distinct_states = sweep.boxes + boxes
         if self.journal and self.journal.is_due:

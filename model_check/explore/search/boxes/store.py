@@ -18,14 +18,14 @@ from ionian.model_check.explore.search.boxes.kernel import commands
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.heap import MOST_HEAP
 from ionian.model_check.explore.search.boxes.kernel.records import (
-    DOUBT,
     MOST_WORDS,
+    UNDECIDED,
     Arena,
     At,
     Box,
+    Failure,
     Item,
     Long,
-    Trouble,
     Vector,
 )
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
@@ -95,15 +95,15 @@ class BoxEngine(Engine):
 class Heap:
     """The memory of one worker. `heap[address]` is a word."""
 
-    def __init__(self, engine: BoxEngine, dialect: int, capacity: int) -> None:
+    def __init__(self, engine: BoxEngine, catalog_id: int, capacity: int) -> None:
         self.engine, self.nodes, self.capacity = engine, engine.program.nodes, capacity
         self.words = words = reserved(MOST_HEAP, Long.END)
         size = (len(words) - Long.END) // 2
-        for arena, start in ((Arena.LASTING, Long.END), (Arena.PASSING, Long.END + size)):
+        for arena, start in ((Arena.PERMANENT, Long.END), (Arena.PER_TASK, Long.END + size)):
             words[arena : arena + 3] = start, start, start + size // 3
         words[At.NODES], words[At.FIXED] = self.nodes, engine.layout.fixed_words
         words[At.CAPACITY], words[At.WIDTH], words[At.PERMITS] = capacity, 1, 1
-        words[At.BOX_SIZE], words[At.DIALECT] = Box.MESSAGES + 2 * capacity, dialect
+        words[At.BOX_SIZE], words[At.CATALOG_ID] = Box.MESSAGES + 2 * capacity, catalog_id
         self._describe_rows()
         self._describe_tests()
         self.link()
@@ -112,23 +112,23 @@ class Heap:
         return self.words.item(address)
 
     def link(self) -> None:
-        """Point the loops to the program, which is optimized once it has answered often."""
+        """Point the loops to the program, which is optimized once it has been called often."""
         seconds, self.words[At.QUESTIONS] = self[At.QUESTIONS] * _SECONDS_PER_ANSWER, 0
         self.words[At.PROGRAM] = address_of(self.engine.code.answer, _ANSWER, seconds)
 
     def run(
         self, command: int, first: int = 0, second: int = 0, third: int = 0, rows: Rows = NO_ROWS
     ) -> int:
-        """Do a `Command`. After an exception, the heap is of no further use."""
+        """Run a `Command`. After an exception, the heap is unusable."""
         result = self.engine.loops(self.words, rows.ravel(), command, first, second, third)
-        match self[At.TROUBLE]:
+        match self[At.FAILURE]:
             case 0:
                 return int(result)
-            case Trouble.NO_MEMORY:
+            case Failure.NO_MEMORY:
                 raise MemoryError
-            case Trouble.MANY_MESSAGES if self.capacity < MOST_WORDS:
+            case Failure.MANY_MESSAGES if self.capacity < MOST_WORDS:
                 raise ManyMessages
-            case Trouble.MANY_MESSAGES:
+            case Failure.MANY_MESSAGES:
                 raise NotLocal(f"there are more than {64 * MOST_WORDS:,} different messages")
         raise NotLocal("a box has too many local states")
 
@@ -139,7 +139,7 @@ class Heap:
         return at
 
     def items(self, at: int, count: int | None = None) -> list[int]:
-        """The contents of a list or a record, or so many words."""
+        """The contents of a list or a record, or a given number of words."""
         end = at + (self[at + Item.COUNT] if count is None else count)
         found: list[int] = self.words[at:end].tolist()
         return found
@@ -183,8 +183,8 @@ class Heap:
         return self.engine.layout.unpack_state(row)
 
     def _allocate(self, count: int) -> int:
-        self.words[Arena.LASTING + Arena.NEXT] += count
-        return self[Arena.LASTING + Arena.NEXT] - count
+        self.words[Arena.PERMANENT + Arena.NEXT] += count
+        return self[Arena.PERMANENT + Arena.NEXT] - count
 
     def _new_lists(self, lists: Iterable[Sequence[int]]) -> int:
         return self.new_list([self.new_list(items) for items in lists])
@@ -210,7 +210,7 @@ class Heap:
         receipts = itertools.chain(*program.reduction.receipts.values())
         cells = frozenset(name for receipt in receipts for name, _ in receipt.cells)
         wide = TestGroup(0, False, True, [p for t in program.tests if t.on_step for p in t.members])
-        views = [cells, wide.view]  # FATE_VIEW and STEP_VIEW
+        views = [cells, wide.view]  # STATUS_VIEW and STEP_VIEW
 
         def view(names: frozenset[str]) -> int:
             if names not in views:
@@ -225,7 +225,15 @@ class Heap:
         joints = []
         for permit, owned in enumerate(program.locality.joint, 1):
             seen = view(owned.foreign)
-            is_enabled = (-program.joint_group(permit), DOUBT, seen, self.nodes, True, False, False)
+            is_enabled = (
+                -program.joint_group(permit),
+                UNDECIDED,
+                seen,
+                self.nodes,
+                True,
+                False,
+                False,
+            )
             test = 0 if owned.owner else self.new_list(is_enabled)
             joints.append((permit, seen, owned.relaxed is not None, test))
         words[At.JOINTS] = self._new_lists(joints)

@@ -10,19 +10,19 @@ from dataclasses import dataclass
 import numpy as np
 
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
-from ionian.model_check.explore.search.boxes.kernel.records import DOUBT, VIOLATION, Box
+from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, VIOLATION, Box
 from ionian.model_check.explore.search.boxes.store import Rows
-from ionian.model_check.explore.search.boxes.worker import Done, Looseness, Task
-from ionian.model_check.explore.search.boxes.worker_pool import Crew
+from ionian.model_check.explore.search.boxes.worker import Done, Relaxation, Task
+from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
-"""A task costs as much as about so many states. If many tasks have fewer, boxes gain nothing."""
-_SIGHTINGS = 4
-"""A loose box may have a flag by mistake. So the scout gets about so many boxes to try."""
+"""A task costs about as much as this many states. If many have fewer, boxes gain nothing."""
+_FLAGGED_BOXES = 4
+"""A flag of an over-approximate box may be spurious, so about this many boxes are tried."""
 
 
 @dataclass(frozen=True, order=True)
-class Sighting:
+class FlaggedBox:
     """A box with a flag: its depth, its task, and its number there."""
 
     depth: int
@@ -31,39 +31,39 @@ class Sighting:
 
 
 class Sweep:
-    """The boxes of one looseness. Results are summed up in the order of their tasks."""
+    """The boxes under one relaxation. Results are combined in the order of their tasks."""
 
-    def __init__(self, crew: Crew, looseness: Looseness) -> None:
-        self.crew, self.looseness = crew, looseness
+    def __init__(self, worker_pool: WorkerPool, relaxation: Relaxation) -> None:
+        self.worker_pool, self.relaxation = worker_pool, relaxation
         self.kept: list[Rows] = []
         """The new boxes of each task."""
         self.links: dict[int, Rows] = {}
         """The links of each task that has recorded them."""
         self.tasks_of = defaultdict[bytes, list[int]](list)
-        self.sightings = defaultdict[int, list[Sighting]](list)
+        self.flagged_boxes = defaultdict[int, list[FlaggedBox]](list)
         """For each flag: some boxes of the first rounds that have it."""
         self.counts = np.zeros(64, np.int64)
         self.boxes = self.offers = self.states = self.depth = self.flags = 0
         self._waiting = defaultdict[bytes, list[Rows]](list)
-        self._deliver(crew.first_rows)
+        self._deliver(worker_pool.first_rows)
 
     @property
-    def goes_on(self) -> bool:
-        """Whether boxes wait, and nothing has gone wrong."""
+    def has_work(self) -> bool:
+        """Whether the frontier has boxes, and the sweep is not stuck."""
         return bool(self._waiting) and not self.is_stuck
 
     @property
     def is_stuck(self) -> bool:
-        """Whether a box has a violation or a doubt."""
-        return bool(self.flags & (VIOLATION | DOUBT))
+        """Whether a box has a violation or an undecided case."""
+        return bool(self.flags & (VIOLATION | UNDECIDED))
 
     def round(self, look: Callable[[int, int], None]) -> None:
-        """Do the next round. `look` is as for `Crew.do`."""
+        """Do the next round. `look` is as for `WorkerPool.do`."""
         is_thin = len(self.kept) > MANY_TASKS and self.states < FEWEST_STATES * len(self.kept)
-        if is_thin and not self.looseness.beam:
+        if is_thin and not self.relaxation.beam:
             raise NotLocal("most states differ in variables that belong to no node")
-        wanted = sum(self.crew.engine.program.witness_flags.values()) & ~self.flags
-        beam, tasks = self.looseness.beam, []
+        wanted = sum(self.worker_pool.engine.program.witness_flags.values()) & ~self.flags
+        beam, tasks = self.relaxation.beam, []
         # A beam leaves room for the steps after its rows.
         values, most_rows = sorted(self._waiting)[: beam or None], beam // 8 or None
         for number, shared in enumerate(values, len(self.kept)):
@@ -71,9 +71,9 @@ class Sweep:
             # Shallow boxes cover more, and give shorter runs.
             given = given[np.argsort(given[:, Box.DEPTH], kind="stable")[:most_rows]]
             rows = np.concatenate([*earlier, given])
-            tasks.append(Task(number, self.looseness, wanted, len(rows) - len(given), rows))
+            tasks.append(Task(number, self.relaxation, wanted, len(rows) - len(given), rows))
         self._waiting.clear()
-        results = self.crew.do(tasks, look)
+        results = self.worker_pool.do(tasks, look)
         for shared, done in zip(values, results, strict=True):
             self.tasks_of[shared].append(done.number)
             self.kept.append(done.kept)
@@ -91,19 +91,22 @@ class Sweep:
         kept = (self.kept[number] for number in self.tasks_of.get(shared, ()))
         return [rows[rows[:, Box.IS_COVERED] == 0] for rows in kept]
 
-    def path(self, sighting: Sighting) -> Rows:
-        """The boxes from a first state to a sighting."""
-        rows = [self.kept[sighting.task][sighting.box]]
+    def path(self, flagged: FlaggedBox) -> Rows:
+        """The path from an initial state to a flagged box."""
+        rows = [self.kept[flagged.task][flagged.box]]
         while rows[-1][Box.SOURCE] >= 0:
             rows.append(self.kept[rows[-1][Box.SOURCE]][rows[-1][Box.PARENT]])
         return np.array(rows[::-1])
 
     def _deliver(self, rows: Rows) -> None:
-        """Let rows of one dialect wait for the next round."""
+        """Add rows of one catalog to the frontier of the next round."""
         if not len(rows):
             return
-        catalog, places = self.crew.own.catalog(int(rows[0, Box.DIALECT])), rows[:, Box.SHARED]
-        fixed = self.crew.engine.layout.fixed_words
+        catalog, places = (
+            self.worker_pool.own.catalog(int(rows[0, Box.CATALOG_ID])),
+            rows[:, Box.SHARED],
+        )
+        fixed = self.worker_pool.engine.layout.fixed_words
         cuts = np.flatnonzero(places[1:] != places[:-1]) + 1
         for low, high in itertools.pairwise([0, *cuts.tolist(), len(rows)]):
             at = places.item(low)
@@ -114,8 +117,8 @@ class Sweep:
         self.counts += counts
         for bit in np.flatnonzero(counts).tolist():
             self.flags |= 1 << bit
-            known = self.sightings[1 << bit]
-            if len(known) < _SIGHTINGS:
+            known = self.flagged_boxes[1 << bit]
+            if len(known) < _FLAGGED_BOXES:
                 firsts = ((done, int(done.first_box[bit])) for done in results if done.counts[bit])
-                new = (Sighting(int(d.kept[box, Box.DEPTH]), d.number, box) for d, box in firsts)
-                known += sorted(new)[:_SIGHTINGS]
+                new = (FlaggedBox(int(d.kept[box, Box.DEPTH]), d.number, box) for d, box in firsts)
+                known += sorted(new)[:_FLAGGED_BOXES]

@@ -1,4 +1,4 @@
-"""A worker does tasks. A result depends on its task alone, so any worker may take it."""
+"""A worker runs tasks. A result depends on its task alone, so any worker may run it."""
 
 from __future__ import annotations
 
@@ -32,18 +32,18 @@ from ionian.model_check.explore.search.storing.table import Words
 
 T = TypeVar("T")
 SLICE_SECONDS = 0.2
-"""A worker reports so often. Only then does the search look at its limits."""
+"""The interval between a worker's reports. Only then does the search check its limits."""
 _BOXES_PER_CALL = 256
 
 
 @dataclass(frozen=True)
-class Looseness:
-    """As bits: the loose kinds of messages, and the permits of the loose joint actions."""
+class Relaxation:
+    """An over-approximation, as bits: the relaxed kinds of messages and joint actions."""
 
     kinds: int = 0
     permits: int = 0
     beam: int = 0
-    """If not 0, the most boxes of a shared value. Such a sweep proves nothing."""
+    """If not 0, the maximum number of boxes of a shared value. Such a sweep proves nothing."""
 
     @property
     def adds_states(self) -> bool:
@@ -51,7 +51,7 @@ class Looseness:
         return bool(self.kinds or self.permits)
 
 
-EXACT = Looseness()
+EXACT = Relaxation()
 
 
 @dataclass(frozen=True)
@@ -59,7 +59,7 @@ class Task:
     """The search of one shared value. The first `earlier` rows are boxes that it already has."""
 
     number: int
-    looseness: Looseness
+    relaxation: Relaxation
     wanted: int
     """The flags of the witnesses that are still looked for."""
     earlier: int
@@ -71,7 +71,7 @@ class Done:
     """The result of a task: its new boxes, and those that it sends to other shared values."""
 
     number: int
-    looseness: Looseness
+    relaxation: Relaxation
     offers: int
     states: int
     """Roughly, the sum of the new boxes' sizes."""
@@ -88,7 +88,7 @@ class Done:
 class Page:
     """The next words of a catalog."""
 
-    dialect: int
+    catalog_id: int
     words: Words
 
 
@@ -107,13 +107,13 @@ class Report:
 class BoxWorker:
     """A heap, and the tasks that wait for it."""
 
-    def __init__(self, engine: BoxEngine, dialect: int) -> None:
-        self.engine, self.dialect = engine, dialect
-        self.heap = Heap(engine, dialect, FIRST_CAPACITY)
+    def __init__(self, engine: BoxEngine, catalog_id: int) -> None:
+        self.engine, self.catalog_id = engine, catalog_id
+        self.heap = Heap(engine, catalog_id, FIRST_CAPACITY)
         self.waiting = deque[Task]()
         self._messages = set[int]()
-        self._looseness, self._has_begun = EXACT, False
-        self._dialects, self._published = {dialect}, 0
+        self._relaxation, self._has_begun = EXACT, False
+        self._catalog_ids, self._published = {catalog_id}, 0
 
     def work(self, pages: Sequence[Page], tasks: Sequence[Task], slices: int = 1) -> Report:
         """Read other workers' pages, accept more tasks, and work for some slices of time."""
@@ -139,12 +139,12 @@ class BoxWorker:
             heap.run(Command.SEND, box)
         return heap.rows(Vector.SENT)
 
-    def begin(self, looseness: Looseness, wanted: int, number: int = 0, earlier: int = 0) -> Heap:
-        """Empty the passing part of the heap, for a task or for other work."""
-        if looseness != self._looseness:
-            self.heap.run(Command.LOOSEN, looseness.kinds, looseness.permits)
-            self._looseness = looseness
-        self.heap.words[[At.LEFT_OUT, At.MOST_BOXES]] = 0, looseness.beam or MOST_HEAP
+    def begin(self, relaxation: Relaxation, wanted: int, number: int = 0, earlier: int = 0) -> Heap:
+        """Empty the per-task arena, for a task or for other work."""
+        if relaxation != self._relaxation:
+            self.heap.run(Command.RELAX, relaxation.kinds, relaxation.permits)
+            self._relaxation = relaxation
+        self.heap.words[[At.LEFT_OUT, At.MOST_BOXES]] = 0, relaxation.beam or MOST_HEAP
         self.heap.run(Command.BEGIN, number, earlier, wanted)
         return self.heap
 
@@ -157,30 +157,30 @@ class BoxWorker:
                 self.renew(2 * self.heap.capacity)
 
     def renew(self, capacity: int) -> None:
-        """Go on with an empty heap that has the same catalogs."""
+        """Continue with an empty heap that has the same catalogs."""
         self._messages_so_far()
-        pages = [Page(d, self.catalog(d)) for d in self._dialects]
-        self.heap = Heap(self.engine, self.dialect, capacity)
-        self._looseness, self._has_begun = EXACT, False
+        pages = [Page(d, self.catalog(d)) for d in self._catalog_ids]
+        self.heap = Heap(self.engine, self.catalog_id, capacity)
+        self._relaxation, self._has_begun = EXACT, False
         self.read(pages)
 
-    def catalog(self, dialect: int) -> Words:
+    def catalog(self, catalog_id: int) -> Words:
         """This worker's copy of a catalog."""
-        return self.heap.vector(Long.CATALOGS + Vector.SIZE * dialect)
+        return self.heap.vector(Long.CATALOGS + Vector.SIZE * catalog_id)
 
     def read(self, pages: Iterable[Page]) -> None:
         """Add pages to the catalogs."""
         for page in pages:
-            self._dialects.add(page.dialect)
-            at = self.heap.run(Command.GROW_CATALOG, page.dialect, len(page.words))
+            self._catalog_ids.add(page.catalog_id)
+            at = self.heap.run(Command.GROW_CATALOG, page.catalog_id, len(page.words))
             self.heap.words[at : at + len(page.words)] = page.words
-            self.heap.run(Command.ADD_PAGES, page.dialect, len(page.words))
+            self.heap.run(Command.ADD_PAGES, page.catalog_id, len(page.words))
 
     def page(self) -> Page:
         """What this worker has added to its catalog since the last page."""
-        words = self.catalog(self.dialect)[self._published :].copy()
+        words = self.catalog(self.catalog_id)[self._published :].copy()
         self._published += len(words)
-        return Page(self.dialect, words)
+        return Page(self.catalog_id, words)
 
     def _messages_so_far(self) -> set[int]:
         self._messages.update(self.heap.items(Long.MESSAGES))
@@ -189,7 +189,7 @@ class BoxWorker:
     def _advance(self) -> int:
         task = self.waiting[0]
         if not self._has_begun:
-            self.begin(task.looseness, task.wanted, task.number, task.earlier)
+            self.begin(task.relaxation, task.wanted, task.number, task.earlier)
             self._has_begun = True
         return self.heap.run(Command.WORK, _BOXES_PER_CALL, rows=task.rows)
 
@@ -198,7 +198,7 @@ class BoxWorker:
         sent, links = heap.rows(Vector.SENT), heap.vector(Vector.LINKS).reshape(-1, Link.SIZE)
         return Done(
             task.number,
-            task.looseness,
+            task.relaxation,
             heap[At.OFFERS],
             heap[At.STATES],
             heap.words[Short.COUNTS :][:64].copy(),

@@ -1,4 +1,4 @@
-"""Deals tasks to workers: threads of this process, or processes on other machines."""
+"""Assigns tasks to workers: threads of this process, or processes on other machines."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.common.contract import Stopped, WorkerLost
 from ionian.model_check.explore.search.boxes.journal import Journal
-from ionian.model_check.explore.search.boxes.kernel.records import MOST_DIALECTS, Long
+from ionian.model_check.explore.search.boxes.kernel.records import MOST_CATALOGS, Long
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import (
     SLICE_SECONDS,
@@ -24,37 +24,40 @@ from ionian.model_check.explore.search.boxes.worker import (
 
 Work = Callable[[Sequence[Page], Sequence[Task]], Report]
 """`BoxWorker.work`, wherever that worker is. It may raise WorkerLost."""
-Hire = Callable[[BoxEngine, int], Sequence[Work]]
-"""Starts workers elsewhere, with dialects from a given one on."""
+StartWorkers = Callable[[BoxEngine, int], Sequence[Work]]
+"""Starts remote workers, whose catalog ids begin at a given number."""
 
 FEW_ROWS = 128
-"""A round with fewer rows is not worth a second thread, which must first learn the steps."""
+"""A round with fewer rows is not worth a second thread, whose memo tables start empty."""
 _MOST_STARTS = 3
 
 
 @dataclass(eq=False)
 class _Member:
     work: Work
-    dialect: int
+    catalog_id: int
     pages_seen: int = 0
     tasks: deque[Task] = field(default_factory=deque)
     boxes: int = 0
     memory: int = 0
 
 
-class Crew:
+class WorkerPool:
     """The workers of a search. One of them, `own`, is always in this process."""
 
     def __init__(
-        self, engine: BoxEngine, journal: Journal | None = None, hire: Hire | None = None
+        self,
+        engine: BoxEngine,
+        journal: Journal | None = None,
+        start_workers: StartWorkers | None = None,
     ) -> None:
-        self.engine, self.journal, self.hire = engine, journal, hire
+        self.engine, self.journal, self.start_workers = engine, journal, start_workers
         self.pages = list(journal.pages) if journal else []
-        dialect = max((page.dialect for page in self.pages), default=-1) + 1
-        self._own = BoxWorker(engine, dialect)
-        self._at_home = _Member(self._own.work, dialect)
-        self.members = [] if hire else [self._at_home]
-        self._next_dialect, self._starts = dialect + 1, 0
+        catalog_id = max((page.catalog_id for page in self.pages), default=-1) + 1
+        self._own = BoxWorker(engine, catalog_id)
+        self._at_home = _Member(self._own.work, catalog_id)
+        self.members = [] if start_workers else [self._at_home]
+        self._next_catalog_id, self._starts = catalog_id + 1, 0
         self.start_seconds = 0.0
         self.first_rows = self._own.with_room(self._own.first_rows)
         self._note(self._own.page(), [])
@@ -70,7 +73,7 @@ class Crew:
     @property
     def memory_elsewhere(self) -> int:
         """The bytes that workers in other processes hold."""
-        return sum(member.memory for member in self.members) if self.hire else 0
+        return sum(member.memory for member in self.members) if self.start_workers else 0
 
     def do(self, tasks: Sequence[Task], look: Callable[[int, int], None]) -> list[Done]:
         """The results of a round's tasks, in order.
@@ -97,12 +100,12 @@ class Crew:
     def _reports(self, waiting: deque[Task]) -> Generator[tuple[_Member, Report]]:
         rows = sum(len(task.rows) for task in waiting)
         workers = min(self.engine.options.workers, len(waiting))
-        if not self.hire and (workers <= 1 or rows < FEW_ROWS):
+        if not self.start_workers and (workers <= 1 or rows < FEW_ROWS):
             member = self._at_home
             while waiting or member.tasks:
                 yield member, member.work(self._unseen(member), _dealt(member, waiting, rows))
         while waiting:
-            self._enlist(workers)
+            self._add_workers(workers)
             yield from self._side_by_side(waiting)
 
     def _side_by_side(self, waiting: deque[Task]) -> Iterator[tuple[_Member, Report]]:
@@ -113,7 +116,8 @@ class Crew:
             while True:
                 for member in self.members:
                     if (waiting or member.tasks) and member not in running.values():
-                        # Ever smaller shares: few calls, and yet all members end together.
+                        # Shrinking batches need few calls, and still let all workers finish
+                        # together.
                         rows = sum(len(task.rows) for task in waiting) // (3 * len(self.members))
                         given = self._unseen(member), _dealt(member, waiting, rows)
                         running[pool.submit(member.work, *given)] = member
@@ -127,40 +131,40 @@ class Crew:
                     else:
                         yield member, ended.result()
         finally:
-            pool.shutdown(wait=not self.hire)  # a worker elsewhere may hang
+            pool.shutdown(wait=not self.start_workers)  # a worker elsewhere may hang
 
-    def _enlist(self, threads: int) -> None:
-        while not self.hire and len(self.members) < threads:
-            self._add(BoxWorker(self.engine, self._next_dialect).work)
-        while self.hire and not self.members:
+    def _add_workers(self, threads: int) -> None:
+        while not self.start_workers and len(self.members) < threads:
+            self._add(BoxWorker(self.engine, self._next_catalog_id).work)
+        while self.start_workers and not self.members:
             if self._starts == _MOST_STARTS:
                 raise Stopped(f"all workers were lost, {_MOST_STARTS} times")
             self._starts += 1
             began = time.perf_counter()
             with suppress(WorkerLost):
-                for work in self.hire(self.engine, self._next_dialect):
+                for work in self.start_workers(self.engine, self._next_catalog_id):
                     self._add(work)
             self.start_seconds += time.perf_counter() - began
 
     def _add(self, work: Work) -> None:
-        if self._next_dialect >= MOST_DIALECTS:
-            raise Stopped(f"a search can have {MOST_DIALECTS:,} workers in all")
-        self.members.append(_Member(work, self._next_dialect))
-        self._next_dialect += 1
+        if self._next_catalog_id >= MOST_CATALOGS:
+            raise Stopped(f"a search can have {MOST_CATALOGS:,} workers in all")
+        self.members.append(_Member(work, self._next_catalog_id))
+        self._next_catalog_id += 1
 
     def _unseen(self, member: _Member) -> list[Page]:
         pages, member.pages_seen = self.pages[member.pages_seen :], len(self.pages)
-        return [page for page in pages if page.dialect != member.dialect]
+        return [page for page in pages if page.catalog_id != member.catalog_id]
 
     def _note(self, page: Page, done: list[Done]) -> None:
-        if len(page.words) and (self.hire or self.engine.options.workers > 1):
+        if len(page.words) and (self.start_workers or self.engine.options.workers > 1):
             self.pages.append(page)
         if self.journal:
             self.journal.add(page, done)
 
 
 def _dealt(member: _Member, waiting: deque[Task], rows: int) -> list[Task]:
-    """Give an idle member the next tasks, with about so many rows."""
+    """Give an idle worker the next tasks, with about the given number of rows."""
     if member.tasks:
         return []
     while waiting and rows >= 0:

@@ -25,12 +25,12 @@ class Buffers(Batch):
         self.found = np.zeros(1 << 23, np.int64)
         self.found_at = np.zeros(1 << 19, np.int64)
         words, word = (3, np.uint32) if wide else (1, np.uint64)
-        self.found_print: Prints = np.zeros(words << 19, word)
+        self.found_hash: Prints = np.zeros(words << 19, word)
         self.found_meta = np.zeros(1 << 19, np.int64)
         self.accepted = np.ones(1 << 19, np.bool_)
         self.recent: Prints = np.zeros(words * RECENT, word)
         self.own = np.zeros(kernel.BATCH, np.int64)
-        self.own_print = np.zeros(kernel.BATCH, np.uint64)
+        self.own_hash = np.zeros(kernel.BATCH, np.uint64)
         self.saved = padded(2 * len(tries))
         self.enabled = padded(actions)
         self.new = padded(actions)
@@ -47,7 +47,7 @@ class Buffers(Batch):
             "cand_meta",
             "found",
             "found_at",
-            "found_print",
+            "found_hash",
             "found_meta",
             "positions",
             "edges",

@@ -1,6 +1,6 @@
-"""An explorer that learns only at the end of a level which of its states are new.
+"""Delayed duplicate detection: the explorer learns at the end of a level which states are new.
 
-A disk or another machine knows the older states.
+The older states are on disk or on another machine.
 """
 
 from __future__ import annotations
@@ -61,10 +61,10 @@ class Found:
             self.rows = self.rows.without(known) if len(self.actions) else None
 
 
-class LateExplorer(Explorer):
+class DelayedExplorer(Explorer):
     """One search, with wide fingerprints.
 
-    Checking an old state a second time does no harm: it was good before.
+    Checking an old state again is harmless, because it has passed before.
     """
 
     wide = True
@@ -88,7 +88,7 @@ class LateExplorer(Explorer):
         count, kept = int(b.notes[kernel.FOUND]), int(b.notes[kernel.ACCEPTED])
         new = b.accepted[:count]
         actions = b.found_meta[:count].astype(np.uint8)[new]
-        fingerprints = b.found_print.view(FINGERPRINT)[:count][new]
+        fingerprints = b.found_hash.view(FINGERPRINT)[:count][new]
         last = Found(children, b.positions[:kept].copy(), actions, fingerprints, found)
         if found is not None and self.options.save and memory.held() > self.memory_limit // 3:
             last.fingerprints = self._spill(fingerprints)
@@ -114,7 +114,7 @@ class LateExplorer(Explorer):
             yield every if found.known is None else every[~found.known]
 
     def take_out(self, known: Iterable[Marks]) -> None:
-        """Take the known states of each slice out of the level, and out of the figures."""
+        """Take the known states of each slice out of the level, and out of the statistics."""
         for found, old in zip(self.found, known, strict=True):
             if old.any():
                 self.outcome.distinct_states -= int(np.count_nonzero(old))

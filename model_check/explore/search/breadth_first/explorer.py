@@ -5,7 +5,7 @@ goes through the three phases of the kernel and gives one chunk of the next leve
 
 For traces, each state has two small numbers: its number of children, and its position among its
 parent's successors. States are numbered in breadth-first order, so these two are enough to find the
-way back.
+path back.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from ionian.model_check.explore.search.program.engine import (
     BatchLimit,
     Engine,
 )
-from ionian.model_check.explore.search.program.possible_deadlocks import doubtful_ends
+from ionian.model_check.explore.search.program.possible_deadlocks import possible_deadlocks
 from ionian.model_check.explore.search.storing.chunks import (
     SLICE,
     Chunk,
@@ -92,9 +92,9 @@ class Explorer(Engine):
     def _compile(self) -> None:
         """Run every compiled function once on empty input."""
         self.table = Table(self.workers, self.code, self.wide)
-        b, empty, prints = self.buffers[0], np.zeros(2, np.int64), self.table.prints
-        self._expand(b, Chunk(empty, empty), 0, 0, prints, 1, 1)
-        self.code.claim(b.found_print, b.accepted, 0, prints, 0, 1, 1, b.own, b.own_print, b.notes)
+        b, empty, hashes = self.buffers[0], np.zeros(2, np.int64), self.table.hashes
+        self._expand(b, Chunk(empty, empty), 0, 0, hashes, 1, 1)
+        self.code.claim(b.found_hash, b.accepted, 0, hashes, 0, 1, 1, b.own, b.own_hash, b.notes)
         self.code.absorb(
             b.found,
             b.found_at,
@@ -108,7 +108,7 @@ class Explorer(Engine):
             b.new,
             b.seen,
         )
-        self.code.enter(empty, empty, 0, prints, 1, 1, b.accepted, b.found_meta)
+        self.code.enter(empty, empty, 0, hashes, 1, 1, b.accepted, b.found_meta)
 
     def _reset(self, b: Buffers) -> None:
         """Reset a worker's buffers for the next slice."""
@@ -129,7 +129,7 @@ class Explorer(Engine):
     ) -> None:
         self.code.expand(
             chunk.rows, chunk.offsets, low, high, b.cand, b.cand_at, b.cand_tail, b.cand_meta,
-            b.found, b.found_at, b.found_print, b.found_meta, b.recent,
+            b.found, b.found_at, b.found_hash, b.found_meta, b.recent,
             table, shards, shard_size, b.notes, b.evaluated, b.saved, b.enabled, b.seen, b.edges,
         )  # fmt: skip
 
@@ -174,7 +174,7 @@ class Explorer(Engine):
         """
         b = self.buffers[0]
         self._reset(b)
-        self._expand(b, chunk, 0, 1, table.prints, table.shards, table.shard_size)
+        self._expand(b, chunk, 0, 1, table.hashes, table.shards, table.shard_size)
         return bool(b.notes[kernel.FULL])
 
     def seconds(self) -> float:
@@ -190,7 +190,7 @@ class Explorer(Engine):
             np.array(row, np.int64),
             np.array([0, len(row)], np.int64),
             1,
-            self.table.prints,
+            self.table.hashes,
             self.workers,
             self.table.shard_size,
             fresh,
@@ -219,7 +219,7 @@ class Explorer(Engine):
     def side_by_side(self, work: Callable[[int], None]) -> None:
         """Run a phase on all workers, the first one in this thread.
 
-        Compiled code releases Python's lock.
+        Compiled code releases the GIL.
         """
         others = [self.pool.submit(work, w) for w in range(1, self.workers)]
         try:
@@ -230,7 +230,7 @@ class Explorer(Engine):
             other.result()
 
     def enter(self) -> None:
-        """Enter and check the first states."""
+        """Enter and check the initial states."""
         with guarded(self.protocol, "init", None):
             states = (
                 self.protocol.initial_states()
@@ -247,7 +247,7 @@ class Explorer(Engine):
             flat,
             offsets,
             count,
-            self.table.prints,
+            self.table.hashes,
             self.workers,
             self.table.shard_size,
             b.accepted,
@@ -279,7 +279,7 @@ class Explorer(Engine):
         if found is not None:
             self.outcome.violation = Violation(found[1], (found[0],))
 
-    # --- what a search on disk, or for liveness, does in another way
+    # --- methods that the searches on disk and for liveness override
 
     def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
         """Keep the new states that a worker found in a slice, and each parent's child count."""
@@ -354,7 +354,7 @@ class Explorer(Engine):
                 chunk,
                 int(bounds[w]),
                 int(bounds[w + 1]),
-                table.prints,
+                table.hashes,
                 table.shards,
                 table.shard_size,
             )
@@ -386,15 +386,15 @@ class Explorer(Engine):
             for b in used:
                 count = int(b.notes[kernel.FOUND])
                 self.code.claim(
-                    b.found_print,
+                    b.found_hash,
                     b.accepted,
                     count,
-                    table.prints,
+                    table.hashes,
                     shard,
                     table.shards,
                     table.shard_size,
                     mine.own,
-                    mine.own_print,
+                    mine.own_hash,
                     mine.notes,
                 )
 
@@ -465,20 +465,20 @@ class Explorer(Engine):
     def _first_deadlock(self, b: Buffers, chunk: Chunk, low: int) -> int:
         """The first deadlock among a worker's parents, or -1.
 
-        CPython decides on the doubtful ends of the scope.
+        CPython decides whether a marked state is a deadlock, or ends only because of the scope.
         """
         stuck = [int(b.evaluated[-1]) - 1] if b.evaluated[-1] else []
         if self.program.doubtful and b.evaluated[-2]:
-            for parent in doubtful_ends(b.notes, low, int(b.notes[kernel.NEXT_PARENT])):
+            for parent in possible_deadlocks(b.notes, low, int(b.notes[kernel.NEXT_PARENT])):
                 if is_deadlock(self.protocol, self.state_of(chunk.row(parent))):
                     self.totals["evaluated"][-2] -= 1
                     stuck.append(parent)
         return min(stuck, default=-1)
 
     def _raise_undefined(self, used: list[Buffers], chunk: Chunk, low: int) -> None:
-        """Raise the error for an expression without a value.
+        """Raise the error for an undefined expression.
 
-        The interpreter finds the first one among the slice's parents and words the error.
+        The interpreter finds the first one among the slice's parents, and produces the message.
         """
         found = next((b for b in used if b.notes[kernel.UNDEFINED]), None)
         if found is None:
@@ -501,7 +501,7 @@ class Explorer(Engine):
     # --- limits, progress, report
 
     def _look(self) -> None:
-        """Report progress, and end the search at a limit of time or memory.
+        """Report progress, and end the search at a time or memory limit.
 
         The memory limit is reached as soon as the next slice would exceed it.
         """
@@ -523,7 +523,7 @@ class Explorer(Engine):
             )
 
     def show_progress(self, generated: int, held: int, frontier: int) -> None:
-        """Report the figures so far."""
+        """Report the statistics so far."""
         if self.options.progress:
             out, busiest = self.outcome, self.actions[int(np.argmax(self.totals["enabled"]))]
             expected = estimate(out.levels, self.options.max_depth)
@@ -552,7 +552,7 @@ class Explorer(Engine):
         )
 
     def report(self) -> None:
-        """Complete the outcome: coverage, and the way to the violation."""
+        """Complete the outcome: coverage, and the path to the violation."""
         self.outcome.scope_ends = int(self.totals["evaluated"][-2])
         self.outcome.left_scope = self.left_scope(self.totals["evaluated"])
         self.outcome.coverage = self.coverage(

@@ -1,9 +1,9 @@
-"""A search that is also on disk. It goes on after any end, and may be larger than memory.
+"""A disk-backed search. It can be resumed after any interruption, and may exceed memory.
 
 The links of all states are on disk only. If memory is short, so are the rows of a level, and the
 fingerprints of older states. At the end of a level, these files are then read once from front to
 back (`visited.py`). States that turn out to be old are taken out of the level, and out of the
-figures.
+statistics.
 """
 
 from __future__ import annotations
@@ -21,11 +21,14 @@ import numpy as np
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Save, ending_in_order
 from ionian.model_check.explore.common.spec_digest import spec_digest
-from ionian.model_check.explore.search.breadth_first.delayed_duplicates import LateExplorer, digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
+    DelayedExplorer,
+    digest,
+)
 from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
 from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, File, opening
 from ionian.model_check.explore.search.storing.upgrade import OtherSpec, Upgrade, asked_formerly
-from ionian.model_check.explore.search.storing.visited import SIEVE_BYTES, Visited
+from ionian.model_check.explore.search.storing.visited import BLOOM_BYTES, Visited
 from ionian.model_check.shared.running.trace import Origin
 from ionian.spec.language import IonianError, Protocol
 
@@ -33,7 +36,7 @@ SECONDS = 10.0
 """Levels are sealed together if they take less time than this."""
 
 DECIDING = ("eager", "symmetry", "refinement", "properties", "deadlock", "constraints", "ignored")
-"""The options that decide the answer of a search, beside its first states. The number of workers
+"""The options that decide the answer of a search, beside its initial states. The number of workers
 and the limits do not.
 """
 
@@ -50,7 +53,7 @@ def asked_for(protocol: Protocol, options: Options) -> dict[str, Any]:
     }
 
 
-class Resumable(LateExplorer):
+class Resumable(DelayedExplorer):
     """A search that begins at the newest checkpoint, if any, in the folder of `options.save`."""
 
     checkpoints: Checkpoints | None = None
@@ -77,9 +80,9 @@ class Resumable(LateExplorer):
         return self.earlier + super().seconds()
 
     def enter(self) -> None:
-        """Enter the first states, then take over the newest checkpoint's figures and frontier."""
+        """Enter the initial states, then take over the newest checkpoint's statistics and frontier."""
         super().enter()
-        self.first_prints = np.sort(self.table.all())
+        self.first_fingerprints = np.sort(self.table.all())
         if self.options.save is None:
             return
         with opening(self.options.save):
@@ -97,7 +100,7 @@ class Resumable(LateExplorer):
             )
 
     def _open(self, save: Save) -> Checkpoints:
-        """Lock the folder. The search of an old folder goes on in a new one within it."""
+        """Lock the folder. A search in an old format continues in a new subfolder."""
         if save.resume and asked_formerly(save):
             self.upgrade = Upgrade(save, asked_for(self.protocol, self.options))
             self._refuse_lower_limit(save, self.upgrade.depth)
@@ -120,19 +123,19 @@ class Resumable(LateExplorer):
     def _digests(self) -> dict[str, str]:
         """What else decides the answer.
 
-        The fingerprints of the first states also show whether the hash function is the same.
+        The fingerprints of the initial states also show whether the hash function is the same.
         """
         return {
             "spec digest": spec_digest(self.protocol.ir),
             "layout": spec_digest(*self.layout.slots.values()),
             "dead messages": spec_digest(*self.program.reduction.receipts.items()),
             "first states": digest(
-                [self.frontier[0].load().rows.tobytes(), self.first_prints.tobytes()]
+                [self.frontier[0].load().rows.tobytes(), self.first_fingerprints.tobytes()]
             ),
         }
 
     def figures(self) -> dict[str, Any]:
-        """The figures at the end of a level."""
+        """The statistics at the end of a level."""
         counts = {name: total.tolist() for name, total in self.totals.items()}
         known = {
             name: copy.copy(getattr(self.outcome, name))
@@ -141,7 +144,7 @@ class Resumable(LateExplorer):
         return {**known, "seconds": self.seconds(), **counts}
 
     def find_links(self, unsealed: Sequence[File] = ()) -> None:
-        """Let the way to a violation be read from the files."""
+        """Read the path to a violation from the files."""
         if self.checkpoints and self.violated:
             for kind in ("children", "positions"):
                 files = [
@@ -161,7 +164,7 @@ class SavedExplorer(Resumable):
         self.sealed_at = time.monotonic()
         self.unsealed: tuple[Draft, list[Chunk | Spilled], dict[str, Any]] | None = None
         """The whole levels since the newest checkpoint: their files, the states to expand next, and
-        the figures.
+        the statistics.
         """
 
     def enter(self) -> None:
@@ -190,7 +193,7 @@ class SavedExplorer(Resumable):
             self.frontier = list(self.checkpoints.frontier())
 
     def _seal(self) -> None:
-        """Make all whole levels safe."""
+        """Make all complete levels durable."""
         if self.unsealed:
             draft, frontier, figures = self.unsealed
             if not (
@@ -207,11 +210,11 @@ class SavedExplorer(Resumable):
                 self.take_out(map(old.holds, self.fingerprints()))
 
     def reserve(self) -> int:
-        """Also count the sieve."""
-        return super().reserve() + SIEVE_BYTES * self.found_count
+        """Also count the Bloom filter."""
+        return super().reserve() + BLOOM_BYTES * self.found_count
 
     def make_room(self, needed: int) -> None:
-        """Forget the oldest fingerprints.
+        """Evict the oldest fingerprints from memory.
 
         Ends the search if less than a twentieth of the memory is then free, because it would soon
         be full again.
@@ -226,11 +229,11 @@ class SavedExplorer(Resumable):
         self.table.recall(
             self.checkpoints.files("fingerprints"), self.memory_limit, self.found_count
         )
-        for fingerprints in itertools.chain([self.first_prints], self.fingerprints()):
+        for fingerprints in itertools.chain([self.first_fingerprints], self.fingerprints()):
             self.table.add(fingerprints)
 
     def end(self) -> None:
-        """Make the last whole level safe, and correct the figures of an unfinished one."""
+        """Make the last complete level durable, and correct the counts of an unfinished one."""
         if self.violated is None:
             with ending_in_order(self.outcome):
                 self._seal()

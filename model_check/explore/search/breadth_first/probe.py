@@ -63,7 +63,7 @@ class Probe:
             if also is not None:
                 also(state, row)
             compared.append(state)
-        # At a limit of the depth, the last level was checked but not expanded.
+        # At a depth limit, the last level was checked but not expanded.
         for chunk in self.searched.frontier[:1]:
             self._last_level(chunk.load())
         return compared

@@ -8,7 +8,7 @@ from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.signatures import members_of
 from ionian.model_check.explore.native.generating.symmetry import Orbit, symmetric_sorts
-from ionian.model_check.explore.search.covering.message_masks import Shadows
+from ionian.model_check.explore.search.covering.message_masks import CoverMasks
 
 _PAIR = "C, c, m, S, o, n"
 
@@ -16,17 +16,17 @@ _PAIR = "C, c, m, S, o, n"
 class Comparison(Orbit):
     """Writes `key_of`, `core_hash`, `same_core`, `within` and `covered`."""
 
-    def __init__(self, writer: Writer, symmetry: bool, shadows: Shadows) -> None:
+    def __init__(self, writer: Writer, symmetry: bool, cover_masks: CoverMasks) -> None:
         super().__init__(writer, symmetric_sorts(writer.layout) if symmetry else [])
-        self.shadows = shadows
-        self.reduction = reduction = shadows.reduction
+        self.cover_masks = cover_masks
+        self.reduction = reduction = cover_masks.reduction
         self.core = [slot for slot in self.slots if slot.variable.name not in reduction.sent]
         self.messages = [slot for slot in self.slots if slot.variable.name in reduction.sent]
         self.core_has_tail = any(slot.form == "tail" for slot in self.core)
 
     def write_all(self) -> None:
-        """Write all functions, also `print_of`."""
-        self.write_prints(wide=False)
+        """Write all functions, also `fingerprint_of`."""
+        self.write_fingerprints(wide=False)
         self.write_key_of(self.core)
         self._equalities()
         self._within()
@@ -75,11 +75,13 @@ class Comparison(Orbit):
     def _within(self) -> None:
         """Write the test that each message of C is in S, or is dead there."""
         define(self.writer, f"within({_PAIR}, notes)")
-        masks = sorted(self.layout.cover(set(self.shadows.exact)).items())
-        missing = [f"C[c + {word}] & ~{self.shadows.shadow(word)} & {mask}" for word, mask in masks]
+        masks = sorted(self.layout.cover(set(self.cover_masks.exact)).items())
+        missing = [
+            f"C[c + {word}] & ~{self.cover_masks.cover_mask(word)} & {mask}" for word, mask in masks
+        ]
         self.writer.when(f"{' | '.join(missing) or 0} != 0", "return False")
         for slot in self.messages:
-            if slot.variable.name not in self.shadows.exact:
+            if slot.variable.name not in self.cover_masks.exact:
                 self._bits_within(slot, renamed=False)
         self._tail_within(self.messages, renamed=False)
         self.writer.line("return True")
@@ -109,7 +111,7 @@ class Comparison(Orbit):
                 line("x &= x - 1")
                 if renamed and self._moves(slot.member):
                     line(f"r = {self._renamed_rank(slot.member, 'r')}")
-                with self.writer.block(f"if {self.shadows.test(slot, 'r')} == 0:"):
+                with self.writer.block(f"if {self.cover_masks.test(slot, 'r')} == 0:"):
                     self._missing(slot, self.values.unrank(slot.member, "r"))
 
     def _tail_within(self, slots: list[Slot], renamed: bool) -> None:
@@ -127,7 +129,7 @@ class Comparison(Orbit):
     def _missing(self, slot: Slot, member: str) -> None:
         """S lacks a member: the test fails, unless it is a dead message."""
         name = slot.variable.name
-        if name in self.reduction.receipts and name not in self.shadows.exact:
+        if name in self.reduction.receipts and name not in self.cover_masks.exact:
             self.writer.when(f"not gone_{name}({member}, S, o, n, notes)", "return False")
         else:
             self.writer.line("return False")

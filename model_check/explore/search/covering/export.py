@@ -1,4 +1,4 @@
-"""The compiled part of a certificate's export. The program repeats the text of these functions.
+"""The compiled part of a certificate's export. The program includes the source of these functions.
 
 A certificate lists all messages, also those that are dead as soon as they are sent. So each worker
 notes what its steps send, in a hash table that begins at `notes[SENT]`.
@@ -25,7 +25,7 @@ is_sent_or_dead: Callable[[Word, Word, Array[Word], Word, Word, Array[Word]], bo
 
 
 def note_sent(notes: Array[Word], message: Word) -> None:
-    """Note a message: the number of its set << TAG_SHIFT | its code. Sets count from 1."""
+    """Record a message: the number of its set << TAG_SHIFT | its code. Sets count from 1."""
     slot = home(mix(message), SENT_SLOTS)
     while notes[SENT + slot] != message and notes[SENT + slot] != 0:
         slot = slot + 1 & SENT_SLOTS - 1

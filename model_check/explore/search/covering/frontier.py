@@ -1,6 +1,6 @@
 """The order in which a search with covering expands its states.
 
-It is breadth-first, with one exception: a state that retires another one joins the present level.
+It is breadth-first, with one exception: a state that retires another one joins the current level.
 So its successors catch up with those of the retired state, and retire them before they are
 expanded. Any order is sound. This one expands few states that are retired later.
 """
@@ -14,7 +14,7 @@ import numpy as np
 from ionian.model_check.explore.search.storing.table import Words
 
 
-class Waiting:
+class Frontier:
     """The states to expand. An *entry* is the length of a state's path << 32 | its offset."""
 
     def __init__(self) -> None:
@@ -25,7 +25,7 @@ class Waiting:
         """How many states have joined each level that has begun."""
 
     def add(self, urgent: Words, others: Words) -> None:
-        """Add entries to the present level, and others to the next one."""
+        """Add entries to the current level, and others to the next one."""
         self.present.append(urgent)
         self.following.append(others)
         self.in_present += len(urgent)

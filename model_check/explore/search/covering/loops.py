@@ -1,6 +1,7 @@
 """The two phases of a round. The program has the text of these functions, and compiles them.
 
-`kept` has the rows of all states. Before each row stand its shadows (`message_masks.py`), and:
+`kept` has the rows of all states. Each row is preceded by its cover masks (`message_masks.py`),
+and:
 
 - its *link*: the offset of its parent << 16 | the position of the step. Initial state i has the
   parent ~i.
@@ -8,7 +9,7 @@
   has the offset of the state that covers it in place of the order.
 
 A place of a worker's `table` is key << 32 | offset; a retired state leaves the offset 0. For a
-successor, `marks` has key << 32 | order, or 0 if it needs no look-up. `meta` is as in `kernel.py`,
+successor, `marks` has key << 32 | order, or 0 if it needs no lookup. `meta` is as in `kernel.py`,
 with the ties of the order in place of the label.
 """
 
@@ -38,8 +39,8 @@ from ionian.model_check.explore.native.compiling.kernel import (
     check_state,
     check_step,
     expandable,
+    fingerprint_of,
     forget,
-    print_of,
     successors,
 )
 from ionian.model_check.explore.native.compiling.runtime import (
@@ -62,16 +63,19 @@ IDLE, SENDING = EDGES, ACCEPTED
 END, LIMIT, SPARE, TAKEN, OWNED, DECIDED = range(6)
 BLOCK = 1 << 19
 GROWTH = 4096
-"""The most words that saturation adds to a row. Further messages are sent by ordinary steps."""
-CROWD = 64
-"""The most states under the key of a core. More would make the search quadratic."""
+"""The maximum number of words that saturation adds to a row.
+
+Further messages are sent by ordinary steps.
+"""
+MOST_PER_KEY = 64
+"""The maximum number of states under the key of a core. More would make the search quadratic."""
 AHEAD = 32
 SIBLINGS = 64
 
 # Placeholders for the generated functions and constants.
 HEADER = WATCHES = 0
 core_hash: Callable[[Array[Word], Word], Hash] = generated
-shade: Callable[[Array[Word], Word, Array[Word]], None] = generated
+fill_cover_mask: Callable[[Array[Word], Word, Array[Word]], None] = generated
 key_of: Callable[[Array[Word], Word, Word], tuple[Hash, Word, Word]] = generated
 same_core: Callable[[Array[Word], Word, Word, Array[Word], Word, Word], bool] = generated
 within: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], bool] = generated
@@ -214,7 +218,7 @@ def mark_initial(
 
 
 def prefetch_row(rows: Array[Word], at: Word) -> None:
-    """Ask for a row and its header."""
+    """Prefetch a row and its header."""
     for line in range((HEADER + FIXED_WORDS + 19) // 8):
         prefetch(rows, at - HEADER + 8 * line)
 
@@ -263,7 +267,7 @@ def add_sent(
             there, near = tail_near(kept, at + FIXED_WORDS, tail, sent[j], near)
             if not there:
                 tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], Hash(0))
-        shade(kept, at, notes)
+        fill_cover_mask(kept, at, notes)
         added += 1
     notes[ROWS] = notes[WORDS] = 0
     return tail, added
@@ -309,8 +313,8 @@ def find_cover(
     return 0
 
 
-def shaded(kept: Array[Word], at: Word) -> Word:
-    """The number of bits in a state's shadows. If these are exact, its cover has as many."""
+def cover_bit_count(kept: Array[Word], at: Word) -> Word:
+    """The number of bits in a state's cover masks. If these are exact, its cover has as many."""
     count = 0
     for j in range(HEADER - 2):
         count += count_bits(kept[at - HEADER + j])
@@ -333,7 +337,7 @@ def retire(
         old = offset_for(table[spot], mark)
         if old != 0:
             shape = kept[old - 1]
-            if shaded(kept, old) <= shaded(kept, at) and covered(
+            if cover_bit_count(kept, old) <= cover_bit_count(kept, at) and covered(
                 kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order
             ):
                 kept[old - 1] = shape & ~HALF | RETIRED | at
@@ -345,17 +349,17 @@ def retire(
     return retired, left
 
 
-def crowded_mark(kept: Array[Word], at: Word, tail: Word, mark: Hash) -> Hash:
-    """The mark of a state whose core has no room: the key also hashes the messages.
+def overflow_mark(kept: Array[Word], at: Word, tail: Word, mark: Hash) -> Hash:
+    """The mark of a state whose core has too many states: the key also hashes the messages.
 
     The lowest 8 bits of the key stay, because they choose the worker.
     """
-    whole = print_of(kept, at, tail, tail_hash_of(kept, at + FIXED_WORDS, tail))
+    whole = fingerprint_of(kept, at, tail, tail_hash_of(kept, at + FIXED_WORDS, tail))
     return mark ^ whole << 40
 
 
 def occupy(table: Array[Hash], place: Hash) -> Word:
-    """Write a place into the first free spot. Returns 1 if the spot was never used, else 0."""
+    """Write an entry into the first free slot. Returns 1 if the slot was never used, else 0."""
     spot = home(place, table.size)
     while table[spot] & HALF != 0:
         spot = (spot + 1) & (table.size - 1)
@@ -365,7 +369,7 @@ def occupy(table: Array[Hash], place: Hash) -> Word:
 
 
 def rehash(old: Array[Hash], new: Array[Hash]) -> Word:
-    """Move the places of a table into another one. Returns their number."""
+    """Move the entries of a table into another one. Returns their number."""
     taken = 0
     for i in range(old.size):
         if old[i] & HALF != 0:
@@ -383,11 +387,11 @@ def keep_row(
     cursor: Array[Word],
     notes: Array[Word],
 ) -> Word:
-    """Enter a saturated row into the table. Returns its fate, as `admit` has it."""
+    """Enter a saturated row into the table. Returns its status, as `admit` has it."""
     kept[at - 1] = tail << 33 | Word(mark & HALF)
     retired, left = retire(at, tail, mark, ties, kept, table, notes)
-    if retired == 0 and left >= CROWD:
-        mark = crowded_mark(kept, at, tail, mark)
+    if retired == 0 and left >= MOST_PER_KEY:
+        mark = overflow_mark(kept, at, tail, mark)
         known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
         if known != 0:
             return -known
@@ -424,7 +428,7 @@ def look_ahead(
     table: Array[Hash],
     marks: Array[Hash],
 ) -> None:
-    """Ask for the memory that later successors need: first their places, then the rows there."""
+    """Prefetch what later successors need: first their table slots, then the rows."""
     for i in range(first + 2 * AHEAD, min(count, first + 3 * AHEAD)):
         prefetch(table, home(marks[own[i]], table.size))
     for i in range(first + AHEAD, min(count, first + 2 * AHEAD)):
@@ -438,7 +442,7 @@ def look_ahead(
 def admit(
     parents: Array[Word],
     own: Array[Word],
-    fates: Array[Word],
+    statuses: Array[Word],
     cursor: Array[Word],
     kept: Array[Word],
     table: Array[Hash],
@@ -457,7 +461,7 @@ def admit(
 ) -> None:
     """Phase 2: decide on the successors `own`, from `cursor[DECIDED]` on, while there is room.
 
-    The *fate* of a covered successor is minus the offset of its cover. That of a new state is
+    The *status* of a covered successor is minus the offset of its cover. That of a new state is
     the number of states that it retires << 32 | its offset.
     """
     for i in range(cursor[DECIDED], cursor[OWNED]):
@@ -467,15 +471,15 @@ def admit(
         k = own[i]
         start, ties = cand_at[k], meta[k] >> 8 & 255
         tail = cand_at[k + 1] - start - FIXED_WORDS
-        fates[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
-        if fates[i] != 0:
+        statuses[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
+        if statuses[i] != 0:
             continue
         cursor[DECIDED] = i
         at = take_room(cursor, FIXED_WORDS + tail + GROWTH)
         if at == 0:
             return
         copy_words(kept, at, cand, start, FIXED_WORDS + tail)
-        shade(kept, at, notes)
+        fill_cover_mask(kept, at, notes)
         kept[at - 2] = parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535
         bad = check_state(kept, at, tail, notes, seen)
         if notes[UNDEFINED] != 0:
@@ -491,8 +495,8 @@ def admit(
                 # Ordinary steps then send the messages, so that the path has them.
                 tail = cand_at[k + 1] - start - FIXED_WORDS
                 copy_words(kept, at, cand, start, FIXED_WORDS + tail)
-                shade(kept, at, notes)
+                fill_cover_mask(kept, at, notes)
         notes[UNDEFINED] = 0
         tail, _ = forget(kept, at, tail, Hash(0), notes)
-        fates[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
+        statuses[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
     cursor[DECIDED] = cursor[OWNED]

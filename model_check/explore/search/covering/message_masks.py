@@ -1,13 +1,13 @@
 """Finds the dead messages of a set all at once, as bit masks.
 
-A kept row has a *shadow* of each word with messages: a bit is set if that message is in the state
-or is dead there. So one operation compares 63 messages with a kept state.
+A kept row has a *cover mask* of each word with messages: a bit is set if that message is in the
+state or is dead there. So one operation compares 63 messages with a kept state.
 
 The masks come from the tables of dead messages. For each receiver, key and contents of the cells,
-`notes` has the mask of the live messages. Some pairs follow: the bit of an answer in the shadow,
-and the mask of the messages that are live without this answer.
+`notes` has the mask of the live messages. Some pairs follow: the bit of an answer in the cover
+mask, and the mask of the messages that are live without this answer.
 
-Members of the tail have no bits, and some tables are too large. The shadow is then not *exact*:
+Members of the tail have no bits, and some tables are too large. The cover mask is then not *exact*:
 it has only the messages that are there, and a missing one is looked up in its table.
 """
 
@@ -38,7 +38,7 @@ MOST_LOOKUPS, MOST_WORK = 128, 1 << 26
 
 @dataclass(frozen=True)
 class _Masks:
-    """The masks of a receipt: a row for each situation, with so many pairs."""
+    """The masks of a receipt: a row for each situation, with this many pairs."""
 
     rows: Numbers
     pairs: int
@@ -50,15 +50,15 @@ def _keys(receipt: Receipt) -> tuple[Free, ...]:
     return tuple(dict.fromkeys(key for key in keys if key not in receipt.parameters))
 
 
-class Shadows:
-    """The places of the shadows, and the code that makes them."""
+class CoverMasks:
+    """The places of the cover masks, and the code that makes them."""
 
     def __init__(self, writer: Writer, reduction: MessageReduction) -> None:
         self.writer, self.layout, self.reduction = writer, writer.layout, reduction
         self.values = Translator(writer, BEFORE)
         self.words = sorted(self.layout.cover(reduction.sent))
         self.header = len(self.words) + 2
-        """The words before a kept row: the shadows, its link and its shape."""
+        """The words before a kept row: the cover masks, its link and its shape."""
         self.table: list[int] = []
         self.exact: list[str] = []
         """In the order in which they are made: an answer is always in a later variable."""
@@ -68,20 +68,22 @@ class Shadows:
             if has_bits and all(self._fits(slot, receipt) for receipt in receipts):
                 self.exact.append(name)
 
-    def shadow(self, word: int, further: str = "0") -> str:
-        """Source of the shadow of a fixed word of S."""
+    def cover_mask(self, word: int, further: str = "0") -> str:
+        """Source of the cover mask of a fixed word of S."""
         return f"S[o - {self.header - self.words.index(word)} + {further}]"
 
     def test(self, slot: Slot, rank: str) -> str:
-        """Source of a message's bit in the shadow of S."""
+        """Source of a message's bit in the cover mask of S."""
         if slot.form == "fields":
-            return f"({self.shadow(slot.word)} >> ({slot.shift} + {rank}) & 1)"
-        return f"({self.shadow(slot.word, f'{rank} // {WORD_BITS}')} >> {rank} % {WORD_BITS} & 1)"
+            return f"({self.cover_mask(slot.word)} >> ({slot.shift} + {rank}) & 1)"
+        return (
+            f"({self.cover_mask(slot.word, f'{rank} // {WORD_BITS}')} >> {rank} % {WORD_BITS} & 1)"
+        )
 
     def write(self, offset: int) -> None:
-        """Write `shade`: it makes the shadows, and removes the dead messages that they show.
+        """Write `fill_cover_mask`: it makes the cover masks, and removes the dead messages that they show.
 
-        `table` will stand in the notes from `offset` on.
+        The notes will hold `table`, starting at `offset`.
         """
         line = self.writer.line
         dying = [self.layout.slots[name] for name in self.exact if name in self.reduction.receipts]
@@ -89,9 +91,9 @@ class Shadows:
             define(self.writer, f"gone_{slot.variable.name}(x, S, o, n, notes)")
             line(f"r = {self.values.rank(slot.member, 'x')}")
             line(f"return {self.test(slot, 'r')} != 0")
-        define(self.writer, "shade(S, o, notes)")
+        define(self.writer, "fill_cover_mask(S, o, notes)")
         for word, mask in sorted(self.layout.cover(self.reduction.sent).items()):
-            line(f"{self.shadow(word)} = S[o + {word}] & {mask}")
+            line(f"{self.cover_mask(word)} = S[o + {word}] & {mask}")
         for slot in dying:
             for i in range(slot.words):
                 line(f"live{i} = 0")
@@ -99,7 +101,7 @@ class Shadows:
                 self._add_live(slot, receipt, offset)
             for word, mask in self.layout.cover({slot.variable.name}).items():
                 line(f"dead = ~live{word - slot.word} & {mask}")
-                line(f"{self.shadow(word)} |= dead")
+                line(f"{self.cover_mask(word)} |= dead")
                 line(f"S[o + {word}] &= ~dead")
         line("return")
 
@@ -149,22 +151,24 @@ class Shadows:
 
     def _masks(self, slot: Slot, receipt: Receipt) -> _Masks:
         shape = self._size(*receipt.parameters), self._size(*receipt.fields), -1
-        fates = np.array(receipt.table).reshape(shape)[:, self._combinations(slot, receipt.fields)]
+        statuses = np.array(receipt.table).reshape(shape)[
+            :, self._combinations(slot, receipt.fields)
+        ]
         keys = self._combinations(slot, _keys(receipt))
         ranks = np.arange(len(keys), dtype=np.int64)
         bits = np.zeros((self._size(*_keys(receipt)), len(ranks), slot.words), np.int64)
         bits[keys, ranks, ranks // WORD_BITS] = 1 << (ranks % WORD_BITS + slot.shift)
 
-        def with_fate(fate: int) -> Numbers:
+        def with_status(status: int) -> Numbers:
             # Receiver q, rank r, contents c, key k, word w.
-            masks: Numbers = np.einsum("qrc,krw->qkcw", (fates == fate).astype(np.int64), bits)
+            masks: Numbers = np.einsum("qrc,krw->qkcw", (statuses == status).astype(np.int64), bits)
             return masks.reshape(-1, slot.words)
 
-        live = with_fate(LIVE)
+        live = with_status(LIVE)
         pairs = np.zeros((len(live), len(receipt.answers), 1 + slot.words), np.int64)
         used = np.zeros(len(live), np.int64)
         for i, (variable, message) in enumerate(receipt.answers):
-            waiting = with_fate(ANSWERED + i)
+            waiting = with_status(ANSWERED + i)
             rows = np.flatnonzero(waiting.any(axis=1))
             pairs[rows, used[rows], 0] = self._bit_of(self.layout.slots[variable], message)
             pairs[rows, used[rows], 1:] = waiting[rows]
@@ -173,7 +177,7 @@ class Shadows:
         return _Masks(np.hstack([live, pairs[:, :most].reshape(len(live), -1)]), most)
 
     def _bit_of(self, slot: Slot, message: object) -> int:
-        """The number of a message's shadow << 6 | its bit there."""
+        """The number of a message's cover mask << 6 | its bit there."""
         rank = self.layout.rank(slot.member, answer_code(self.layout, slot.member, message))
         word, bit = divmod(rank, WORD_BITS)
         return self.words.index(slot.word + word) << 6 | slot.shift + bit

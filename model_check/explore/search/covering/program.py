@@ -9,7 +9,7 @@ from ionian.model_check.explore.native.generating.actions import BEFORE, define,
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.search.covering import export, loops
 from ionian.model_check.explore.search.covering.comparison import Comparison
-from ionian.model_check.explore.search.covering.message_masks import Shadows
+from ionian.model_check.explore.search.covering.message_masks import CoverMasks
 from ionian.model_check.explore.search.covering.steps import CoveringAction, write_saturation
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.dead_messages import (
@@ -29,26 +29,26 @@ class CoveringProgram(Program):
     """Where the notes have the table of `export.py`; 0 if no certificate is wanted."""
 
     @property
-    def fates(self) -> list[int]:
+    def statuses(self) -> list[int]:
         """The tables of dead messages that are looked up one by one, then the masks."""
         sent = [0] * (export.SENT_SLOTS + 1) if self.sent_table else []
-        return [*tables(self.layout, self._one_by_one), *self.shadows.table, *sent]
+        return [*tables(self.layout, self._one_by_one), *self.cover_masks.table, *sent]
 
     @property
     def _one_by_one(self) -> Receipts:
         receipts = self.reduction.receipts
-        return {name: receipts[name] for name in receipts if name not in self.shadows.exact}
+        return {name: receipts[name] for name in receipts if name not in self.cover_masks.exact}
 
     def _actions(self, fairness: Fairness | None) -> None:
-        self.shadows = Shadows(self.writer, self.reduction)
-        self.writer.lines.append(f"HEADER = {self.shadows.header}")
+        self.cover_masks = CoverMasks(self.writer, self.reduction)
+        self.writer.lines.append(f"HEADER = {self.cover_masks.header}")
         self.writer.lines.append(f"WATCHES = {int(bool(self.reduction.watchers))}")
-        write_actions(self.writer, "", fairness, partial(CoveringAction, self.shadows))
+        write_actions(self.writer, "", fairness, partial(CoveringAction, self.cover_masks))
 
     def _reductions(self, symmetry: bool) -> None:
         write_forgetting(self.writer, self._one_by_one, self.reduction.receipts)
-        self.shadows.write(kernel.NOTES + len(self.fates))
-        Comparison(self.writer, symmetry, self.shadows).write_all()
+        self.cover_masks.write(kernel.NOTES + len(self.statuses))
+        Comparison(self.writer, symmetry, self.cover_masks).write_all()
         write_saturation(self.writer, self.reduction.sent)
         if self.options.certify:
             self._write_export()
@@ -63,7 +63,7 @@ class CoveringProgram(Program):
                 if name in self.reduction.receipts:
                     writer.line(f"return gone_{name}(x, S, o, n, notes)")
         writer.line("return False")
-        self.sent_table = kernel.NOTES + len(self.fates)
+        self.sent_table = kernel.NOTES + len(self.statuses)
         tags = sum(1 << slot.tag for slot in layout.tagged if slot.variable.name in sent)
         writer.lines += [f"SENT = {self.sent_table}", f"MESSAGE_TAGS = {tags}"]
         masks = layout.cover(sent)

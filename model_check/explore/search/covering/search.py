@@ -1,4 +1,4 @@
-"""Runs a search with covering: its rounds, limits and figures, and the way to a violation."""
+"""Runs a search with covering: its rounds, limits and statistics, and the path to a violation."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.prepare.reduction.covering import Link, replay
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.covering import loops
-from ionian.model_check.explore.search.covering.frontier import Waiting
+from ionian.model_check.explore.search.covering.frontier import Frontier
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, Engine
@@ -32,7 +32,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
 
 FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
-"""A round has about so many steps. Small rounds retire more states before they are expanded."""
+"""A round has about this many steps. Small rounds retire more states before they are expanded."""
 FIRST_PARENTS = 16
 FEW_PARENTS = 64
 """A round with fewer parents is not worth waking threads."""
@@ -53,14 +53,14 @@ class CoveringSearch(Engine):
         self.workers = [Worker(self, number, options.workers) for number in range(options.workers)]
         self.kept, self.found = Kept(self.layout.fixed_words), Successors(options.workers)
         self.parents: Words = np.zeros(0, np.int64)
-        self.waiting = Waiting()
+        self.frontier = Frontier()
         self.counts = np.zeros_like(self.workers[0].counts)
         self.new = np.zeros(len(self.actions), np.int64)
         self.sample = Sample[int]()
         self.bad_step: tuple[str, int] | None = None
         """The first violation: the property, and the link of the step."""
         self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
-        self.outcome.levels = self.waiting.levels
+        self.outcome.levels = self.frontier.levels
         self.compile(self._compile)
         self.began = self.reported_at = self.next_look = time.perf_counter()
         self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
@@ -92,9 +92,9 @@ class CoveringSearch(Engine):
         self._admit(np.zeros(len(self.first), np.int64))
         self.new[:] = 0
         size = FIRST_PARENTS
-        while self.waiting.count and not self.bad_step:
+        while self.frontier.count and not self.bad_step:
             self._look()
-            chosen = self.waiting.take(size)
+            chosen = self.frontier.take(size)
             entries = chosen[~self.kept.retired(chosen & loops.HALF)]
             self.parents = entries & loops.HALF
             steps = self._expand()
@@ -161,7 +161,7 @@ class CoveringSearch(Engine):
         return steps
 
     def decide(self) -> None:
-        """Phase 2. It leaves the fate of each successor with its worker."""
+        """Phase 2. It leaves the status of each successor with its worker."""
 
         def begin(worker: Worker) -> None:
             worker.collect(self.found)
@@ -178,16 +178,16 @@ class CoveringSearch(Engine):
                     raise NotCompilable("a state has too many messages for the native engine")
 
     def _admit(self, depths: Words) -> None:
-        """Run phase 2, and let the new states wait. `depths` is that of each parent's children."""
+        """Run phase 2, and extend the frontier. `depths` is that of each parent's children."""
         self.decide()
         self._raise_undefined()
-        fresh = [(worker, np.flatnonzero(worker.fates > 0)) for worker in self.workers]
+        fresh = [(worker, np.flatnonzero(worker.statuses > 0)) for worker in self.workers]
         numbers = np.concatenate([worker.own[new] for worker, new in fresh])
         order = np.argsort(numbers, kind="stable")
-        fates = np.concatenate([worker.fates[new] for worker, new in fresh])[order]
-        origins, offsets = self.found.meta[numbers[order]], fates & loops.HALF
-        entries, urgent = depths[origins >> 40] << 32 | offsets, fates > loops.HALF
-        self.waiting.add(entries[urgent], entries[~urgent])
+        statuses = np.concatenate([worker.statuses[new] for worker, new in fresh])[order]
+        origins, offsets = self.found.meta[numbers[order]], statuses & loops.HALF
+        entries, urgent = depths[origins >> 40] << 32 | offsets, statuses > loops.HALF
+        self.frontier.add(entries[urgent], entries[~urgent])
         self.sample.offer(len(offsets), offsets.item)
         self.new += np.bincount(origins & 255, minlength=len(self.new))
         self.outcome.distinct_states += len(offsets)
@@ -200,7 +200,7 @@ class CoveringSearch(Engine):
                 worker.cursor[loops.SPARE] = self.kept.new_block()
 
     def _note_findings(self, depths: Words) -> None:
-        """Note the witnesses of a round, and its first violation. A step comes before a state."""
+        """Record the witnesses of a round, and its first violation. A step comes before a state."""
         if None in self.outcome.witnesses.values():
             self._note_witnesses(depths)
         if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
@@ -217,7 +217,7 @@ class CoveringSearch(Engine):
             worker.seen[:] = seen
 
     def _raise_undefined(self) -> None:
-        """Raise the error for the first expression without a value. The interpreter words it."""
+        """Let the interpreter raise the error for the first undefined expression."""
         failed = [worker.notes for worker in self.workers if worker.notes[kernel.UNDEFINED]]
         if not failed:
             return
@@ -242,7 +242,7 @@ class CoveringSearch(Engine):
         self.outcome.memory = max(self.outcome.memory, memory.held())
 
     def _look(self) -> None:
-        """Report progress, and end the search at a limit of time or memory."""
+        """Report progress, and end the search at a time or memory limit."""
         out, now = self.outcome, time.perf_counter()
         tables = sum(worker.larger_table(2 * len(worker.own)) for worker in self.workers)
         if now < self.next_look and not tables:
@@ -257,5 +257,5 @@ class CoveringSearch(Engine):
             busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
             figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
             self.options.progress(
-                Progress(*figures, self.waiting.count, busiest, estimate(out.levels, None), True)
+                Progress(*figures, self.frontier.count, busiest, estimate(out.levels, None), True)
             )

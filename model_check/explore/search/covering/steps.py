@@ -1,7 +1,7 @@
 """Writes the actions of a search with covering, and the saturation of a state.
 
 Most steps of a saturated state change nothing. These are counted and leave no row, and the next
-step uses the same copy of the state. A message that the shadow has is not sent again.
+step uses the same copy of the state. A message that the cover mask has is not sent again.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from ionian.model_check.explore.native.generating.actions import (
 )
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
-from ionian.model_check.explore.search.covering.message_masks import Shadows
+from ionian.model_check.explore.search.covering.message_masks import CoverMasks
 from ionian.model_check.shared.running.fairness import Declaration
 from ionian.spec.language import ir
 
@@ -27,10 +27,10 @@ class CoveringAction(ActionTranslator):
     """Writes one action. EV counts its enabled steps after what `kernel.py` has there."""
 
     def __init__(
-        self, shadows: Shadows, writer: Writer, number: int, fair: Declaration | None
+        self, cover_masks: CoverMasks, writer: Writer, number: int, fair: Declaration | None
     ) -> None:
         super().__init__(writer, number, fair)
-        self.shadows = shadows
+        self.cover_masks = cover_masks
 
     def write(self, act: ir.Action) -> None:
         """Write the body. `used` is 1 if the row C is taken, or has new bits for messages."""
@@ -50,18 +50,18 @@ class CoveringAction(ActionTranslator):
 
     def _Insert(self, s: ir.Insert | ir.Remove) -> None:
         slot = self.layout.slots[s.variable]
-        if s.variable not in self.shadows.reduction.sent:
+        if s.variable not in self.cover_masks.reduction.sent:
             super()._Insert(s)
             return
         message = self._named(s.element)
-        number = sorted(self.shadows.reduction.sent).index(s.variable) + 1
+        number = sorted(self.cover_masks.reduction.sent).index(s.variable) + 1
         self.writer.when("SENT", f"note_sent(notes, {number << TAG_SHIFT} | {message})")
         self._copy()
         if slot.form == "tail":
             self._change(slot, self.tagged(slot, message), adds=True)
             return
         rank = self.writer.local(self.rank(slot.member, message))
-        with self.writer.block(f"if {self.shadows.test(slot, rank)} == 0:"):
+        with self.writer.block(f"if {self.cover_masks.test(slot, rank)} == 0:"):
             word, bit = f"{slot.word} + {rank} // {WORD_BITS}", f"{rank} % {WORD_BITS}"
             self.writer.line(f"C[c + {word}] |= 1 << ({slot.shift} + {bit})")
             self.writer.line("used = 1")

@@ -18,7 +18,7 @@ class Kept:
         self.fixed_words = fixed_words
         # The system provides a page only when it is written.
         self.places = Places(64 * loops.BLOCK)
-        self.words: Words = self.places.prints.view(np.int64)
+        self.words: Words = self.places.hashes.view(np.int64)
         self.used = 0
 
     def new_block(self) -> int:
@@ -34,9 +34,9 @@ class Kept:
         larger = Places(2 * self.used)
         for low in range(0, self.used, PIECE):
             high = min(low + PIECE, self.used)
-            larger.prints[low:high] = self.places.prints[low:high]
+            larger.hashes[low:high] = self.places.hashes[low:high]
             self.places.release(low, high)
-        self.places, self.words = larger, larger.prints.view(np.int64)
+        self.places, self.words = larger, larger.hashes.view(np.int64)
 
     def row(self, at: int) -> Words:
         """The row at an offset."""
@@ -75,7 +75,7 @@ class Worker:
     def __init__(self, engine: Engine, number: int, workers: int) -> None:
         self.code, self.number = engine.code, number
         self.mine = np.arange(256) % workers == number
-        self.table: Prints = Places(1 << 12).prints
+        self.table: Prints = Places(1 << 12).hashes
         self.cursor = padded(loops.DECIDED + 1)
         self.cursor[loops.SPARE] = kernel.NONE
         self.notes = engine.notes_of_its_own()
@@ -85,7 +85,7 @@ class Worker:
         self.counts, self.unused = padded(3 * actions + 2), padded(3 * actions + 2)
         self.sends, self.seen = padded(actions), padded(len(engine.program.witnesses))
         self.sent = Batch(1 << 18, 1 << 12)
-        self.own = self.fates = np.zeros(0, np.int64)
+        self.own = self.statuses = np.zeros(0, np.int64)
 
     def expand(self, parents: Words, low: int, high: int, kept: Kept, found: Successors) -> None:
         """Phase 1."""
@@ -105,16 +105,16 @@ class Worker:
         """Prepare phase 2: list the own successors, and make room for them in the table."""
         own = np.empty(found.count + 1, np.int64)
         count = self.code.collect_own(found.marks, found.spans, self.mine, own)
-        self.own, self.fates = own[:count], np.empty(count, np.int64)
+        self.own, self.statuses = own[:count], np.empty(count, np.int64)
         self.cursor[loops.OWNED], self.cursor[loops.DECIDED] = count, 0
         self.notes[kernel.ROWS] = self.notes[kernel.WORDS] = 0
         self.notes[loops.SENDING] = 1
         if size := self.larger_table(count):
-            old, self.table = self.table, Places(size).prints
+            old, self.table = self.table, Places(size).hashes
             self.cursor[loops.TAKEN] = self.code.rehash(old, self.table)
 
     def larger_table(self, more: int) -> int:
-        """The size of a new table, if the present one is too small for more states; else 0."""
+        """The size of a new table, if the current one is too small for more states; else 0."""
         needed = 3 * int(self.cursor[loops.TAKEN]) + 2 * more
         return 1 << needed.bit_length() if needed >= len(self.table) else 0
 
@@ -122,7 +122,7 @@ class Worker:
         """Phase 2, as far as this worker's blocks have room."""
         sent = self.sent
         self.code.admit(
-            parents, self.own, self.fates, self.cursor, kept.words, self.table,
+            parents, self.own, self.statuses, self.cursor, kept.words, self.table,
             found.cand, found.cand_at, found.marks, found.meta,
             sent.cand, sent.cand_at, sent.cand_tail, sent.cand_meta,
             self.notes, self.unused, self.sends, self.seen,

@@ -1,11 +1,12 @@
-"""The search over decision diagrams: it checks and counts every state, but lists none.
+"""Symbolic search with decision diagrams: it checks and counts all states without enumeration.
 
-It suits Paxos and specs like it, but it knows no protocol.
+It works best for Paxos and similar specs, but is not specific to any protocol.
 
 `split.py` gives each bit of a state to one node, or to the *shared value*. A node's bits are its
 *local state*: its entries of maps, and the messages that name it. For each shared value, a
-*diagram* with one level for each node holds the reached states. The split decides only the speed.
-Nothing below assumes anything about it, or about the protocol.
+multi-valued decision diagram (MDD) with one level for each node holds the reached states. The split
+affects only the speed, never the result. To avoid confusion with the nodes of the cluster, a
+decision diagram node is called a *vertex*.
 
 A *task* handles the states that have arrived at one shared value:
 
@@ -13,29 +14,30 @@ A *task* handles the states that have arrived at one shared value:
    list of *effects*, which set and clear bits, each with the diagram of the states that take it.
 2. An effect is *silent* if it changes one node and its diagram depends on no other. If silent
    steps lead to unknown local states, the task adds these and begins again.
-3. Silent steps of different nodes commute. So one pass over the diagram *leaps* to all states that
-   they reach. What was not reached before is *new*.
+3. Silent steps of different nodes commute. So one pass *saturates* the diagram: it adds all states
+   that they reach. A state that was not reached before is *new*.
 4. Each property becomes diagrams of the states that violate it; for a step, once for each effect.
    The task counts the new states in these, and in those of deadlocks, witnesses and actions.
-5. All other effects send *parcels* of states to the tasks of the next round.
+5. All other effects send serialized sets of states (`PackedSet`) to the tasks of the next round.
 
 Each reachable state is new in exactly one task, and no other state ever is. So counts are exact.
 
 **Depths.** Each local state gets a *height*, such that a step adds 1 to the sum of a state's
-heights. If no two ways to a local state disagree, that sum is the state's depth. Otherwise only a
-lower bound is known: the number of the round.
+heights. If all paths to a local state agree on its height, that sum is the state's depth. Otherwise
+only a lower bound is known: the number of the round.
 
-**Counterexamples.** After a violation, a second sweep takes one step in each round, without leaps.
+**Counterexamples.** After a violation, a second sweep takes one step per round, without saturation.
 So it finds a shortest run, which CPython replays.
 
-**Giving up.** `Unsuited` leaves the spec to the search over single states: for an option or a type
-that diagrams lack, for an expression without a value, and if diagrams turn out slower. Work is
-counted, and results are summed up in a fixed order. So no result depends on the number of workers.
+**Fallback.** `Unsuited` leaves the spec to the explicit-state search: for an unsupported option or
+type, for an undefined expression, and if decision diagrams turn out slower. Work is counted rather
+than timed, and results are combined in a fixed order. So no result depends on the number of
+workers.
 
 - `handover.py`: decides when diagrams take over.
 - `search.py`: runs the sweeps, and makes the outcome.
 - `runs.py`: finds the run to a violation. `probe.py`: the audit.
-- `sweep.py`: the rounds of tasks. `task.py`: one task. `state_set.py`: reads and writes parcels.
+- `sweep.py`: the rounds of tasks. `task.py`: one task. `state_set.py`: packed sets in Python.
 - `program.py`, `actions.py`, `formulas.py`: write the program of the spec.
 - `split.py`: divides the bits.
 - `kernel/`: the compiled loops.

@@ -7,7 +7,7 @@ from dataclasses import replace
 from ionian.model_check.explore.native.generating.actions import NEXT
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.ranges import check_ranges
-from ionian.model_check.explore.search.decision_diagrams.formulas import DOUBT, Formulas
+from ionian.model_check.explore.search.decision_diagrams.formulas import UNDECIDED, Formulas
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.spec.language import ir
 from ionian.spec.language.scope_bounds.steps import explicit
@@ -33,7 +33,7 @@ class Effects(Formulas):
             self._run_to_end(list(act.body))
             self._copy()
             with self.writer.block("if not well_typed(C, c, m):"):
-                self.ask(DOUBT)
+                self.ask(UNDECIDED)
                 self.writer.line("continue")
             self.writer.line(f"add_step(H, {self.taken}, {self.states()})")
         # A bit that a step writes is known afterwards: both rows of the view get it.

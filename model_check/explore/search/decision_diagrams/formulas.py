@@ -3,7 +3,7 @@
 Connectives and quantifiers become operations on diagrams. All other expressions and all statements
 keep their ordinary translation, which runs once for each case (`kernel/cases.py`).
 
-A row is a *view* here: the bits that are sure, followed by those that are possible. The two agree
+A row is a *view* here: the bits that must be set, followed by those that may be set. The two agree
 on the shared variables, so ordinary code can read these.
 """
 
@@ -24,15 +24,15 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path
 from ionian.spec.language.types import BOOL, MapType, SetType, Type
 
-DOUBT = 0
-"""The topic of the states in which an expression may have no value."""
+UNDECIDED = 0
+"""The topic of the states in which an expression may be undefined."""
 
 
 class Formulas(ActionTranslator):
     """Translates expressions.
 
-    `given` has the source of each diagram that a state must lie in to get to the present line.
-    `trail` names the trail of the present case, if plain values may depend on nodes here.
+    `given` has the source of each diagram that a state must be in to get to the current line.
+    `trail` names the trail of the current case, if plain values may depend on nodes here.
     """
 
     def __init__(self, writer: Writer, split: Split) -> None:
@@ -51,7 +51,7 @@ class Formulas(ActionTranslator):
 
     @contextmanager
     def assuming(self, *conditions: str, trail: str = "") -> Iterator[None]:
-        """The body is for the states within some diagrams."""
+        """Restrict the enclosed code to the states in the given diagrams."""
         before = self.given, self.trail
         self.given, self.trail = (*self.given, *conditions), trail
         yield
@@ -59,7 +59,7 @@ class Formulas(ActionTranslator):
 
     @contextmanager
     def within(self, diagram: str) -> Iterator[None]:
-        """The same, and the body is skipped if there are none."""
+        """Like `assuming`, but the enclosed code is skipped if there are no such states."""
         name = self.writer.local(diagram, "d")
         with self.writer.block(f"if {name} != EMPTY:"), self.assuming(name):
             yield
@@ -139,7 +139,7 @@ class Formulas(ActionTranslator):
 
     @contextmanager
     def bound(self, binders: Sequence[ir.Binder], stop: str = "False") -> Iterator[None]:
-        """Loops over binders. The body is for the states in which they take the present values."""
+        """Loops over binders. The body is for the states in which they take the current values."""
         with ExitStack() as stack:
             enter = stack.enter_context
             for binder in binders:
@@ -154,7 +154,7 @@ class Formulas(ActionTranslator):
                     case domain:
                         enter(self.cases(self.varies(domain)))
                         enter(self.each(binder, self.writer.block))
-                self.writer.when(f"{stop} or read_anew(H, At.TROUBLE) != 0", "break")
+                self.writer.when(f"{stop} or read_anew(H, At.FAILURE) != 0", "break")
                 for test in binder.filters:
                     enter(self.within(self.diagram(test)))
             yield
@@ -175,7 +175,7 @@ class Formulas(ActionTranslator):
     def ask_where(self, e: ir.Expr, truth: bool, topic: int) -> None:
         """Ask for the states in which a property has a truth value.
 
-        Each way to have it gets its own question. One diagram for all could be far larger.
+        Each disjunct gets its own query. One diagram for all could be far larger.
         """
         match e if self.varies(e) else None:
             case ir.Not(operand=operand):
@@ -198,22 +198,22 @@ class Formulas(ActionTranslator):
                     self.ask(topic)
 
     def ask(self, topic: int) -> None:
-        """Ask for the states that get to the present line."""
+        """Ask for the states that get to the current line."""
         self.writer.line(f"ask(H, {topic}, {self.states()}, 0)")
 
     def _undefined_if(self, condition: str, place: ir.Place, instead: str) -> None:
         with self.writer.block(f"if {condition}:"):
-            self.ask(DOUBT)
+            self.ask(UNDECIDED)
             self.writer.line(instead)
 
-    # --- plain values, in the present case
+    # --- plain values, in the current case
 
     def _decided(self, diagram: str) -> str:
         assert self.trail
         return self.writer.local(f"decide(H, {self.trail}, {diagram}) != 0", "b")
 
     def value(self, e: ir.Expr) -> str:
-        """Source of an expression's value in the present case."""
+        """Source of an expression's value in the current case."""
         if isinstance(e, ir.Junction | ir.Quantifier) and self.varies(e):
             return self._decided(self.diagram(e))
         return super().value(e)
@@ -298,7 +298,7 @@ class Formulas(ActionTranslator):
 
     @contextmanager
     def _tallied(self, binders: Sequence[ir.Binder], body: ir.Expr, sums: bool) -> Iterator[str]:
-        """A loop over the values that a body takes in the present case, or over its one sum."""
+        """A loop over the values that a body takes in the current case, or over its one sum."""
         tally = self.writer.local("tallied(H, 0, 0, FULL)" if sums else "0", "tally")
         since, add = len(self.given), "summed" if sums else "tallied"
         with self.assuming(), self.bound(binders), self.cases(self.varies(body)):

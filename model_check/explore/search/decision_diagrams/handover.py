@@ -1,7 +1,7 @@
-"""Begins a search state by state, and hands it over to diagrams once it turns out large.
+"""Starts an explicit-state search, and switches to decision diagrams once it turns out large.
 
-A small search ends before diagrams would be compiled. If diagrams give up, the search over single
-states goes on where it was.
+A small search ends before the code for diagrams would be compiled. If the diagrams give up, the
+explicit-state search resumes.
 """
 
 from __future__ import annotations
@@ -21,24 +21,24 @@ from ionian.model_check.explore.search.endings import ending_of
 from ionian.spec.language import Protocol
 
 LARGE = 1_500_000
-"""So many states take about as long as it takes to compile for diagrams."""
+"""Exploring this many states takes about as long as compiling the code for diagrams."""
 _LEAST_FOR_AN_ESTIMATE = 10_000
 _LEVELS_AHEAD = 5
 _AGAIN_AT = 16
-"""Diagrams that were slower get more time when the search has so many times more states."""
+"""If diagrams were slower, they are retried once the search has grown by this factor."""
 MOST_TURNS = 4
 """How often diagrams are tried. The last turn comes after billions of states."""
 
 
 class Handover:
-    """Two searches that take turns. The one over single states pauses in between."""
+    """Two searches that alternate. The explicit-state search pauses in between."""
 
     def __init__(self) -> None:
         self._explorer: _PausingExplorer | None = None
         self._turns = 0
 
     def until_large(self, protocol: Protocol, options: Options) -> Ending:
-        """Begin or resume the search over single states."""
+        """Begin or resume the explicit-state search."""
         explorer = self._explorer = self._explorer or _PausingExplorer(protocol, options)
         outcome = explorer.run()
         if explorer.is_paused and not outcome.stopped:
@@ -46,7 +46,7 @@ class Handover:
         return ending_of(protocol, options, outcome)
 
     def diagrams(self, protocol: Protocol, options: Options) -> Ending:
-        """Try diagrams, for about half as long as the single states have taken."""
+        """Try decision diagrams, for about half as long as the explicit-state search has run."""
         assert self._explorer is not None
         so_far, self._turns = self._explorer.outcome, self._turns + 1
         states = max(LARGE, so_far.distinct_states)

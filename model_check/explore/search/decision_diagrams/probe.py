@@ -1,4 +1,4 @@
-"""The audit of a search over diagrams: CPython repeats some states.
+"""The audit of a search over decision diagrams: CPython repeats some states.
 
 Random runs of CPython must stay within the diagrams. For their states, and for others that are
 picked from the diagrams, CPython must find all properties true, and the steps that a task finds.
@@ -20,9 +20,9 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     FULL,
     MOST_LOCALS,
     Area,
-    Fork,
     Local,
     Question,
+    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
@@ -43,16 +43,16 @@ class DiagramProbe:
 
     def __init__(self, sweep: Sweep, reference: Reference) -> None:
         self.sweep, self.reference = sweep, reference
-        self.split = sweep.crew.program.split
+        self.split = sweep.worker_pool.program.split
         self.audited: dict[State, None] = {}
 
     def run(self, first: Sequence[State]) -> list[State]:
         """The audited states. Raises AuditError if CPython disagrees."""
-        chance, parcels = random.Random(SEED), list(self.sweep.reached.values())
+        chance, packed_sets = random.Random(SEED), list(self.sweep.reached.values())
         walker = first[0]
         for _ in range(_MOST_STATES // 2):
             self._audit(walker)
-            self._audit(self.split.layout.unpack_state(chance.choice(parcels).pick(chance)))
+            self._audit(self.split.layout.unpack_state(chance.choice(packed_sets).pick(chance)))
             if self.reference.budget.spent and len(self.audited) >= _LEAST_STATES:
                 break
             ahead = [x for x in self.reference.steps(walker).enabled.values() if x != walker]
@@ -63,7 +63,11 @@ class DiagramProbe:
         if state in self.audited:
             return
         self.audited[state] = None
-        reference, crew, pack = self.reference, self.sweep.crew, self.split.layout.pack
+        reference, worker_pool, pack = (
+            self.reference,
+            self.sweep.worker_pool,
+            self.split.layout.pack,
+        )
         reference.demand_properties(state, "a state of the diagrams")
         enabled = reference.steps(state).enabled
         if not enabled and reference.options.deadlock and is_deadlock(reference.protocol, state):
@@ -71,7 +75,7 @@ class DiagramProbe:
         rows = {each: pack(each) for each in dict.fromkeys((state, *enabled.values()))}
         holders = {each: self._holder(each, row) for each, row in rows.items()}
         ours = Steps((step.action, tuple(rows[after])) for step, after in enabled.items())
-        theirs = crew.do(partial(_steps_of, holders[state], rows[state]))
+        theirs = worker_pool.do(partial(_steps_of, holders[state], rows[state]))
         for action, _ in (ours - theirs) + (theirs - ours):
             raise AuditError.at(state, f"the diagrams take `{action}` otherwise than CPython")
 
@@ -93,9 +97,9 @@ def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
             question[Question.GUARD],
         )
         while guard > FULL:
-            partition = words[guard + Fork.PARTITION]
-            chosen = words[partition + numbers[words[guard + Fork.LEVEL]]]
-            guard = words[guard + Fork.CHILDREN + chosen]
+            partition = words[guard + Vertex.PARTITION]
+            chosen = words[partition + numbers[words[guard + Vertex.LEVEL]]]
+            guard = words[guard + Vertex.CHILDREN + chosen]
         if guard == FULL and topic.kind is Kind.STEP:
             sure, possible = words[question[Question.EFFECT] :][: 2 * width].reshape(2, width)
             found[topic.name, tuple((possible & row | sure).tolist())] += 1

@@ -1,4 +1,4 @@
-"""Writes the program that evaluates a spec for a task. Its results are questions with topics."""
+"""Writes the program that evaluates a spec for a task, and emits queries (`Question`)."""
 
 from __future__ import annotations
 
@@ -24,13 +24,13 @@ from ionian.spec.language import Protocol, ir
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""
-_DOUBTFUL_END = "only CPython can tell whether some states are deadlocks or ends of the scope"
+_POSSIBLE_DEADLOCK = "only CPython can tell whether some states are deadlocks or ends of the scope"
 
 
 class Kind(enum.Enum):
-    """What the states of a question have in common."""
+    """What the states of a query have in common."""
 
-    DOUBT = enum.auto()
+    UNDECIDED = enum.auto()
     STEP = enum.auto()
     LEAVING = enum.auto()
     VIOLATION = enum.auto()
@@ -40,9 +40,9 @@ class Kind(enum.Enum):
 
 @dataclass(frozen=True)
 class Topic:
-    """The meaning of a question. With `on_step`, it is about a step from its states.
+    """The meaning of a query. With `on_step`, it is about a step from its states.
 
-    The name of a doubt is the reason to give up.
+    For the kind UNDECIDED, the name is the reason to give up.
     """
 
     kind: Kind
@@ -57,15 +57,15 @@ class DiagramProgram:
         self.protocol, self.split = protocol, Split(protocol)
         self.layout, spec = self.split.layout, protocol.ir
         self.writer = Writer(self.layout)
-        self.topics = [Topic(Kind.DOUBT, "an expression may have no value, or history no room")]
-        judged = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
-        check_ranges(self.layout, [*judged, *spec.of_kind("may_end")])
+        self.topics = [Topic(Kind.UNDECIDED, "an expression may have no value, or history no room")]
+        checked = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
+        check_ranges(self.layout, [*checked, *spec.of_kind("may_end")])
         write_type_invariant(self.writer)
         steps: dict[int, list[str]] = {NODE_STEPS: [], THE_REST: []}
         for action in spec.actions:
             part = NODE_STEPS if ir.written(action) & self.split.local else THE_REST
             steps[part].append(self._action(action))
-        tests = [*map(self._property, judged), self._ends()]
+        tests = [*map(self._property, checked), self._ends()]
         define(self.writer, "evaluate(H, notes, part)")
         self.writer.when(f"part == {NODE_STEPS}", *steps[NODE_STEPS], "return")
         for call in steps[THE_REST]:
@@ -123,7 +123,7 @@ class DiagramProgram:
             writer.line("effect = H[effect + Effect.NEXT]")
 
     def _ends(self) -> int:
-        """Divide the states without a step into meant ends, ends of the scope, and deadlocks."""
+        """Classify the terminal states: allowed by `@may_end`, due to the scope, or deadlocked."""
         writer, formulas = self.writer, Formulas(self.writer, self.split)
         deadlock, scope_end = self._topic(Kind.VIOLATION, DEADLOCK), self._topic(Kind.SCOPE_END)
         self._define(f"test_{deadlock}(H, notes)")
@@ -132,13 +132,13 @@ class DiagramProgram:
             with formulas.within("ends"):
                 writer.line(f"ends = minus(H, ends, {formulas.diagram(meant.body)})")
         writer.line("stuck = ends")
-        spec, doubt = self.protocol.ir, self._topic(Kind.DOUBT, _DOUBTFUL_END)
+        spec, undecided = self.protocol.ir, self._topic(Kind.UNDECIDED, _POSSIBLE_DEADLOCK)
         doubtful = [action for action in spec.actions if guard_follows_store(spec, action)]
         for action in sorted(spec.actions, key=doubtful.__contains__):
             leaving = self.topics.index(Topic(Kind.LEAVING, action.name))
             writer.line(f"before, stuck = stuck, outside_topic(H, stuck, {leaving})")
             if action in doubtful:
-                writer.line(f"ask(H, {doubt}, minus(H, before, stuck), 0)")
+                writer.line(f"ask(H, {undecided}, minus(H, before, stuck), 0)")
         writer.line(f"ask(H, {deadlock}, stuck, 0)")
         writer.line(f"ask(H, {scope_end}, minus(H, ends, stuck), 0)")
         return deadlock

@@ -1,4 +1,4 @@
-"""Finds a shortest run to a violation, backwards through the rounds of a sweep without leaps."""
+"""Finds a shortest run to a violation, backwards through a sweep without saturation."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ from ionian.spec.language import State
 
 def shortest_violation(sweep: Sweep, first: list[State]) -> Violation:
     """The violation with the fewest steps. Raises AuditError unless CPython takes them all."""
-    crew, program = sweep.crew, sweep.crew.program
+    worker_pool, program = sweep.worker_pool, sweep.worker_pool.program
     if not sweep.examples:
         raise AuditError("only one of two searches over diagrams finds a violation")
     number = min(sweep.examples, key=lambda n: (program.topics[n].on_step, n))
     topic, rows = program.topics[number], [sweep.examples[number]]
     for layer in reversed(sweep.layers[:-1]):
-        rows.append(crew.do(partial(_row_before, layer, rows[-1])))
+        rows.append(worker_pool.do(partial(_row_before, layer, rows[-1])))
     path, choices = [], first
     for state in map(program.layout.unpack_state, reversed(rows)):
         if state not in choices:
@@ -44,7 +44,7 @@ def _row_before(layer: list[Source], row: list[int], heap: Heap) -> list[int]:
     key = States.single(heap.split, row).key
     for source in layer:
         if key in source.targets:
-            heap.open(None, [source.states], Orders(leaps=False, wanted={}))
+            heap.open(None, [source.states], Orders(saturates=False, wanted={}))
             heap.words[Area.DRAFT :][: len(row)] = row
             if origins := heap.obey(Command.ORIGINS):
                 return heap.packed(origins).pick(random.Random(0))

@@ -1,4 +1,4 @@
-"""Runs a search over diagrams: a sweep with leaps, and after a violation one without."""
+"""Searches with decision diagrams: one sweep with saturation, and after a violation one without."""
 
 from __future__ import annotations
 
@@ -23,19 +23,19 @@ from ionian.model_check.explore.search.decision_diagrams.program import Kind, To
 from ionian.model_check.explore.search.decision_diagrams.runs import shortest_violation
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
-from ionian.model_check.explore.search.decision_diagrams.sweep import Crew, Sweep
+from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep, WorkerPool
 from ionian.model_check.explore.search.decision_diagrams.task import ENDLESS, DiagramEngine
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
 from ionian.spec.language import Protocol
 
 _WORK_PER_STEP = 5
-"""So much work of a task takes as long as a step of the search over single states."""
+"""This much work in a task takes as long as one step of the explicit-state search."""
 _LOOK_SECONDS = 0.01
 
 
 class DiagramSearch:
-    """One search. It raises Unsuited if the search over single states must answer instead."""
+    """One search. It raises Unsuited if the explicit-state search must answer instead."""
 
     def __init__(self, protocol: Protocol, options: Options, free_work: int = ENDLESS) -> None:
         self.created = time.perf_counter()
@@ -56,8 +56,8 @@ class DiagramSearch:
         out = self.outcome
         self.began = self.looked_at = self.reported_at = time.perf_counter()
         self.compiled_before = self.engine.compile_seconds
-        with closing(Crew(self.engine, self.options.workers, self._look)) as self.crew:
-            self.sweep = self._new_sweep(leaps=True)
+        with closing(WorkerPool(self.engine, self.options.workers, self._look)) as self.worker_pool:
+            self.sweep = self._new_sweep(saturates=True)
             with ending_in_order(out):
                 self.sweep.run()
                 if self.sweep.examples:
@@ -70,11 +70,11 @@ class DiagramSearch:
                     out.sample = probe.run(self.first)
         return out
 
-    def _new_sweep(self, *, leaps: bool) -> Sweep:
+    def _new_sweep(self, *, saturates: bool) -> Sweep:
         program = self.engine.program
         first = [States.single(program.split, program.layout.pack(state)) for state in self.first]
         topics = [number for number, topic in enumerate(program.topics) if self._is_wanted(topic)]
-        return Sweep(self.crew, first, topics, leaps=leaps, free_work=self.free_work)
+        return Sweep(self.worker_pool, first, topics, saturates=saturates, free_work=self.free_work)
 
     def _is_wanted(self, topic: Topic) -> bool:
         if topic.kind is not Kind.VIOLATION:
@@ -88,7 +88,7 @@ class DiagramSearch:
         # This warning stays if a limit ends the search.
         out.warnings.append(f"`{name}` seems violated, but the search for its run has not ended")
         self.free_work += self.sweep.credit
-        self.sweep = self._new_sweep(leaps=False)
+        self.sweep = self._new_sweep(saturates=False)
         self.sweep.run()
         out.violation = shortest_violation(self.sweep, self.first)
         out.warnings.pop()
@@ -98,7 +98,7 @@ class DiagramSearch:
         out.seconds, out.memory = self._seconds(), max(out.memory, memory.held())
         out.compile_seconds = time.perf_counter() - self.created - out.seconds
         out.distinct_states, out.depth = sweep.states, sweep.depth
-        out.depths_are_bounds = sweep.leaps and sweep.is_uneven
+        out.depths_are_bounds = sweep.saturates and sweep.is_uneven
         for number, topic in enumerate(self.engine.program.topics):
             count = sweep.counts[number]
             if topic.kind is Kind.STEP:
@@ -115,7 +115,7 @@ class DiagramSearch:
         return time.perf_counter() - self.began - self.engine.compile_seconds + self.compiled_before
 
     def _look(self) -> None:
-        """Report progress, and end the search at a limit of time or memory."""
+        """Report progress, and end the search at a time or memory limit."""
         out, sweep, now = self.outcome, self.sweep, time.perf_counter()
         if out.memory and now - self.looked_at < _LOOK_SECONDS:
             return

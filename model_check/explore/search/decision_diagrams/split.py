@@ -15,7 +15,7 @@ from ionian.spec.language.types import OptionType, RecordType, SetType, SortType
 
 
 class Unsuited(IonianError):
-    """Diagrams do not suit a search, so it goes state by state. The text is the reason."""
+    """Decision diagrams do not apply, so the search enumerates states. The message says why."""
 
 
 class Split:

@@ -11,8 +11,8 @@ import numpy as np
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     EMPTY,
     FULL,
-    Fork,
-    Parcel,
+    PackedSet,
+    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.table import Words
@@ -20,7 +20,7 @@ from ionian.model_check.explore.search.storing.table import Words
 
 @dataclass(frozen=True, eq=False, slots=True)
 class States:
-    """The words of a `Parcel`. It is never empty."""
+    """The words of a `PackedSet`. It is never empty."""
 
     split: Split
     words: Words
@@ -29,21 +29,21 @@ class States:
     def single(cls, split: Split, row: Sequence[int]) -> States:
         """One state, at height 0."""
         *parts, shared = (np.array(split.owned, np.int64) & row).tolist()
-        words, child = [0] * Parcel.SHARED + shared, FULL
+        words, child = [0] * PackedSet.SHARED + shared, FULL
         for level, part in enumerate(parts):
-            words[Parcel.LOCALS + level] = len(words)
-            words += [2, Parcel.UNUSED, 0, *part, *part]
+            words[PackedSet.LOCALS + level] = len(words)
+            words += [2, PackedSet.UNUSED, 0, *part, *part]
         partition = len(words)
         words += [0, 1]
         for level in reversed(range(split.levels)):
             words, child = [*words, level, partition, EMPTY, child], len(words)
-        words[Parcel.SIZE], words[Parcel.ROOT] = len(words), child
+        words[PackedSet.SIZE], words[PackedSet.ROOT] = len(words), child
         return cls(split, np.array(words, np.int64))
 
     @property
     def shared(self) -> Words:
         """The row of the shared value."""
-        return self.words[Parcel.SHARED : Parcel.SHARED + self.split.layout.fixed_words]
+        return self.words[PackedSet.SHARED : PackedSet.SHARED + self.split.layout.fixed_words]
 
     @property
     def key(self) -> bytes:
@@ -52,25 +52,27 @@ class States:
 
     def pick(self, chance: random.Random) -> list[int]:
         """The row of one of the states."""
-        row, fork = self.shared.copy(), int(self.words[Parcel.ROOT])
-        while fork != FULL:
-            rows, children = self._edges(fork)
+        row, vertex = self.shared.copy(), int(self.words[PackedSet.ROOT])
+        while vertex != FULL:
+            rows, children = self._edges(vertex)
             number = chance.choice(np.flatnonzero(children).tolist())
-            row, fork = row | rows[number], int(children[number])
+            row, vertex = row | rows[number], int(children[number])
         return [int(word) for word in row]
 
     def __contains__(self, row: Sequence[int]) -> bool:
         *parts, shared = np.array(self.split.owned, np.int64) & row
-        forks = {int(self.words[Parcel.ROOT])}
+        vertices = {int(self.words[PackedSet.ROOT])}
         for part in parts:
-            edges = map(self._edges, forks - {EMPTY})
-            forks = {int(x) for rows, children in edges for x in children[(rows == part).all(1)]}
-        return FULL in forks and shared.tobytes() == self.key
+            edges = map(self._edges, vertices - {EMPTY})
+            vertices = {int(x) for rows, children in edges for x in children[(rows == part).all(1)]}
+        return FULL in vertices and shared.tobytes() == self.key
 
-    def _edges(self, fork: int) -> tuple[Words, Words]:
-        """The row and the child for each local state of a fork's level."""
+    def _edges(self, vertex: int) -> tuple[Words, Words]:
+        """The row and the child for each local state of a vertex's level."""
         words, width = self.words, self.split.layout.fixed_words
-        at = words[Parcel.LOCALS + words[fork + Fork.LEVEL]]
+        at = words[PackedSet.LOCALS + words[vertex + Vertex.LEVEL]]
         count = words[at]
         rows = words[at + 1 + count :][: count * width].reshape(count, width)
-        return rows, words[fork + Fork.CHILDREN + words[words[fork + Fork.PARTITION] :][:count]]
+        return rows, words[
+            vertex + Vertex.CHILDREN + words[words[vertex + Vertex.PARTITION] :][:count]
+        ]

@@ -25,12 +25,12 @@ T = TypeVar("T")
 
 _LOOK_SECONDS = 0.05
 _BATCH = 16
-"""The main thread waits for so many tasks at once. Each time it wakes, it holds up the others."""
+"""The main thread waits for this many tasks at once. Each time it wakes, it holds up the others."""
 WORK_PER_STATE = 50
-"""This takes about as long as the search over single states needs for one."""
+"""This takes about as long as the explicit-state search needs for one."""
 
 
-class Crew:
+class WorkerPool:
     """Threads with a heap each. The main thread only waits, so it notices Ctrl-C and limits."""
 
     def __init__(self, engine: DiagramEngine, workers: int, look: Callable[[], None]) -> None:
@@ -80,21 +80,21 @@ class Source:
 
 
 class Sweep:
-    """A search from some first states. Without `leaps`, round n has the states at depth n.
+    """A search from some initial states. Without `saturates`, round n has the states at depth n.
 
-    It gives up when it is behind the search over single states by more than `free_work`.
+    It gives up when it is behind the explicit-state search by more than `free_work`.
     """
 
     def __init__(
         self,
-        crew: Crew,
+        worker_pool: WorkerPool,
         first: Sequence[States],
         topics: Sequence[int],
         *,
-        leaps: bool,
+        saturates: bool,
         free_work: int,
     ) -> None:
-        self.crew, self.leaps, self.free_work = crew, leaps, free_work
+        self.worker_pool, self.saturates, self.free_work = worker_pool, saturates, free_work
         self.wanted = dict.fromkeys(topics, ENDLESS)
         self.waiting = defaultdict[bytes, list[States]](list)
         for states in first:
@@ -109,20 +109,20 @@ class Sweep:
         self.is_uneven = False
 
     def run(self) -> None:
-        """Go on to the end, or to the end of the first round with a violation."""
+        """Run to the fixpoint, or to the end of the first round with a violation."""
         while self.waiting and not self.examples:
-            orders = Orders(self.leaps, dict(self.wanted), self.credit)
+            orders = Orders(self.saturates, dict(self.wanted), self.credit)
             futures = [self._submit(key, orders) for key in list(self.waiting)]
             self.layers.append([])
             while futures:
                 self.tasks_left = len(futures)
-                for report in self.crew.results(futures[:_BATCH]):
+                for report in self.worker_pool.results(futures[:_BATCH]):
                     self._add(report)
                 del futures[:_BATCH]
 
     def _submit(self, key: bytes, orders: Orders) -> Future[Report]:
         earlier, arrivals = self.reached.get(key), self.waiting.pop(key)
-        return self.crew.submit(lambda heap: heap.do(earlier, arrivals, orders))
+        return self.worker_pool.submit(lambda heap: heap.do(earlier, arrivals, orders))
 
     @property
     def credit(self) -> int:
@@ -131,7 +131,7 @@ class Sweep:
 
     def _add(self, report: Report) -> None:
         for number in report.counts:
-            if (found := self.crew.program.topics[number]).kind is Kind.DOUBT:
+            if (found := self.worker_pool.program.topics[number]).kind is Kind.UNDECIDED:
                 raise Unsuited(found.name)
         self.work += report.work
         self.states += report.states
@@ -154,16 +154,16 @@ class Sweep:
 
     @property
     def _has_heights(self) -> bool:
-        return self.leaps and not self.is_uneven
+        return self.saturates and not self.is_uneven
 
     @property
     def depth(self) -> int:
-        """The greatest depth. After leaps with uneven heights, it is a lower bound."""
+        """The greatest depth. After saturation with inconsistent heights, it is a lower bound."""
         return self.farthest if self._has_heights else self.last_round
 
     def depth_of(self, witness: int) -> int | None:
         """The least depth of a witness, in the same sense."""
         if witness not in self.first_rounds:
             return None
-        on_step = self.crew.program.topics[witness].on_step
+        on_step = self.worker_pool.program.topics[witness].on_step
         return self.wanted[witness] if self._has_heights else self.first_rounds[witness] + on_step

@@ -22,9 +22,9 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     Area,
     At,
     Command,
-    Parcel,
+    Failure,
+    PackedSet,
     Question,
-    Trouble,
 )
 from ionian.model_check.explore.search.decision_diagrams.program import (
     NODE_STEPS,
@@ -70,7 +70,7 @@ def _kernel(_mode: str | None) -> Callable[..., int]:
 class Orders:
     """What all tasks of a round do. `wanted` has topics, each with the depth that it must beat."""
 
-    leaps: bool
+    saturates: bool
     wanted: Mapping[int, int]
     most_work: int = ENDLESS
 
@@ -85,7 +85,7 @@ class Report:
     farthest: int = 0
     reached: States | None = None
     new: States | None = None
-    """Only without leaps."""
+    """Only without saturation."""
     exits: list[States] = field(default_factory=list)
     counts: dict[int, int] = field(default_factory=dict)
     depths: dict[int, int] = field(default_factory=dict)
@@ -112,7 +112,7 @@ class Heap:
 
     def stop(self) -> None:
         """Let compiled code return, from another thread. The heap is then of no more use."""
-        self.words[At.TROUBLE], self.notes[kernel.UNDEFINED] = Trouble.STOPPED, kernel.STOPPED
+        self.words[At.FAILURE], self.notes[kernel.UNDEFINED] = Failure.STOPPED, kernel.STOPPED
 
     def do(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> Report:
         """Do the task of one shared value."""
@@ -121,19 +121,19 @@ class Heap:
             report.farthest = int(words[At.FARTHEST])
             self._answer(report)
             report.reached = self.packed(words[At.REACHED])
-            report.new = None if orders.leaps else self.packed(words[At.NEW])
-            parcel = self.obey(Command.DEPART, orders.leaps)
-            while parcel:
-                report.exits.append(self._copied(parcel))
-                parcel = words[parcel + Parcel.NEXT]
+            report.new = None if orders.saturates else self.packed(words[At.NEW])
+            packed_set = self.obey(Command.DEPART, orders.saturates)
+            while packed_set:
+                report.exits.append(self._copied(packed_set))
+                packed_set = words[packed_set + PackedSet.NEXT]
         report.work = int(words[At.WORK]) + _WORK_OF_PYTHON
         report.is_uneven = bool(words[At.IS_UNEVEN])
         return report
 
     def open(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> bool:
-        """Find the new states, and ask all questions about them. Returns whether there are any."""
+        """Find the new states, and ask all queries about them. Returns whether there are any."""
         self._admit([earlier, *arrivals] if earlier else arrivals, orders)
-        if self.obey(Command.ARRIVE, earlier is not None, orders.leaps) == EMPTY:
+        if self.obey(Command.ARRIVE, earlier is not None, orders.saturates) == EMPTY:
             return False
         self.obey(Command.MEASURE, FULL)
         for topic, depth in orders.wanted.items():
@@ -142,29 +142,29 @@ class Heap:
         return True
 
     def list_steps(self, states: States) -> None:
-        """Ask only the questions of the actions, for the local states of a parcel."""
-        self._admit([states], Orders(leaps=True, wanted={}))
+        """Ask only the queries of the actions, for the local states of a packed set."""
+        self._admit([states], Orders(saturates=True, wanted={}))
         self._evaluate(THE_REST)
 
-    def _admit(self, parcels: Sequence[States], orders: Orders) -> None:
+    def _admit(self, packed_sets: Sequence[States], orders: Orders) -> None:
         """Begin a task, and find its local states."""
         self.notes[kernel.NOTES :] = 0
         words, end = self.words, Area.END
-        for parcel in parcels:
-            start, end = end, end + parcel.words.size
+        for packed_set in packed_sets:
+            start, end = end, end + packed_set.words.size
             if end > words[At.LIMIT]:
                 raise MemoryError
-            words[start:end] = parcel.words
+            words[start:end] = packed_set.words
         words[At.MOST_WORK] = orders.most_work
         self.obey(Command.OPEN, end)
         self._evaluate(NODE_STEPS)
-        while self.obey(Command.DISCOVER, orders.leaps):
+        while self.obey(Command.DISCOVER, orders.saturates):
             self._evaluate(NODE_STEPS)
 
     def obey(self, command: int, first: int = 0, second: int = 0) -> int:
         """Call the kernel."""
         found = self._kernel(command, int(first), int(second))
-        self._raise_trouble()
+        self._raise_failure()
         return int(found)
 
     def _evaluate(self, part: int) -> None:
@@ -172,17 +172,17 @@ class Heap:
             self._program(part)
         except TypeError as error:  # the first call compiles
             raise Unsuited("their program for this spec cannot be compiled") from error
-        self._raise_trouble()
+        self._raise_failure()
 
-    def _raise_trouble(self) -> None:
-        trouble = self.words.item(At.TROUBLE)
-        if trouble == Trouble.STOPPED:
+    def _raise_failure(self) -> None:
+        failure = self.words.item(At.FAILURE)
+        if failure == Failure.STOPPED:
             raise KeyboardInterrupt
-        if trouble == Trouble.NO_MEMORY:
+        if failure == Failure.NO_MEMORY:
             raise MemoryError
-        if trouble == Trouble.TOO_SLOW:
+        if failure == Failure.TOO_SLOW:
             raise Unsuited(SLOWER)
-        if trouble or self.notes.item(kernel.FULL):
+        if failure or self.notes.item(kernel.FULL):
             raise Unsuited("a node has too many local states, or an expression too many cases")
 
     @property
@@ -195,9 +195,9 @@ class Heap:
         """The states of a diagram that is not empty."""
         return self._copied(self.obey(Command.PACK, diagram))
 
-    def _copied(self, parcel: int) -> States:
-        size = self.words[parcel + Parcel.SIZE]
-        return States(self.split, self.words[parcel : parcel + size].copy())
+    def _copied(self, packed_set: int) -> States:
+        size = self.words[packed_set + PackedSet.SIZE]
+        return States(self.split, self.words[packed_set : packed_set + size].copy())
 
     def _answer(self, report: Report) -> None:
         report.states, *answers = self._counts()
@@ -222,7 +222,7 @@ class Heap:
             report.examples[number] = states.pick(random.Random(0))
 
     def _counts(self) -> list[int]:
-        """The number of new states, then the answer to each question."""
+        """The number of new states, then the answer to each query."""
         most = math.prod(self.words[Area.SIZES :][: self.split.levels].tolist())
         if most < ENDLESS:
             return self._remainders(0)

@@ -1,7 +1,7 @@
 """One search on many workers, which may be on many machines.
 
-A search over boxes deals its own tasks, and `boxes.py` only carries them. The rest of this folder
-is for searches over states.
+A search over boxes assigns its own tasks, and `boxes.py` only transports them. The rest of this
+folder is for searches over states.
 
 A level is one ordered list, and worker w holds its w-th contiguous part. Each fingerprint belongs
 to one worker, its owner. Level by level:
@@ -13,11 +13,11 @@ to one worker, its owner. Level by level:
 3. `absorb`: each worker drops the known states. The others are its part of the next level.
 
 Worker 0's part comes before worker 1's. So the first of equal states in breadth-first order wins,
-whatever the timing, and all figures are those of one machine. States stay where they were found.
+whatever the timing, and all statistics are those of one machine. States stay where they were found.
 They only move, between neighbours, when the parts are uneven (`give`, `take`).
 
 `part.py` is one worker: arrays in, arrays out. `search.py` has the loop over the levels. It takes
-any `Fleet`; `on_ray.py` is the one for Ray.
+any `WorkerGroup`; `on_ray.py` is the one for Ray.
 
 If the search is saved, each worker writes its own files of a checkpoint
 (`../storing/saved.py`), and may forget old fingerprints as one machine does. Otherwise the loop

@@ -1,4 +1,4 @@
-"""Lets the workers of a fleet do the tasks of a search over boxes (`../boxes/worker_pool.py`)."""
+"""Runs the tasks of a search over boxes (`../boxes/worker_pool.py`) on remote workers."""
 
 from __future__ import annotations
 
@@ -26,8 +26,8 @@ _SLICES = 4
 """A worker idles while its report travels, so it reports less often than a thread."""
 
 
-class BoxFleet(search.Fleet, typing.Protocol):
-    """A fleet of `BoxPart`s, which need not wait for each other."""
+class BoxWorkerGroup(search.WorkerGroup, typing.Protocol):
+    """A worker group of `BoxPart`s, which need not wait for each other."""
 
     def call_one(self, number: int, method: str, seconds: float, *arguments: object) -> Any:
         """Call a method of one part. Raises `WorkerLost` as `call` does."""
@@ -39,11 +39,11 @@ class BoxPart:
     def __init__(self, protocol: Protocol, options: Options, number: int, _: int) -> None:
         self.engine, self.number = BoxEngine(protocol, options), number
 
-    def begin(self, expected: dict[str, str], first_dialect: int, base: Words) -> None:
+    def begin(self, expected: dict[str, str], first_catalog_id: int, base: Words) -> None:
         """Raise IonianError if this worker cannot take part."""
         demand_versions(self.engine, expected)
         self.engine.base = base  # the search may begin at another state than the spec
-        self.worker = BoxWorker(self.engine, first_dialect + self.number)
+        self.worker = BoxWorker(self.engine, first_catalog_id + self.number)
 
     def work(self, pages: Sequence[Page], tasks: Sequence[Task]) -> Report:
         """`BoxWorker.work`, within this worker's share of the memory."""
@@ -52,20 +52,22 @@ class BoxPart:
 
 
 def explore_boxes(
-    protocol: Protocol, options: Options, start: Callable[[Options], BoxFleet]
+    protocol: Protocol, options: Options, start: Callable[[Options], BoxWorkerGroup]
 ) -> Outcome:
-    """The search over boxes. `start` is called again if a fleet has lost all its workers."""
+    """The search over boxes. `start` is called again if a worker group has lost all its workers."""
     with ExitStack() as running:
 
-        def hire(engine: BoxEngine, dialect: int) -> list[Work]:
+        def start_workers(engine: BoxEngine, catalog_id: int) -> list[Work]:
             running.close()
-            fleet = start(replace(options, save=None, start=None, max_time=None, progress=None))
-            running.callback(fleet.close)
-            given = versions(engine), dialect, engine.base
-            fleet.call(["begin"], [given] * fleet.size, search.PATIENCE)
-            return [partial(fleet.call_one, i, "work", search.PATIENCE) for i in range(fleet.size)]
+            group = start(replace(options, save=None, start=None, max_time=None, progress=None))
+            running.callback(group.close)
+            given = versions(engine), catalog_id, engine.base
+            group.call(["begin"], [given] * group.size, search.LEAST_TIMEOUT)
+            return [
+                partial(group.call_one, i, "work", search.LEAST_TIMEOUT) for i in range(group.size)
+            ]
 
-        finished = BoxSearch(protocol, options, hire)
+        finished = BoxSearch(protocol, options, start_workers)
         outcome = finished.run()
     if options.audit and outcome.found_nothing:
         with auditing(outcome):

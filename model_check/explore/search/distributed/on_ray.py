@@ -1,4 +1,4 @@
-"""A fleet of Ray actors, on this machine or on the cluster that `RAY_ADDRESS` names."""
+"""A worker group of Ray actors, on this machine or on the cluster that `RAY_ADDRESS` names."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ionian.model_check.explore.common.contract import Options, Outcome, Stopped
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.model_check.explore.search.distributed.part import Part
-from ionian.model_check.explore.search.distributed.search import PATIENCE, PartsSearch
+from ionian.model_check.explore.search.distributed.search import LEAST_TIMEOUT, PartsSearch
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.progress import doing
@@ -54,7 +54,7 @@ class _Worker:
         size: int,
         neighbours: int,
     ) -> None:
-        """Build the protocol anew, because a class from a user's file cannot be sent.
+        """Rebuild the protocol, because a class from a user's file cannot be sent.
 
         The workers of a machine share its memory.
         """
@@ -78,7 +78,7 @@ class _Worker:
         return answers if len(answers) > 1 else answers[0]
 
 
-class RayFleet:
+class RayWorkerGroup:
     """One actor for each processor of the cluster.
 
     Without a cluster, one with `processors` starts on this machine.
@@ -112,9 +112,9 @@ class RayFleet:
     def _gather(self) -> list[str]:
         """Start the actors, and return the machine of each.
 
-        Ray may still count a dead machine, or a processor in use: go without these.
+        Ray may still count a dead machine or a busy processor. These are skipped.
         """
-        actor, end = ray.remote(num_cpus=1)(_Worker), time.monotonic() + PATIENCE
+        actor, end = ray.remote(num_cpus=1)(_Worker), time.monotonic() + LEAST_TIMEOUT
         self.workers = [actor.remote() for _ in range(_processors())]
         places = {worker.place.remote(): worker for worker in self.workers}
         ready: list[Any] = []
@@ -125,7 +125,7 @@ class RayFleet:
         if not ready:
             raise WorkerLost("Ray has no free processor")
         self.workers = [places[place] for place in ready]
-        return [machine for machine, _ in _answers(ready, PATIENCE)]
+        return [machine for machine, _ in _answers(ready, LEAST_TIMEOUT)]
 
     def call(
         self, methods: Sequence[str], arguments: Sequence[tuple[Any, ...]], seconds: float
@@ -208,7 +208,7 @@ def explore_on_ray(protocol: Protocol, options: Options) -> Outcome:
     A caller's own connection to Ray is used, and stays open.
     """
     connected = ray.is_initialized()
-    start = partial(RayFleet, protocol, processors=options.workers)
+    start = partial(RayWorkerGroup, protocol, processors=options.workers)
     try:
         if options.boxes:
             return explore_boxes(protocol, options, start)

@@ -1,4 +1,4 @@
-"""One worker's part of a search. It knows neither the network nor the other workers."""
+"""One worker's part of a search. It is independent of the network and the other workers."""
 
 from __future__ import annotations
 
@@ -15,7 +15,10 @@ import numpy.typing as npt
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.search.boxes.store import BoxEngine
-from ionian.model_check.explore.search.breadth_first.delayed_duplicates import LateExplorer, digest
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
+    DelayedExplorer,
+    digest,
+)
 from ionian.model_check.explore.search.storing.chunks import (
     FINGERPRINT,
     Chunk,
@@ -25,7 +28,7 @@ from ionian.model_check.explore.search.storing.chunks import (
 )
 from ionian.model_check.explore.search.storing.saved import Draft, File
 from ionian.model_check.explore.search.storing.table import Words
-from ionian.model_check.explore.search.storing.visited import SIEVE_BYTES, Visited, owners_of
+from ionian.model_check.explore.search.storing.visited import BLOOM_BYTES, Visited, owners_of
 from ionian.spec.language import IonianError, Protocol
 
 Bits = npt.NDArray[np.uint8]
@@ -65,7 +68,7 @@ class Share:
     sample: list[Words] = field(default_factory=list)
 
 
-def versions(explorer: LateExplorer | BoxEngine) -> dict[str, str]:
+def versions(explorer: DelayedExplorer | BoxEngine) -> dict[str, str]:
     """What all machines of a search must agree on.
 
     Ionian is compared by the text of its explorers, because two clones may have one version number.
@@ -78,7 +81,7 @@ def versions(explorer: LateExplorer | BoxEngine) -> dict[str, str]:
     }
 
 
-def demand_versions(explorer: LateExplorer | BoxEngine, expected: dict[str, str]) -> None:
+def demand_versions(explorer: DelayedExplorer | BoxEngine, expected: dict[str, str]) -> None:
     """Raise IonianError if this machine has other `versions`."""
     worker = f"the worker on {platform.node()}"
     for name, version in versions(explorer).items():
@@ -89,7 +92,7 @@ def demand_versions(explorer: LateExplorer | BoxEngine, expected: dict[str, str]
             )
 
 
-class Part(LateExplorer):
+class Part(DelayedExplorer):
     """The contiguous part `number` of each level, and the fingerprints that it owns.
 
     `table` only holds what this part has found lately.
@@ -115,7 +118,7 @@ class Part(LateExplorer):
     ) -> None:
         """Take over a part of a level, and the fingerprints that this worker owns.
 
-        These come from the first states and from the checkpoints.
+        These come from the initial states and from the checkpoints.
         """
         self.frontier, self.first, self.sealed = (
             frontier,
@@ -134,7 +137,7 @@ class Part(LateExplorer):
         return super().reserve() + _EXCHANGE_BYTES * self.outcome.distinct_states
 
     def make_room(self, needed: int) -> None:
-        """Forget the oldest fingerprints, if they are on disk."""
+        """Evict the oldest fingerprints, if they are on disk."""
         if self.sealed:
             self._fill_table(0)
             needed = memory.held() + self.reserve() + self.memory_limit // 20
@@ -143,12 +146,12 @@ class Part(LateExplorer):
     def expand(self, depth: int) -> Turn:
         """Expand states of this part of the level at a depth, for one turn.
 
-        An error waits, because an earlier part may find an earlier one.
+        An error is deferred, because an earlier part may find an earlier one.
         """
         self.outcome.depth, end = depth, time.monotonic() + _TURN
         while self.frontier:
             if self.table.count > _RECENT:
-                self.table.prints[:], self.table.count = 0, 0
+                self.table.hashes[:], self.table.count = 0, 0
             chunk, most = self.frontier.pop(0).load(), self.batch_limit.size
             if chunk.count > most:
                 self.frontier.insert(0, chunk.between(most, chunk.count))
@@ -184,7 +187,7 @@ class Part(LateExplorer):
             return (
                 memory.held()
                 + self.own.growth_for(count)
-                + (2 * FINGERPRINT.itemsize + SIEVE_BYTES) * count
+                + (2 * FINGERPRINT.itemsize + BLOOM_BYTES) * count
             )
 
         if self.sealed and needed() > self.memory_limit:
@@ -216,7 +219,7 @@ class Part(LateExplorer):
     def finish(self, checkpoint: Path | None) -> Share:
         """Make the remaining states this part of the next level, and write them to a checkpoint.
 
-        The figures then begin at 0 again.
+        The statistics then begin at 0 again.
         """
         share = Share(self.outcome, self.totals, self.violated, sample=self.sample.picked)
         self.sample.picked = []

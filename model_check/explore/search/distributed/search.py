@@ -1,4 +1,4 @@
-"""The loop over the levels of a search in parts, for any fleet of workers."""
+"""The coordinator's loop over the levels of a distributed search."""
 
 from __future__ import annotations
 
@@ -19,15 +19,15 @@ from ionian.model_check.shared.words.wording import in_bytes
 from ionian.spec.language import Protocol
 
 _UNEVEN, _FEW = 1.1, 256
-"""Parts are dealt anew if the largest has more states than the mean, by this factor and this
+"""Parts are rebalanced if the largest has more states than the mean, by this factor and this
 number.
 """
 _MOST_LOSSES = 3
-PATIENCE = 60.0
+LEAST_TIMEOUT = 60.0
 """The least time in which a worker must answer, in seconds."""
 
 
-class Fleet(typing.Protocol):
+class WorkerGroup(typing.Protocol):
     """Workers that hold the parts of a search, in order."""
 
     size: int
@@ -48,17 +48,17 @@ class Fleet(typing.Protocol):
 
 
 class PartsSearch(Resumable):
-    """Breadth-first search by a fleet.
+    """Breadth-first search by a group of workers.
 
-    This process enters the first states, adds up the figures, seals each level and finds the
+    This process enters the initial states, adds up the statistics, seals each level and finds the
     counterexample.
 
-    `start` starts a fleet whose parts have the given options. If a saved search loses a worker, a
-    new fleet of any size goes on from the last seal.
+    `start` starts a worker group whose parts have the given options. If a saved search loses a
+    worker, a new group of any size resumes from the last checkpoint.
     """
 
     def __init__(
-        self, protocol: Protocol, options: Options, start: Callable[[Options], Fleet]
+        self, protocol: Protocol, options: Options, start: Callable[[Options], WorkerGroup]
     ) -> None:
         super().__init__(protocol, replace(options, workers=1))
         self.start = start
@@ -69,7 +69,7 @@ class PartsSearch(Resumable):
         options = replace(self.options, save=save, start=None, max_time=None, progress=None)
         while self._goes_on():
             try:
-                self._with_fleet(options)
+                self._with_group(options)
             except WorkerLost as lost:
                 self.losses += 1
                 if self.checkpoints is None:
@@ -89,19 +89,22 @@ class PartsSearch(Resumable):
                 if self.checkpoints.sealed:
                     self.frontier = list(self.checkpoints.frontier())
 
-    def _with_fleet(self, options: Options) -> None:
-        """Start a fleet, and explore until the end.
+    def _with_group(self, options: Options) -> None:
+        """Start a worker group, and explore until the end.
 
         The start does not count as time spent exploring.
         """
         paused = time.perf_counter()
-        with closing(self.start(options)) as self.fleet:
+        with closing(self.start(options)) as self.group:
             self._each("check", versions(self))
             self.cuts = self._even_cuts()
             sealed = self.checkpoints.files("fingerprints") if self.checkpoints else []
             self._call(
                 ["begin"],
-                [(chunks, self.first_prints, sealed) for chunks in dealt(self.frontier, self.cuts)],
+                [
+                    (chunks, self.first_fingerprints, sealed)
+                    for chunks in dealt(self.frontier, self.cuts)
+                ],
                 self.seconds(),
             )
             self.began += time.perf_counter() - paused
@@ -118,19 +121,19 @@ class PartsSearch(Resumable):
         four times as long.
         """
         began = time.monotonic()
-        answers = self.fleet.call(
-            methods, arguments, (max(PATIENCE, 10 * self.longest_call) + more) * 4**self.losses
+        answers = self.group.call(
+            methods, arguments, (max(LEAST_TIMEOUT, 10 * self.longest_call) + more) * 4**self.losses
         )
         self.longest_call = max(self.longest_call, time.monotonic() - began)
         return answers
 
     def _each(self, method: str, *arguments: Any) -> list[Any]:
-        return self._call([method], [arguments] * self.fleet.size)
+        return self._call([method], [arguments] * self.group.size)
 
     def _even_cuts(self) -> list[int]:
         """Where each of equal parts of the level begins, and the end of the last one."""
         return [
-            self.outcome.levels[-1] * part // self.fleet.size for part in range(self.fleet.size + 1)
+            self.outcome.levels[-1] * part // self.group.size for part in range(self.group.size + 1)
         ]
 
     def _level(self) -> None:
@@ -138,14 +141,14 @@ class PartsSearch(Resumable):
         began = time.monotonic()
         if (
             max(high - low for low, high in itertools.pairwise(self.cuts))
-            > _UNEVEN * self.cuts[-1] / self.fleet.size + _FEW
+            > _UNEVEN * self.cuts[-1] / self.group.size + _FEW
         ):
             firsts, self.cuts = self.cuts[:-1], self._even_cuts()
             self._call(
                 ["give", "take"], [([cut - first for cut in self.cuts],) for first in firsts]
             )
         self._expand_parts()
-        self._call(["send", "claim", "absorb"], [()] * self.fleet.size, time.monotonic() - began)
+        self._call(["send", "claim", "absorb"], [()] * self.group.size, time.monotonic() - began)
         shares: list[Share] = self._each(
             "finish", self.checkpoints.begin() if self.checkpoints else None
         )
@@ -196,7 +199,7 @@ class PartsSearch(Resumable):
         }
         for kind, total in share.totals.items():
             self.totals[kind] += total
-        # Copies, because the arrays may lie in memory that the fleet needs back.
+        # Copy the arrays, because the worker group may reclaim their memory.
         self.sample.picked += [np.array(row) for row in share.sample]
         self.links.children += [np.array(children) for children in share.links.children]
         self.links.positions += [np.array(positions) for positions in share.links.positions]

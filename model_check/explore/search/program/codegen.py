@@ -19,11 +19,11 @@ from ionian.model_check.explore.native.generating.properties import (
 )
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.refinement import write_refinement
-from ionian.model_check.explore.native.generating.symmetry import print_function
+from ionian.model_check.explore.native.generating.symmetry import fingerprint_function
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search.program import search_kernel, walk_kernel, wide_kernel
 from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
-from ionian.model_check.explore.search.program.possible_deadlocks import MARK_DOUBTFUL_END
+from ionian.model_check.explore.search.program.possible_deadlocks import MARK_POSSIBLE_DEADLOCK
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.scope_bounds import guard_follows_store
@@ -38,7 +38,7 @@ class Program:
         states: The invariants and state witnesses, in the order of their numbers in the program.
         steps: The action properties and step witnesses, in the order of their numbers in the
             program.
-        places: The places of expressions that may have no value.
+        places: The places of expressions that may be undefined.
         wide: Whether fingerprints have 96 bits.
         reduction: The sets of messages that partial-order reduction uses, and their receipts
             (`model_check/explore/prepare/reduction/messages.py`).
@@ -95,7 +95,7 @@ class Program:
         self.source = self._text()
 
     @property
-    def fates(self) -> list[int]:
+    def statuses(self) -> list[int]:
         """The tables of dead messages for the rules in force.
 
         They are the words of `notes` after the masks.
@@ -119,7 +119,7 @@ class Program:
     def _reductions(self, symmetry: bool) -> None:
         """Write the functions that drop dead messages, and those that tell states apart."""
         write_forgetting(self.writer, self.reduction.receipts)
-        print_function(self.writer, symmetry, self.wide)
+        fingerprint_function(self.writer, symmetry, self.wide)
 
     def _text(self) -> str:
         steps = bool(self.step_names) or any(w.on_step for w in self.witnesses)
@@ -167,7 +167,7 @@ class Program:
         self.writer.line("return NONE")
 
     def _check(self, tests: list[str], on_step: bool) -> None:
-        """Note the witnesses of a state or of a step.
+        """Record the witnesses of a state or of a step.
 
         Then return the number of the first test that is wanted and fails.
         """
@@ -184,8 +184,8 @@ class Program:
     def _note_end(self) -> None:
         """Write `note_end`, which handles a state without steps.
 
-        Unless the spec may end there, the state counts as an end of the scope, or is noted as a
-        deadlock.
+        Unless the spec may end there, the state is counted as terminal because of the scope, or
+        recorded as a deadlock.
         """
         define(self.writer, "note_end(S, o, n, p, notes, EV)")
         meant = map(call_of, self.protocol.ir.of_kind("may_end"))
@@ -204,7 +204,7 @@ class Program:
         if self.doubtful:
             sure = " or ".join(test for name, test in left.items() if name not in self.doubtful)
             self.writer.line(f"    if not ({sure or 'False'}):")
-            self.writer.line(f"        {MARK_DOUBTFUL_END}")
+            self.writer.line(f"        {MARK_POSSIBLE_DEADLOCK}")
         self.writer.line(f"elif EV[{2 * len(actions) + 1}] == 0:")
         self.writer.line(f"    EV[{2 * len(actions) + 1}] = p + 1")
 

@@ -76,7 +76,7 @@ def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None
     for variable, group in receipts.items():
         define(writer, f"gone_{variable}(x, S, o, n, notes)")
         for receipt in group:
-            _Gone(writer, variable, {**receipts, **(others or {})}).write(receipt, offset)
+            _DeadTest(writer, variable, {**receipts, **(others or {})}).write(receipt, offset)
             offset += 2 * len(receipt.answers) + len(receipt.table)
         writer.line("return True")
     define(writer, "forget(C, c, m, th, notes)")
@@ -85,7 +85,7 @@ def write_forgetting(writer: Writer, receipts: Receipts, others: Receipts | None
     writer.line("return m, th")
 
 
-class _Gone:
+class _DeadTest:
     """Writes the body of `gone_VARIABLE(x, S, o, n, notes)`.
 
     That function says whether the message with code x is dead.
@@ -110,15 +110,15 @@ class _Gone:
         index = "0"
         for part, size in zip(self._parts(receipt), receipt.axes, strict=True):
             index = f"({index}) * {size} + {part}" if index != "0" else part
-        self.writer.line(f"fate = notes[{offset + 2 * len(receipt.answers)} + {index}]")
-        self.writer.when(f"fate == {LIVE}", "return False")
+        self.writer.line(f"status = notes[{offset + 2 * len(receipt.answers)} + {index}]")
+        self.writer.when(f"status == {LIVE}", "return False")
         if receipt.answers:
-            with self.writer.block(f"if fate != {DEAD}:"):
+            with self.writer.block(f"if status != {DEAD}:"):
                 self._answered(receipt, offset)
 
     def _answered(self, receipt: Receipt, offset: int) -> None:
         """Write the case ANSWERED: the message is live unless its answer is sent or dead."""
-        self.writer.line(f"a = {offset} + 2 * (fate - {ANSWERED})")
+        self.writer.line(f"a = {offset} + 2 * (status - {ANSWERED})")
         names = list(self.layout.slots)
         for variable in dict.fromkeys(v for v, _ in receipt.answers):
             slot = self.layout.slots[variable]

@@ -64,13 +64,13 @@ class Engine:
     ) -> None:
         self.protocol, self.options = protocol, options
         with generating():
-            # The rows of a search that an earlier release has saved have no room.
+            # The rows of a search that an earlier release has saved have no headroom.
             coded = dict(protocol.context.sizes) if options.as_written and options.save else {}
             self.layout = Layout(protocol, coded=coded)
             self.program = self.program_class(self.layout, options, self.wide, fairness)
             self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
-        self.masks = (*self._masks(), *self.program.fates)
+        self.masks = (*self._masks(), *self.program.statuses)
         self._mask_words = np.array(self.masks, np.int64)
         self.memory_limit = memory.limit_of(options.max_memory)
         self._notes = WeakValueDictionary[int, Words]()
@@ -176,7 +176,7 @@ class Engine:
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
         """Run the interpreter from some states.
 
-        It raises SpecError at the first expression without a value.
+        It raises SpecError at the first undefined expression.
         """
         plain = replace(
             self.options,
@@ -191,7 +191,7 @@ class Engine:
         interpreter.explore(self.protocol, plain)
 
     def undefined(self, notes: Words, state: State) -> IonianError:
-        """The error for an expression without a value that CPython did not find."""
+        """The error for an undefined expression that CPython did not find."""
         place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
         if self.layout.tight:
             found = "the native engine has no room for this value beyond the scope"
@@ -273,7 +273,7 @@ class Batch:
 
 
 def padded(size: int) -> Words:
-    """Zeros that share no line of the processor's cache with another worker's."""
+    """Zeros that share no cache line with another worker's."""
     return np.zeros(size + 32, np.int64)[16 : 16 + size]
 
 

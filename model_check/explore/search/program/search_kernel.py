@@ -1,7 +1,7 @@
 """The loops of breadth-first search. `kernel.py` describes their buffers.
 
-`enter` enters the first states. Then each slice of the frontier goes through three phases, each run
-by all workers:
+`enter` enters the initial states. Then each slice of the frontier goes through three phases, each
+run by all workers:
 
 1. `expand`: each worker generates the successors of its part of the slice, and keeps those that may
    be new.
@@ -45,11 +45,11 @@ from ionian.model_check.explore.native.compiling.kernel import (
     check_step,
     expandable,
     extra_of,
+    fingerprint_of,
     forget,
     length_at,
     note_end,
     only_sends,
-    print_of,
     same_rows,
     same_states,
     successors,
@@ -58,19 +58,19 @@ from ionian.model_check.explore.native.compiling.kernel import (
 from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
     extra_at,
-    holds_print,
+    fingerprint_at,
+    has_fingerprint,
     home,
-    insert_print,
+    insert_fingerprint,
     prefetch,
-    print_at,
-    put_print,
+    put_fingerprint,
     shard_of,
     tail_hash_of,
 )
 from ionian.model_check.explore.native.kernel_types import (
     Array,
+    FingerprintArray,
     Hash,
-    PrintArray,
     UInt8,
     UInt16,
     Word,
@@ -155,8 +155,8 @@ def generate(
     Returns the first state that is not finished.
 
     The search stops early at a state if the buffers are too small (`notes[FULL]`), if an expression
-    has no value (`notes[UNDEFINED]`), or if the state has too many steps. `saved` keeps the counts
-    of `evaluated` from before the batch, and from before the present state. They are restored if
+    is undefined (`notes[UNDEFINED]`), or if the state has too many steps. `saved` keeps the counts
+    of `evaluated` from before the batch, and from before the current state. They are restored if
     the work must be repeated.
     """
     actions = evaluated.size
@@ -248,27 +248,32 @@ def examine(
             idle = parent
             cand_tail[k] = Hash(0)
         else:
-            cand_tail[k] = print_of(cand, at, length - FIXED_WORDS, cand_tail[k])
+            cand_tail[k] = fingerprint_of(cand, at, length - FIXED_WORDS, cand_tail[k])
             if GRAPH:
                 add_edge(edges, notes, meta, cand_tail[k])
 
 
 def add_edge(edges: Array[Hash], notes: Array[Word], meta: Word, mark: Hash) -> None:
-    """Note a step for the graph."""
+    """Record a step for the graph."""
     edges[notes[EDGES]] = meta
     edges[notes[EDGES] + 1] = mark
     notes[EDGES] += 2
 
 
 def read_ahead(
-    prints: Array[Hash], low: Word, high: Word, table: PrintArray, shards: Word, shard_size: Word
+    hashes: Array[Hash],
+    low: Word,
+    high: Word,
+    table: FingerprintArray,
+    shards: Word,
+    shard_size: Word,
 ) -> None:
-    """Ask for the places of some fingerprints, and for those after them.
+    """Prefetch the table slots of some fingerprints, and the slots after them.
 
     These loads do not wait for each other.
     """
     for k in range(low, high):
-        place = (shard_of(prints[k], shards) * shard_size + home(prints[k], shard_size)) * (
+        place = (shard_of(hashes[k], shards) * shard_size + home(hashes[k], shard_size)) * (
             1 + 2 * WIDE
         )
         prefetch(table, place)
@@ -281,7 +286,7 @@ def not_recent(
     cand_tail: Array[Hash],
     low: Word,
     high: Word,
-    recent: PrintArray,
+    recent: FingerprintArray,
     rows: Array[Word],
     marks: Array[Hash],
     extras: Array[Hash],
@@ -301,9 +306,10 @@ def not_recent(
         spot = home(mark, recent.size // (1 + 2 * WIDE))
         rows[count], marks[count], extras[count] = k, mark, extra
         count += int(mark != 0) & int(
-            (print_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra) != 0
+            (fingerprint_at(recent, spot, WIDE) ^ mark) | (extra_at(recent, spot, WIDE) ^ extra)
+            != 0
         )
-        put_print(recent, spot, mark, extra, WIDE)
+        put_fingerprint(recent, spot, mark, extra, WIDE)
     return count
 
 
@@ -314,10 +320,10 @@ def keep_unknown(
     cand_meta: Array[Word],
     found: Array[Word],
     found_at: Array[Word],
-    found_print: PrintArray,
+    found_hash: FingerprintArray,
     found_meta: Array[Word],
-    recent: PrintArray,
-    table: PrintArray,
+    recent: FingerprintArray,
+    table: FingerprintArray,
     shards: Word,
     shard_size: Word,
     notes: Array[Word],
@@ -349,22 +355,22 @@ def keep_unknown(
         for i in range(count):
             k, mark, extra = rows[i], marks[i], extras[i]
             if shards == 1:
-                known = not insert_print(table, 0, shard_size, mark, extra, WIDE)
+                known = not insert_fingerprint(table, 0, shard_size, mark, extra, WIDE)
             else:
-                known = looks and holds_print(
+                known = looks and has_fingerprint(
                     table, shard_of(mark, shards), shard_size, mark, extra, WIDE
                 )
             if not known:
                 number, end, length = notes[FOUND], notes[FOUND_END], length_at(cand_at, k)
                 copy_words(found, end, cand, cand_at[k], length)
                 found_at[number + 1] = end + length
-                put_print(found_print, number, mark, extra, WIDE)
+                put_fingerprint(found_hash, number, mark, extra, WIDE)
                 found_meta[number] = cand_meta[k]
                 notes[FOUND] = number + 1
                 notes[FOUND_END] = end + length
 
 
-def is_crowded(
+def may_overflow(
     found: Array[Word], found_at: Array[Word], edges: Array[Hash], notes: Array[Word]
 ) -> bool:
     """Whether the states or the edges of a batch may not fit into their buffers."""
@@ -387,10 +393,10 @@ def expand(
     cand_meta: Array[Word],
     found: Array[Word],
     found_at: Array[Word],
-    found_print: PrintArray,
+    found_hash: FingerprintArray,
     found_meta: Array[Word],
-    recent: PrintArray,
-    table: PrintArray,
+    recent: FingerprintArray,
+    table: FingerprintArray,
     shards: Word,
     shard_size: Word,
     notes: Array[Word],
@@ -423,7 +429,7 @@ def expand(
         if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
             notes[NEXT_PARENT] = parent
             return
-        if is_crowded(found, found_at, edges, notes) or (parent == first and notes[FULL] != 0):
+        if may_overflow(found, found_at, edges, notes) or (parent == first and notes[FULL] != 0):
             notes[NEXT_PARENT] = first
             notes[FULL] = 1
             for j in range(evaluated.size):
@@ -440,7 +446,7 @@ def expand(
             cand_meta,
             found,
             found_at,
-            found_print,
+            found_hash,
             found_meta,
             recent,
             table,
@@ -452,22 +458,22 @@ def expand(
 
 
 def claim(
-    found_print: PrintArray,
+    found_hash: FingerprintArray,
     accepted: Array[bool],
     count: Word,
-    table: PrintArray,
+    table: FingerprintArray,
     shard: Word,
     shards: Word,
     shard_size: Word,
     own: Array[Word],
-    own_print: Array[Hash],
+    own_hash: Array[Hash],
     notes: Array[Word],
 ) -> None:
     """Phase 2 for one shard: enter its fingerprints into the table, in order.
 
     `accepted` says which of them were new.
 
-    `own` and `own_print` are buffers for the positions and the fingerprints that belong to this
+    `own` and `own_hash` are buffers for the positions and the fingerprints that belong to this
     shard.
     """
     low = 0
@@ -477,15 +483,15 @@ def claim(
         mine = 0
         for k in range(low, high):
             own[mine] = k
-            mark = print_at(found_print, k, WIDE)
-            own_print[mine] = mark
+            mark = fingerprint_at(found_hash, k, WIDE)
+            own_hash[mine] = mark
             mine += Word(shard_of(mark, shards) == shard)
-        read_ahead(own_print, 0, mine, table, shards, shard_size)
+        read_ahead(own_hash, 0, mine, table, shards, shard_size)
         for j in range(mine):
-            new = insert_print(
-                table, shard, shard_size, own_print[j], extra_at(found_print, own[j], WIDE), WIDE
+            new = insert_fingerprint(
+                table, shard, shard_size, own_hash[j], extra_at(found_hash, own[j], WIDE), WIDE
             )
-            # Write seldom: all workers share these lines of the cache.
+            # Write rarely, because all workers share these cache lines.
             if accepted[own[j]] != new:
                 accepted[own[j]] = new
         low = high
@@ -537,7 +543,7 @@ def enter(
     rows: Array[Word],
     offsets: Array[Word],
     count: Word,
-    table: PrintArray,
+    table: FingerprintArray,
     shards: Word,
     shard_size: Word,
     accepted: Array[bool],
@@ -547,8 +553,8 @@ def enter(
     for k in range(count):
         start = offsets[k]
         tail = offsets[k + 1] - start - FIXED_WORDS
-        mark = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
-        accepted[k] = insert_print(
+        mark = fingerprint_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
+        accepted[k] = insert_fingerprint(
             table, shard_of(mark, shards), shard_size, mark, extra_of(rows, start, tail), WIDE
         )
         meta[k] = k << 24
@@ -557,7 +563,7 @@ def enter(
 def describe(
     rows: Array[Word],
     offsets: Array[Word],
-    prints: Array[Hash],
+    hashes: Array[Hash],
     truth: Array[UInt8],
     notes: Array[Word],
 ) -> None:
@@ -566,10 +572,10 @@ def describe(
     It needs their fingerprints, and the truth of the temporal properties' predicates in them.
     """
     at = 0
-    for k in range(prints.size):
+    for k in range(hashes.size):
         start = offsets[k]
         tail = offsets[k + 1] - start - FIXED_WORDS
-        prints[k] = print_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
+        hashes[k] = fingerprint_of(rows, start, tail, tail_hash_of(rows, start + FIXED_WORDS, tail))
         at = truth_of(rows, start, tail, notes, truth, at)
         if notes[UNDEFINED] != 0:
             notes[NEXT_PARENT] = k

@@ -2,7 +2,7 @@
 
 `model_check/explore/interpreted/random_walks.py` defines the walks.
 
-`row` has the present state. `way` has the number of the initial state, then the positions of the
+`row` has the current state. `way` has the number of the initial state, then the positions of the
 steps taken since. `draws` has the state of the random generator. `reached_before` has `reached` as
 it was at the beginning of the walk. So the interpreter can repeat the walk. `guide` is that of
 `model_check/explore/interpreted/walk_guide.py`; it is empty for uniform choices.
@@ -17,7 +17,7 @@ from ionian.model_check.explore.interpreted.walk_guide import (
     plan_walk,
     planned,
     tries,
-    wear,
+    visit_score,
     weighted_action,
 )
 from ionian.model_check.explore.native.compiling.kernel import (
@@ -35,8 +35,8 @@ from ionian.model_check.explore.native.compiling.kernel import (
     WORDS,
     check_state,
     check_step,
+    fingerprint_of,
     note_witnesses,
-    print_of,
     same_rows,
     seek_witnesses,
     successors,
@@ -44,7 +44,7 @@ from ionian.model_check.explore.native.compiling.kernel import (
 from ionian.model_check.explore.native.compiling.runtime import SALT, draw, place_of, tail_hash_of
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 
-# Positions in `tally`: walks begun; steps taken; states known; steps taken in the present walk
+# Positions in `tally`: walks begun; steps taken; states known; steps taken in the current walk
 # (NONE between walks); length of the row's tail.
 WALKS, STEPS, KNOWN, LENGTH, TAIL = range(5)
 TALLY = 5
@@ -68,7 +68,7 @@ def arrive(
         row[j] = rows[start + j]
     tail = length - FIXED_WORDS
     tally[TAIL] = tail
-    mark = print_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
+    mark = fingerprint_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
     slot = place_of(table, 0, table.size, mark, Hash(0), 0)
     if table[slot] != mark:
         table[slot] = mark
@@ -125,7 +125,7 @@ def guided_step(
         k = drawn_step(weighted_action(guide, moving), cand_meta, draws, moving)
         total = 0
         for number in range(variables):
-            total += wear(guide, number, mark_of_variable(masks, number, cand, cand_at[k]))
+            total += visit_score(guide, number, mark_of_variable(masks, number, cand, cand_at[k]))
         if best < 0 or total < least:
             best = k
             least = total
@@ -242,7 +242,7 @@ def list_steps(
     evaluated: Array[Word],
     saved: Array[Word],
 ) -> None:
-    """Make the steps of the present state the batch.
+    """Make the steps of the current state the batch.
 
     If they do not fit, the work is repeated with larger buffers. So it must not count yet.
     """
@@ -287,7 +287,7 @@ def take(
     arrive(cand, at, length, row, table, notes, tally, seen, reached, found, cand_meta[k] & 255)
 
 
-def wander(
+def run_walks(
     first: Array[Word],
     first_at: Array[Word],
     row: Array[Word],
@@ -319,9 +319,9 @@ def wander(
 ) -> bool:
     """Run `walks` random walks of at most `steps` steps each.
 
-    Returns False after `budget` steps, after the last walk, at a violation, or at an expression
-    without a value. Returns True if the buffers or the table are too small. `room` is the number of
-    states that the table can hold. The next call continues the present walk.
+    Returns False after `budget` steps, after the last walk, at a violation, or at an
+    undefined expression. Returns True if the buffers or the table are too small. `room` is the
+    number of states that the table can hold. The next call continues the current walk.
     """
     for _ in range(budget):
         if notes[STEP_BAD] != NONE or notes[STATE_BAD] != NONE:

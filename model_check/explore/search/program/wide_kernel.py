@@ -2,17 +2,17 @@
 
 These fingerprints have 96 bits.
 
-A *sieve* is a Bloom filter with three bits in one word. It holds the fingerprints of one level.
-About one in a hundred others passes it.
+A Bloom filter with three bits in one word holds the fingerprints of one level. Its false-positive
+rate is about 1 %.
 """
 
 from __future__ import annotations
 
 from ionian.model_check.explore.native.compiling.runtime import (
     extra_at,
-    holds_print,
+    fingerprint_at,
+    has_fingerprint,
     home,
-    print_at,
     shard_of,
 )
 from ionian.model_check.explore.native.kernel_types import Array, Hash, UInt32, Word
@@ -20,27 +20,29 @@ from ionian.model_check.explore.native.kernel_types import Array, Hash, UInt32, 
 WIDE = 1
 
 
-def sieve_bits(extra: Hash) -> Hash:
-    """The bits of a fingerprint within its word of a sieve."""
+def bloom_bits(extra: Hash) -> Hash:
+    """The bits of a fingerprint within its word of a Bloom filter."""
     one, low = Hash(1), Hash(63)
     return one << (extra & low) | one << (extra >> Hash(6) & low) | one << (extra >> Hash(12) & low)
 
 
-def fill_sieve(prints: Array[UInt32], count: Word, sieve: Array[Hash]) -> None:
-    """Add fingerprints to a sieve."""
+def fill_bloom(hashes: Array[UInt32], count: Word, bloom: Array[Hash]) -> None:
+    """Add fingerprints to a Bloom filter."""
     for k in range(count):
-        sieve[home(print_at(prints, k, WIDE), sieve.size)] |= sieve_bits(extra_at(prints, k, WIDE))
+        bloom[home(fingerprint_at(hashes, k, WIDE), bloom.size)] |= bloom_bits(
+            extra_at(hashes, k, WIDE)
+        )
 
 
-def sift(prints: Array[UInt32], count: Word, sieve: Array[Hash], marks: Array[bool]) -> None:
-    """Mark the fingerprints that a sieve may hold."""
+def probe_bloom(hashes: Array[UInt32], count: Word, bloom: Array[Hash], marks: Array[bool]) -> None:
+    """Mark the fingerprints that a Bloom filter may hold."""
     for k in range(count):
-        bits = sieve_bits(extra_at(prints, k, WIDE))
-        marks[k] = sieve[home(print_at(prints, k, WIDE), sieve.size)] & bits == bits
+        bits = bloom_bits(extra_at(hashes, k, WIDE))
+        marks[k] = bloom[home(fingerprint_at(hashes, k, WIDE), bloom.size)] & bits == bits
 
 
 def look_up(
-    prints: Array[UInt32],
+    hashes: Array[UInt32],
     count: Word,
     table: Array[UInt32],
     shards: Word,
@@ -49,7 +51,7 @@ def look_up(
 ) -> None:
     """Mark the fingerprints that a table holds."""
     for k in range(count):
-        mark = print_at(prints, k, WIDE)
-        marks[k] = holds_print(
-            table, shard_of(mark, shards), shard_size, mark, extra_at(prints, k, WIDE), WIDE
+        mark = fingerprint_at(hashes, k, WIDE)
+        marks[k] = has_fingerprint(
+            table, shard_of(mark, shards), shard_size, mark, extra_at(hashes, k, WIDE), WIDE
         )

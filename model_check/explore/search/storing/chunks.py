@@ -27,7 +27,7 @@ Fingerprints = npt.NDArray[np.void]
 """
 
 SLICE = 65_536
-"""The most states that the explorer expands at a time."""
+"""The maximum number of states that the explorer expands at a time."""
 
 
 @dataclass

@@ -3,7 +3,7 @@
 It is the same for one machine and for many, so a search can move between them.
 
     DIR/search.json   the format, the spec, the scope and the options:
-                      a search goes on only with the same ones
+                      a search resumes only with the same ones
     DIR/lock          held while a search uses the folder
     DIR/spilled/      what does not fit into memory at present
     DIR/0003/         a checkpoint: what is new since the one before,
@@ -11,13 +11,13 @@ It is the same for one machine and for many, so a search can move between them.
         *.fingerprints, *.children, *.positions    of the new states: 16 bytes each
         *.rows, *.lengths                          the states to expand next,
                                                    only in the two newest checkpoints
-        seal                                       the figures, and the files in order,
+        seal                                       the statistics, and the files in order,
                                                    each with its length and CRC
 
-A checkpoint counts once it has its seal, which is written last and put in place by a rename. No
-file is ever rewritten, and no name is used twice: a worker that was given up can do no harm if it
-wakes up. Checkpoints end between two levels. So a search that goes on gives the figures, the
-verdict and the counterexample of a search that never ended.
+A checkpoint is committed by its seal, which is written last and put in place by a rename. No file
+is ever rewritten, and no name is reused, so an abandoned worker does no harm if it wakes up.
+Checkpoints end between two levels. So a resumed search gives the same statistics, verdict and
+counterexample as an uninterrupted one.
 """
 
 from __future__ import annotations
@@ -160,7 +160,7 @@ class Checkpoints:
         self.folder = save.folder
         self.sealed: list[list[File]] = []
         self.figures: dict[str, Any] = {}
-        """The figures at the newest checkpoint."""
+        """The statistics at the newest checkpoint."""
         about, asked = save.about, {"format": FORMAT, **asked}
         if save.resume and not about.exists():
             raise IonianError(
@@ -202,7 +202,7 @@ class Checkpoints:
         return checkpoint
 
     def seal(self, files: Iterable[File], figures: dict[str, Any]) -> None:
-        """Let the next checkpoint count, and delete the rows that it replaces.
+        """Commit the next checkpoint, and delete the rows that it replaces.
 
         `files` are in breadth-first order.
         """
@@ -241,7 +241,7 @@ class Checkpoints:
                 start += words
 
     def tidy(self) -> None:
-        """Delete what does not count."""
+        """Delete uncommitted files."""
         for left in (self.folder / "spilled", self._checkpoint(len(self.sealed) + 1)):
             if not (left / "seal").exists():
                 shutil.rmtree(left, ignore_errors=True)
@@ -303,7 +303,7 @@ class Checkpoints:
 
 @contextmanager
 def opening(save: Save) -> Iterator[None]:
-    """The body opens a folder. Raises IonianError if the system refuses."""
+    """A context for opening a folder. It turns an OSError into an IonianError."""
     try:
         with doing(f"reading {save.folder}"):
             yield
@@ -315,7 +315,7 @@ def opening(save: Save) -> Iterator[None]:
 
 @contextmanager
 def writing(folder: Path) -> Iterator[None]:
-    """End the search with its figures if the body cannot write, as on a full disk."""
+    """End the search with its statistics if the body cannot write, as on a full disk."""
     try:
         yield
     except OSError as error:
@@ -323,7 +323,7 @@ def writing(folder: Path) -> Iterator[None]:
 
 
 def _write(path: Path, value: Mapping[str, Any]) -> None:
-    """Write a JSON file that is either whole or absent, also after a power cut."""
+    """Write a JSON file atomically and durably."""
     new = path.with_suffix(".new")
     with new.open("w", encoding="utf-8") as file:
         file.write(json.dumps({**value, "crc": zlib.crc32(json.dumps(value).encode())}))
@@ -334,7 +334,7 @@ def _write(path: Path, value: Mapping[str, Any]) -> None:
 
 
 def _sync(folder: Path) -> None:
-    """Wait until the disk has the names in a folder."""
+    """Sync the entries of a folder to disk."""
     if sys.platform != "win32":
         opened = os.open(folder, os.O_RDONLY)
         os.fsync(opened)

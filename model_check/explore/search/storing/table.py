@@ -1,4 +1,4 @@
-"""The table of fingerprints, in pages straight from the system."""
+"""The hash table of fingerprints, in memory-mapped pages."""
 
 from __future__ import annotations
 
@@ -12,29 +12,29 @@ import numpy as np
 import numpy.typing as npt
 
 Words = npt.NDArray[np.int64]
-Prints = npt.NDArray[np.unsignedinteger[Any]]
+Hashes = npt.NDArray[np.unsignedinteger[Any]]
 
 FIRST_SHARD = 1 << 14
 SMALL_TABLE = 1 << 22
 PIECE = 1 << 20
-"""The number of places that move into a larger table before their memory goes back to
-the system.
+"""During a resize, the old table's memory is released each time that this many slots
+have moved.
 """
 
 
 class Places:
-    """The places of a table, in pages that come straight from the system.
+    """The slots of a table, in memory-mapped pages.
 
-    The pages can go back to the system piece by piece.
+    The pages can be released piece by piece.
     """
 
     def __init__(self, count: int, wide: bool = False) -> None:
         self.width = 12 if wide else 8
         self.pages = _pages(self.width * count)
-        self.prints: Prints = np.frombuffer(self.pages, np.uint32 if wide else np.uint64)
+        self.hashes: Hashes = np.frombuffer(self.pages, np.uint32 if wide else np.uint64)
 
     def release(self, low: int, high: int) -> None:
-        """Give the whole pages among the places low..high-1 back to the system.
+        """Release the whole pages among the slots low..high-1.
 
         Their fingerprints are lost.
         """
@@ -59,16 +59,16 @@ class Table:
         self.places = Places(self.shard_size * shards, wide)
 
     @property
-    def prints(self) -> Prints:
-        """The fingerprints of all shards, with 0 in empty places."""
-        return self.places.prints
+    def hashes(self) -> Hashes:
+        """The fingerprints of all shards, with 0 in empty slots."""
+        return self.places.hashes
 
     def room_for(
         self, more: int, run: Callable[[Callable[[int], None]], None] | None = None
     ) -> None:
         """Grow all shards together until `more` fingerprints certainly fit.
 
-        `run` moves the shards side by side.
+        `run` moves the shards in parallel.
         """
         old_size, size = self.shard_size, self._size_for(more)
         if size == old_size:
@@ -78,7 +78,7 @@ class Table:
         def move(shard: int) -> None:
             for low in range(shard * old_size, (shard + 1) * old_size, PIECE):
                 high = min(low + PIECE, (shard + 1) * old_size)
-                self.code.move_prints(old.prints, low, high, self.prints, shard, size)
+                self.code.move_fingerprints(old.hashes, low, high, self.hashes, shard, size)
                 old.release(low, high)
 
         if run:
@@ -90,7 +90,7 @@ class Table:
     def growth_for(self, more: int) -> int:
         """The bytes that `room_for` adds.
 
-        The old places go back to the system while the new ones fill.
+        The old slots are released while the new ones fill.
         """
         return self.places.width * self.shards * (self._size_for(more) - self.shard_size)
 
@@ -103,11 +103,11 @@ class Table:
 
     @property
     def limit(self) -> int:
-        """The greatest number of fingerprints at the present size."""
+        """The maximum number of fingerprints at the current size."""
         return int(self._limit(self.shard_size))
 
     def _limit(self, shard_size: int) -> float:
-        """The greatest number of fingerprints at a size.
+        """The maximum number of fingerprints at a size.
 
         A small table is at most half full, for speed; a large one as full as probing allows.
         """
@@ -116,7 +116,7 @@ class Table:
 
 
 def _pages(size: int) -> mmap.mmap:
-    """Empty memory. Large pages make the search faster, because it looks at places in no order."""
+    """Zeroed memory. Huge pages speed up the search's random accesses."""
     if sys.platform == "win32":
         return mmap.mmap(-1, size)
     pages = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)

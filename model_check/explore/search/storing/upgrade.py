@@ -1,8 +1,8 @@
-"""Goes on with a search that was saved in format 2.
+"""Resumes a search that was saved in format 2.
 
 Format 2 names its spec only by a digest of the generated code, which differs between versions of
 Ionian. With symmetry, its fingerprints differ too. So nothing in such a folder is trusted: its
-levels are computed once more, into a folder within it, and must have the saved figures. The old
+levels are computed once more, into a folder within it, and must have the saved statistics. The old
 files stay as they are.
 """
 
@@ -28,7 +28,7 @@ def asked_formerly(save: Save) -> dict[str, Any]:
 
 
 class Upgrade:
-    """The figures of an old folder, and the new folder (`save`) in which its search goes on.
+    """The statistics of an old folder, and the new folder (`save`) in which its search goes on.
 
     Raises IonianError if the old folder is in use, is damaged, or has other options than `asked`.
     """

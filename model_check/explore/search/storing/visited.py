@@ -17,8 +17,8 @@ from ionian.model_check.explore.search.storing.chunks import FINGERPRINT, Finger
 from ionian.model_check.explore.search.storing.saved import File
 from ionian.model_check.explore.search.storing.table import Table
 
-SIEVE_BYTES = 2
-"""What a look back needs for each state of the level."""
+BLOOM_BYTES = 2
+"""The bytes of the Bloom filter for each state of the level."""
 _TABLE_BYTES = 18
 """What a fingerprint takes in a large table that has just grown."""
 
@@ -48,7 +48,7 @@ class Visited(Table):
                 fingerprints.view(np.uint32),
                 new,
                 len(new),
-                self.prints,
+                self.hashes,
                 shard,
                 self.shards,
                 self.shard_size,
@@ -63,7 +63,7 @@ class Visited(Table):
         self.code.look_up(
             fingerprints.view(np.uint32),
             len(marks) if self.count else 0,
-            self.prints,
+            self.hashes,
             self.shards,
             self.shard_size,
             marks,
@@ -72,7 +72,7 @@ class Visited(Table):
 
     def all(self) -> Fingerprints:
         """All fingerprints in the table."""
-        return self.prints.view(FINGERPRINT)[self.prints.reshape(-1, 3).any(axis=1)]
+        return self.hashes.view(FINGERPRINT)[self.hashes.reshape(-1, 3).any(axis=1)]
 
     def recall(self, files: Sequence[File], limit: int, coming: int) -> None:
         """Enter the newest files, and forget the others.
@@ -117,12 +117,12 @@ class Visited(Table):
 
         This table must hold the level.
         """
-        sieve, old = np.zeros(count * SIEVE_BYTES // 8 + 1, np.uint64), Visited(1, self.code)
+        bloom, old = np.zeros(count * BLOOM_BYTES // 8 + 1, np.uint64), Visited(1, self.code)
         for piece in level:
-            self.code.fill_sieve(piece.view(np.uint32), len(piece), sieve)
+            self.code.fill_bloom(piece.view(np.uint32), len(piece), bloom)
         for piece in older:
             passed = np.empty(len(piece), np.bool_)
-            self.code.sift(piece.view(np.uint32), len(piece), sieve, passed)
+            self.code.probe_bloom(piece.view(np.uint32), len(piece), bloom, passed)
             likely = piece[passed]
             old.add(likely[self.holds(likely)])
         return old

@@ -9,6 +9,6 @@ collision can only make the count too small.
 The walks beside a search count nothing, and need not agree with the interpreter. So they can
 compute one action at a time, and start from stored states. They use no reduction.
 
-- `beside_search.py`: takes turns with a search. `time_share.py` says for how long.
-- `corpus.py`, `corpus_kernel.py`: the walks, and the way back to a run under CPython.
+- `beside_search.py`: alternates walks with a search. `time_share.py` sets their time budget.
+- `corpus.py`, `corpus_kernel.py`: coverage-guided walks, and their replay under CPython.
 """

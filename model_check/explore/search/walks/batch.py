@@ -59,12 +59,12 @@ class WalkBatch:
         engine.clear(self.notes)
         self.tally[walk_kernel.LENGTH] = kernel.NONE
 
-    def wander(self, steps: int) -> bool:
-        """Take up to so many steps. Returns whether a buffer is too small."""
+    def run_walks(self, steps: int) -> bool:
+        """Take a limited number of steps. Returns whether a buffer is too small."""
         engine, b = self.engine, self.successors
-        lacks_room: bool = engine.code.wander(
+        lacks_room: bool = engine.code.run_walks(
             engine.first, engine.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail,
-            b.cand_meta, self.table.prints, self.table.limit,
+            b.cand_meta, self.table.hashes, self.table.limit,
             self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled,
             self.moving, self.found,
             self.seen, self.reached, self.reached_before, self.guide, engine.watched, self.taken,
@@ -73,11 +73,11 @@ class WalkBatch:
         return lacks_room
 
     def advance(self, seconds: float) -> None:
-        """Walk for about so long, or to the end of the batch."""
+        """Walk for about the given time, or to the end of the batch."""
         until = time.perf_counter() + seconds
         while not self.has_ended:
             began = time.perf_counter()
-            if self.wander(self.call_size.size):
+            if self.run_walks(self.call_size.size):
                 self._make_room()
             self.call_size.took(self.call_size.size, time.perf_counter() - began)
             bad = self.engine.bad(self.notes)
@@ -106,7 +106,7 @@ class WalkBatch:
             self.found = doubled(self.found)
 
     def raise_undefined(self) -> None:
-        """Raise the error for an expression without a value, if a walk has met one.
+        """Raise the error for an undefined expression, if a walk has met one.
 
         The interpreter repeats the walk, and so produces the message.
         """
@@ -119,9 +119,9 @@ class WalkBatch:
         raise self.engine.undefined(self.notes, self.engine.state_of(self.present_row()))
 
     def present_row(self) -> Words:
-        """A copy of the state that the present walk has reached."""
+        """A copy of the state that the current walk has reached."""
         return self.row[: self.engine.layout.fixed_words + self.tally[walk_kernel.TAIL]].copy()
 
     def _path(self) -> tuple[int, ...]:
-        """The present walk: the number of its initial state, then the position of each step."""
+        """The current walk: the number of its initial state, then the position of each step."""
         return tuple(int(x) for x in self.way[: int(self.tally[walk_kernel.LENGTH]) + 1])

@@ -1,6 +1,6 @@
 """Gives random walks a growing share of a long search's time.
 
-A breadth-first search may need days to reach a violation that lies forty steps deep. Walks often
+A breadth-first search may need days to reach a violation that is forty steps deep. Walks often
 find one in seconds. Every search reports its progress twice a second, and the walks take their
 turns at these moments, on as many threads as the search has.
 """
@@ -33,7 +33,7 @@ from ionian.spec.language import Protocol
 
 _LONGEST_TURN, _SHORTEST_TURN, _CALL_SECONDS = 0.5, 0.05, 0.01
 _COMPILING = 6
-"""Compiling the walks takes about so many times as long as generating their program."""
+"""Compiling the walks takes about this many times as long as generating their program."""
 _SHARE_OF_MEMORY = 0.1
 
 

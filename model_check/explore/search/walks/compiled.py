@@ -31,23 +31,23 @@ from ionian.model_check.explore.search.walks.batch import WalkBatch, WalkEngine
 from ionian.spec.language import Protocol
 
 SLICE = 4_096
-"""The greatest number of steps before progress and Ctrl-C are handled again."""
+"""The maximum number of steps before progress and Ctrl-C are handled again."""
 _LOOK_SECONDS = 0.5
 _OVERTIME = 3.0
-"""After a violation, earlier batches get so many seconds beyond the limit to find their own."""
+"""After a violation, earlier batches get this many seconds beyond the limit to find their own."""
 
 
 def walk(protocol: Protocol, task: Task) -> Walked:
     """Walk with compiled code.
 
-    Raises ScopeError if the scope does not fit the layout, and SpecError if an expression has no
-    value.
+    Raises ScopeError if the scope does not fit the layout, and SpecError if an expression is
+    undefined.
     """
     return CompiledWalks(protocol, task).run()
 
 
 class CompiledWalks:
-    """The walks of one task. Batches run side by side, but count in their order.
+    """The walks of one task. Batches run in parallel, but are counted in order.
 
     So the result does not depend on the number of threads.
     """
@@ -66,7 +66,7 @@ class CompiledWalks:
         self._enabled, self._taken, self._changing = np.zeros((3, actions), np.int64)
         self._new = np.zeros(1 + actions, np.int64)
         self._reached = np.full(len(self.engine.program.witnesses), kernel.NEVER)
-        self.engine.compile(lambda: self.first_batch.wander(0))
+        self.engine.compile(lambda: self.first_batch.run_walks(0))
         self._began = self._reported_at = time.perf_counter()
         self.met = Walked(compile_seconds=self._began - began)
 
@@ -113,7 +113,7 @@ class CompiledWalks:
             self._count(self._open.popleft())
 
     def _count(self, batch: WalkBatch) -> None:
-        """Add a batch's figures to those of the batches before it."""
+        """Add a batch's statistics to those of the batches before it."""
         self.met.violation = batch.violation
         self.met.walks += int(batch.tally[walk_kernel.WALKS])
         self.met.steps += int(batch.tally[walk_kernel.STEPS])
@@ -125,10 +125,10 @@ class CompiledWalks:
         states = int(batch.tally[walk_kernel.KNOWN])
         self._table.count = int(self._new.sum())
         self._table.room_for(states)
-        self.engine.code.add_states(batch.found, states, self._table.prints, self._new)
+        self.engine.code.add_states(batch.found, states, self._table.hashes, self._new)
 
     def _look(self) -> None:
-        """Report progress, and stop at the limit of time, or if the tables need too much memory."""
+        """Report progress, and stop at the time limit, or if the tables need too much memory."""
         tally = sum((batch.tally for batch in self._open), np.zeros(walk_kernel.TALLY, np.int64))
         walks = self.met.walks + int(tally[walk_kernel.WALKS])
         if self.met.violation is not None or (walks == self.task.walks and not self._open):

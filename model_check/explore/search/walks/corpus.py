@@ -30,7 +30,7 @@ _CORPUS_WORDS, _SUCCESSOR_WORDS = 1 << 22, 1 << 18
 WALKER_BYTES = 8 * (_CORPUS_WORDS + _SUCCESSOR_WORDS + corpus_kernel.INDEX_SIZE)
 _MOST_FEATURES = 48
 _FIRST_RESTART = 50_000
-"""After so many walks, the corpus starts anew. Each later one lives a quarter longer."""
+"""The corpus is reset after this many walks. Each later corpus lasts a quarter longer."""
 
 
 class _CorpusProgram(Program):

@@ -6,7 +6,7 @@ run to such a state. A walk starts at the end of the run to a rare pair, and tak
 
 A step costs little, because only the steps of one random action are computed.
 
-A run is the number of a first state, then a word for each step:
+A run is the number of an initial state, then a word for each step:
 `position among its action's steps << 8 | action`.
 """
 
@@ -48,9 +48,9 @@ INDEX_SIZE = LIST + SLOTS
 
 WALK_STEPS = 64
 SPREAD = 8
-"""The weights of actions in a walk differ by so many powers of 2, or by twice as many."""
-RIVALS = 8
-"""A walk starts at the least visited of up to so many random pairs."""
+"""The weights of actions in a walk differ by this many powers of 2, or by twice as many."""
+CANDIDATES = 8
+"""A walk starts at the least visited of up to this many random pairs."""
 
 steps_of: Callable[..., None] = generated
 features_of: Callable[[Array[Word], Word, Array[Hash]], None] = generated
@@ -102,10 +102,10 @@ def note_state(
 def rare_record(index: Array[Word], draws: Array[Hash]) -> Word:
     """The address of the record of a pair with few visits."""
     best = 0
-    for _ in range(1 + draw(draws, RIVALS)):
-        rival = index[LIST + draw(draws, index[USED_SLOTS])]
-        if best == 0 or index[rival + VISITS] < index[best + VISITS]:
-            best = rival
+    for _ in range(1 + draw(draws, CANDIDATES)):
+        candidate = index[LIST + draw(draws, index[USED_SLOTS])]
+        if best == 0 or index[candidate + VISITS] < index[best + VISITS]:
+            best = candidate
     index[best + VISITS] += 1
     return index[best + RECORD]
 

@@ -10,10 +10,14 @@ from ionian import check
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.prepare import stage
-from ionian.model_check.explore.prepare.reduction import dead_messages, findings, message_sets
-from ionian.model_check.explore.prepare.reduction import observed_messages as watching
+from ionian.model_check.explore.prepare.reduction import (
+    dead_messages,
+    findings,
+    message_sets,
+    observed_messages,
+)
 from ionian.model_check.explore.prepare.reduction.locality import Locality
-from ionian.model_check.explore.search.boxes import message_classes as fates
+from ionian.model_check.explore.search.boxes import message_classes
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from tests.model_check.explore.prepare.reduction.test_generated_invariants import WITH_WINNERS
@@ -85,14 +89,14 @@ IN_REDUCTIONS = {
     ),
     "each key is a node": (
         "map from rounds",
-        fates._Fate.write_for,
+        message_classes._Status.write_for,
         " and key.type == locality.node",
         "",
     ),
     "a count needs no message": ("count", findings.Cases._together, "[whole], one, other", "[]"),
     "no property keeps a message": (
         "old message",
-        watching._Needs.effects,
+        observed_messages._Needs.effects,
         "None: mask",
         "None: 0",
     ),
@@ -114,7 +118,7 @@ IN_REDUCTIONS = {
         "if changed",
         "if False",
     ),
-    "a receipt sends nothing": ("echo", dead_messages._Analysis.effects, "world.sent", "()"),
+    "a receipt sends nothing": ("echo", dead_messages._Analysis.effects, "branch.sent", "()"),
     "all receivers are alike": (
         "election",
         dead_messages._matters,

@@ -199,7 +199,8 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
         Program,
         "_text",
         _text_with(
-            "(print_at(recent, spot, WIDE) ^ mark)", "np.uint64(print_at(recent, spot, WIDE) == 0)"
+            "(fingerprint_at(recent, spot, WIDE) ^ mark)",
+            "np.uint64(fingerprint_at(recent, spot, WIDE) == 0)",
         ),
     ),
 }

@@ -118,7 +118,9 @@ def test_the_extra_bits_find_what_a_collision_hides(
 
     def weakened(program: Program) -> str:
         source, places = re.subn(
-            r"(def print_of\(.*\n +return .*)", r"\1 | np.uint64(0x00FFFFFFFFFFFFFF)", text(program)
+            r"(def fingerprint_of\(.*\n +return .*)",
+            r"\1 | np.uint64(0x00FFFFFFFFFFFFFF)",
+            text(program),
         )
         assert places == 1
         return source

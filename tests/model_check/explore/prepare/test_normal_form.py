@@ -5,7 +5,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Options, Outcome
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.search import interpreter
 from ionian.spec.language import Scope, SpecError
@@ -86,7 +86,7 @@ USES = """
 @pytest.mark.parametrize("rounds", [40, pytest.param(300, marks=pytest.mark.slow)])
 def test_compiled_code_agrees_with_cpython(rounds, load_spec):
     protocol = load_spec(HEAD + USES).Post(Scope(node=2, round=rounds))
-    assert compare(respelled(protocol, cover=True), Options(max_depth=7))["distinct"] > 100
+    assert compare(normalized(protocol, cover=True), Options(max_depth=7))["distinct"] > 100
 
 
 @pytest.mark.slow
@@ -100,12 +100,12 @@ def test_a_sum_in_a_local_set_leaves_the_scope_only_if_it_is_stored(load_spec):
         if not own <= self.sent:
             self.sent |= later - own
 """
-    protocol = respelled(load_spec(HEAD + text).Post(Scope(node=2, round=2)))
+    protocol = normalized(load_spec(HEAD + text).Post(Scope(node=2, round=2)))
     assert compare(protocol, Options())["distinct"] > 10
 
 
 def test_a_set_of_messages_stays_one(load_spec):
-    protocol = respelled(load_spec(HEAD).Post(), cover=True)
+    protocol = normalized(load_spec(HEAD).Post(), cover=True)
     assert "sent" in message_sets(protocol, Options(eager=True, cover=True))
 
 
@@ -118,7 +118,7 @@ def test_an_error_in_a_set_is_found_although_nothing_uses_it(load_spec):
 @pytest.mark.parametrize("spec", [Raft, Paxos])
 def test_raft_and_paxos_need_no_rewriting(spec):
     protocol = spec()
-    assert respelled(protocol, cover=True) is protocol
+    assert normalized(protocol, cover=True) is protocol
 
 
 def test_a_lost_compiler_is_announced_with_its_line_before_the_search(

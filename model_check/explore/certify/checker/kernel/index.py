@@ -50,7 +50,7 @@ def add_to_index(index: Array[Word], signature: Word, position: Word) -> None:
 
 
 def prefetch_states(data: Array[Word], index: Array[Word], signature: Word) -> None:
-    """Ask the processor to fetch the states that a signature suggests."""
+    """Prefetch the states that a signature suggests."""
     slot = first_slot(index, signature)
     while index[slot] != 0:
         if are_alike(index[slot], signature):

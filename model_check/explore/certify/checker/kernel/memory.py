@@ -1,7 +1,7 @@
-"""A worker's memory: its map, lists of words, and one table of results.
+"""A worker's memory: its layout, lists of words, and one memo table.
 
 The word before a list is its length. `intern` keeps one copy of each list, so equal values have
-equal addresses. No hash decides equality.
+equal addresses. Equality never depends on a hash alone.
 """
 
 from __future__ import annotations
@@ -10,12 +10,12 @@ from ionian.model_check.explore.native.compiling.runtime import copy_words, mix,
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 
 ROOM = 1 << 20
-"""The most words of a scratch list."""
+"""The maximum number of words of a scratch list."""
 MOST_STEPS = 1 << 14
 ADDRESS_BITS = 29
 MOST_WORDS = 1 << ADDRESS_BITS
 _GAP = ROOM + 72
-"""Not a power of two, or all scratch lists would compete for the same lines of the cache."""
+"""Not a power of two, or all scratch lists would compete for the same cache lines."""
 
 
 class At:
@@ -66,7 +66,7 @@ NOTE = -2
 
 
 def fail(H: Array[Word], failure: Word) -> None:
-    """Note the first failure."""
+    """Record the first failure."""
     if H[At.FAILURE] == 0:
         H[At.FAILURE] = failure
 
@@ -82,7 +82,7 @@ def end(H: Array[Word], items: Word) -> Word:
 
 
 def zeros(H: Array[Word], scratch: Word, count: Word) -> Word:
-    """Fill a scratch list with so many zeros, and return it."""
+    """Fill a scratch list with this many zeros, and return it."""
     H[scratch - 1] = count
     for i in range(count):
         H[scratch + i] = 0
@@ -146,7 +146,7 @@ def has_bit(H: Array[Word], bits: Word, number: Word) -> bool:
 
 
 def allocate(H: Array[Word], count: Word) -> Word:
-    """The address of new zeros. After a failure, there is room left to finish the current box."""
+    """Allocate zeroed words. After a failure, there is room left to finish the current box."""
     H[At.TOP] += count
     if H[At.TOP] > H.size // 3:
         fail(H, Failure.TOO_LARGE)
@@ -210,7 +210,7 @@ def intern(H: Array[Word], kind: Word, items: Word) -> Word:
 
 
 def list_at(H: Array[Word], data: Array[Word], position: Word, least: Word) -> bool:
-    """Whether the certificate has a list of at least so many words at a position."""
+    """Whether the certificate has a list of at least this many words at a position."""
     is_inside = position > 0 and position <= data.size and end(data, position) <= data.size
     if not is_inside or length(data, position) < least or length(data, position) > ROOM:
         fail(H, Failure.MALFORMED)

@@ -47,7 +47,7 @@ def check_state(H: Array[Word], group: Word) -> None:
 
 
 def check_step(H: Array[Word], k: Word) -> None:
-    """The step to successor k must satisfy the properties of steps, and the refinement mapping."""
+    """The step to successor k must satisfy the action properties, and the refinement mapping."""
     size = successor(H, k + 1) - successor(H, k)
     if not ask(H, Question.STEP, Scratch.ROW, successor(H, k), size):
         fail(H, Failure.STEP)

@@ -124,7 +124,7 @@ def check_successors(H: Array[Word], index: Array[Word]) -> None:
 
 
 def want(H: Array[Word], index: Array[Word], start: Word, stop: Word) -> None:
-    """Demand the core of a row with the messages `Scratch.BITS` and `Scratch.SENT`."""
+    """Queue the core of a row for lookup, with the messages `Scratch.BITS` and `Scratch.SENT`."""
     wanted, width = end(H, Scratch.WANTED), H[At.WIDTH]
     state = wanted + Wanted.STATE
     if state + width + stop - start > Scratch.WANTED + ROOM:
@@ -149,7 +149,7 @@ def want(H: Array[Word], index: Array[Word], start: Word, stop: Word) -> None:
 
 
 def is_recent(H: Array[Word], state: Word) -> bool:
-    """Whether an equal state was wanted before, and is still in a small cache."""
+    """Whether an equal state was queued before, and is still in a small cache."""
     count = length(H, state)
     if count >= _RECENT_WORDS:
         return False

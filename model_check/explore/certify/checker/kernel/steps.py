@@ -162,7 +162,7 @@ def check_effects(H: Array[Word], local: Word, message: Word, target: Word, chan
 
 
 def add_step(H: Array[Word], head: Word, message: Word, label: Word, target: Word) -> None:
-    """Note that a message enables a step."""
+    """Record that a message enables a step."""
     step, word = H[head], message >> 6
     while step != 0:
         is_alike = H[step + Step.LABEL] == label and H[step + Step.TARGET] == target

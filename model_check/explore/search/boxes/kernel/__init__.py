@@ -1,17 +1,17 @@
 """The loops of the search over boxes, in Ionian's compiled Python (`compiling/lowering.py`).
 
-They know no protocol and no scope, so they are compiled once for all searches. They ask the spec's
-own program about single rows, and remember its answers. All data lies in one array of words, the
-heap `H`. A record is an address in it, and `H[box + Box.DEPTH]` is a field.
+They are independent of the spec and the scope, so they are compiled once. They call the spec's own
+program on single rows, and memoize its results. All data is in one array of words, the heap `H`. A
+record is an address in it, and `H[box + Box.DEPTH]` is a field.
 
 **Results never depend on addresses,** or on the numbers that a heap gives to messages. These follow
 from the tasks that a worker has had before. Wherever an order matters, it is that of `Item.HASH`,
-which depends on contents alone. No hash decides equality.
+which depends on contents alone. Equality never depends on a hash alone.
 
 Each module uses only those before it:
 
-- `records.py`: the map of the heap, and the fields of each record.
-- `heap.py`: memory, lists, and tables that keep each value once.
+- `records.py`: the layout of the heap, and the fields of each record.
+- `heap.py`: allocation, lists, and hash-consing tables.
 - `values.py`: local states, shared values, messages and sets, and their renamings.
 - `steps.py`: the steps of one local state. `quorum_steps.py` has those that need several messages.
 - `message_masks.py`: the messages that a box has, or does not need.
@@ -24,5 +24,5 @@ Each module uses only those before it:
 - `export.py`: writes boxes for a certificate.
 - `commands.py`: the one function that Python calls.
 
-`answers.py` is the other side of the questions. It becomes a part of each spec's program.
+`answers.py` handles the calls from these loops. It is included in each spec's program.
 """

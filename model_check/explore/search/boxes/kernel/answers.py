@@ -1,4 +1,4 @@
-"""Answers the questions of the loops. The program of a spec repeats the text of these functions."""
+"""Handles the calls from the loops. Each spec's program includes the source of these functions."""
 
 from __future__ import annotations
 
@@ -16,10 +16,10 @@ from ionian.model_check.explore.native.compiling.kernel import (
 from ionian.model_check.explore.native.compiling.runtime import part_of
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
 from ionian.model_check.explore.search.boxes.kernel.records import (
-    DOUBT,
     MOST_ITEMS,
     MOST_STEPS,
     MOST_WORDS,
+    UNDECIDED,
     At,
     Item,
     Long,
@@ -52,7 +52,7 @@ step_flags: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Wo
 test_flags: Callable[
     [Word, Word, Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], Word
 ] = generated
-fate_of: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], Word] = generated
+status_of: Callable[[Array[Word], Word, Word, Word, Array[Word], Array[Word]], Word] = generated
 kind_of: Callable[[Array[Word], Word, Word, Array[Word]], Word] = generated
 renamed_row: Callable[[Array[Word], Word, Word, Word, Array[Word]], Word] = generated
 FIXED_WORDS = FIRST_ACTION = 0
@@ -68,8 +68,8 @@ def answer(H: Array[Word], question: Word, first: Word, second: Word, third: Wor
         return renamed_row(H, first, second, permutations, part_of(H, Short.RENAMED, MOST_WORDS))
     if question == Question.KIND:
         return kind_of(H, first, second, notes)
-    if question == Question.FATE:
-        return fate_of(H, first, second, third, notes, part_of(H, Short.ANSWERS, MOST_WORDS))
+    if question == Question.STATUS:
+        return status_of(H, first, second, third, notes, part_of(H, Short.ANSWERS, MOST_WORDS))
     notes[UNDEFINED] = notes[FULL] = 0
     if question == Question.STEPS:
         flags = take_steps(H, first, second, third, notes)
@@ -80,8 +80,8 @@ def answer(H: Array[Word], question: Word, first: Word, second: Word, third: Wor
     else:
         # The test of a joint action: `-first` is its group.
         flags = take_steps(H, -first, 0, 0, notes)
-        flags = DOUBT if flags != 0 or notes[ROWS] != 0 else 0
-    return DOUBT if notes[UNDEFINED] != 0 or notes[FULL] != 0 else flags
+        flags = UNDECIDED if flags != 0 or notes[ROWS] != 0 else 0
+    return UNDECIDED if notes[UNDEFINED] != 0 or notes[FULL] != 0 else flags
 
 
 def take_steps(H: Array[Word], group: Word, node: Word, tail: Word, notes: Array[Word]) -> Word:

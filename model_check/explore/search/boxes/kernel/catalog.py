@@ -1,9 +1,9 @@
-"""Writes boxes as rows that other heaps can read, and reads them.
+"""Serializes boxes as rows that other heaps can read, and deserializes them.
 
 Each heap appends the values of its rows to a *catalog*, each value once. A row refers to them by
-their places, and names the catalog by its number, the *dialect*. An entry has two words before its
-contents: the value in this heap, or 0 until it is read; and its length. *Mail* is a set of
-messages. Its entry lists labels, each with up to 64 of the messages.
+their offsets, and to the catalog by its id. An entry has two words before its contents: the value
+in this heap, or 0 until it is read; and its length. The entry of a message set lists labels, each
+with up to 64 of the messages.
 """
 
 from __future__ import annotations
@@ -41,14 +41,14 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
 )
 
 
-def catalog_of(dialect: Word) -> Word:
+def catalog_of(catalog_id: Word) -> Word:
     """The vector with a catalog."""
-    return Long.CATALOGS + Vector.SIZE * dialect
+    return Long.CATALOGS + Vector.SIZE * catalog_id
 
 
-def add_pages(H: Array[Word], dialect: Word, count: Word) -> None:
+def add_pages(H: Array[Word], catalog_id: Word, count: Word) -> None:
     """Forget what the last words of a catalog meant in the heap that they come from."""
-    end = H[catalog_of(dialect) + Vector.START] + H[catalog_of(dialect) + Vector.COUNT]
+    end = H[catalog_of(catalog_id) + Vector.START] + H[catalog_of(catalog_id) + Vector.COUNT]
     entry = end - count + Cell.FIELDS
     while entry <= end:
         H[entry + Cell.VALUE] = 0
@@ -56,9 +56,9 @@ def add_pages(H: Array[Word], dialect: Word, count: Word) -> None:
 
 
 def new_entry(H: Array[Word], value: Word, count: Word) -> Word:
-    """The address of a value's new entry. It holds until the next entry is made."""
-    catalog = catalog_of(H[At.DIALECT])
-    entry = extend(H, Arena.LASTING, catalog, Cell.FIELDS + count) + Cell.FIELDS
+    """The address of a value's new entry. It is valid until the next entry is made."""
+    catalog = catalog_of(H[At.CATALOG_ID])
+    entry = extend(H, Arena.PERMANENT, catalog, Cell.FIELDS + count) + Cell.FIELDS
     H[entry + Cell.VALUE], H[entry + Item.COUNT] = value, count
     H[value + Item.WRITTEN] = entry - H[catalog + Vector.START]
     return entry
@@ -98,21 +98,21 @@ def write_label(H: Array[Word], label: Word) -> Word:
     return H[label + Item.WRITTEN]
 
 
-def mail_of(H: Array[Word], messages: Word) -> Word:
+def message_set_of(H: Array[Word], messages: Word) -> Word:
     """A set of messages as a value."""
     count = H[At.WIDTH]
     while count > 0 and H[messages + count - 1] == 0:
         count -= 1
-    return intern(H, Table.MAIL, messages, count, -Item.WRITTEN)
+    return intern(H, Table.MESSAGE_SET, messages, count, -Item.WRITTEN)
 
 
-def write_mail(H: Array[Word], mail: Word) -> Word:
+def write_message_set(H: Array[Word], message_set: Word) -> Word:
     """The place of a set of messages."""
-    if H[mail + Item.WRITTEN] == 0:
+    if H[message_set + Item.WRITTEN] == 0:
         H[Long.MAPPED + Item.COUNT] = 0
-        for j in range(H[mail + Item.COUNT]):
+        for j in range(H[message_set + Item.COUNT]):
             begin_label(H, 0)
-            bits = H[mail + j]
+            bits = H[message_set + j]
             while bits != 0:
                 push(H, Long.LABEL, j << 6 | lowest_bit(bits))
                 bits &= bits - 1
@@ -120,19 +120,19 @@ def write_mail(H: Array[Word], mail: Word) -> Word:
             if label != 0:
                 write_label(H, label)
                 push(H, Long.MAPPED, label)
-        write_list(H, mail, Long.MAPPED)
-    return H[mail + Item.WRITTEN]
+        write_list(H, message_set, Long.MAPPED)
+    return H[message_set + Item.WRITTEN]
 
 
 def write_row(H: Array[Word], vector: Word, box: Word) -> None:
     """Append the row of a box to a vector. Of a covered box, only its origin still matters."""
-    row = extend(H, Arena.PASSING, vector, Box.SETS + H[At.NODES])
+    row = extend(H, Arena.PER_TASK, vector, Box.SETS + H[At.NODES])
     copy_words(H, row, H, box, Box.SHARED)
-    H[row + Box.DIALECT] = H[At.DIALECT]
+    H[row + Box.CATALOG_ID] = H[At.CATALOG_ID]
     H[row + Box.SHARED] = write_plain(H, H[box + Box.SHARED])
     H[row + Box.LABEL] = write_label(H, H[box + Box.LABEL])
     if not H[box + Box.IS_COVERED]:
-        H[row + Box.MAIL] = write_mail(H, mail_of(H, box + Box.MESSAGES))
+        H[row + Box.MESSAGE_SET] = write_message_set(H, message_set_of(H, box + Box.MESSAGES))
         for node in range(H[At.NODES]):
             H[row + Box.SETS + node] = write_set(H, H[box + Box.SETS + node])
 
@@ -167,7 +167,7 @@ def read_label(H: Array[Word], start: Word, entry: Word) -> Word:
     return H[entry + Cell.VALUE]
 
 
-def read_mail(H: Array[Word], start: Word, entry: Word) -> Word:
+def read_message_set(H: Array[Word], start: Word, entry: Word) -> Word:
     """The set of messages of an entry."""
     if H[entry + Cell.VALUE] == 0:
         clear(H, Short.IMAGE, H[At.CAPACITY])
@@ -175,21 +175,21 @@ def read_mail(H: Array[Word], start: Word, entry: Word) -> Word:
             label = read_label(H, start, start + H[i])
             for k in range(label + 1, end_of(H, label)):
                 add_bit(H, Short.IMAGE, H[k])
-        H[entry + Cell.VALUE] = mail_of(H, Short.IMAGE)
+        H[entry + Cell.VALUE] = message_set_of(H, Short.IMAGE)
     return H[entry + Cell.VALUE]
 
 
 def read_row(H: Array[Word], rows: Array[Int32], number: Word) -> None:
     """Make `Short.OFFER` the box of a row."""
     box, row = Short.OFFER, number * (Box.SETS + H[At.NODES])
-    start = H[catalog_of(rows[row + Box.DIALECT]) + Vector.START]
+    start = H[catalog_of(rows[row + Box.CATALOG_ID]) + Vector.START]
     clear(H, box, H[At.BOX_SIZE])
     for field in range(Box.SHARED):
         H[box + field] = rows[row + field]
     H[box + Box.SHARED] = read_shared(H, start + rows[row + Box.SHARED])
     H[box + Box.LABEL] = read_label(H, start, start + rows[row + Box.LABEL])
     if not H[box + Box.IS_COVERED]:
-        mail = read_mail(H, start, start + rows[row + Box.MAIL])
-        copy_words(H, box + Box.MESSAGES, H, mail, H[mail + Item.COUNT])
+        message_set = read_message_set(H, start, start + rows[row + Box.MESSAGE_SET])
+        copy_words(H, box + Box.MESSAGES, H, message_set, H[message_set + Item.COUNT])
         for node in range(H[At.NODES]):
             H[box + Box.SETS + node] = read_set(H, start, start + rows[row + Box.SETS + node])

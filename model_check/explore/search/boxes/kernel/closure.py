@@ -18,7 +18,11 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
     sort_by_hash,
 )
-from ionian.model_check.explore.search.boxes.kernel.message_masks import fates_of, shade, shadow_of
+from ionian.model_check.explore.search.boxes.kernel.message_masks import (
+    cover_mask_of,
+    fill_cover_mask,
+    statuses_of,
+)
 from ionian.model_check.explore.search.boxes.kernel.quorum_steps import quorum_steps_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     MOST_ITEMS,
@@ -28,15 +32,15 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     At,
     Box,
     Closure,
-    Fates,
+    Failure,
     Item,
     Label,
     Local,
     Long,
     Short,
+    Statuses,
     Step,
     Table,
-    Trouble,
     Vector,
 )
 from ionian.model_check.explore.search.boxes.kernel.steps import steps_of
@@ -52,29 +56,29 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
 
 
 def saturate(H: Array[Word], box: Word) -> None:
-    """Take all silent steps of a box, and send what costs no local state."""
+    """Take all silent steps of a box, and all sends that exclude no local state."""
     while advance(H, box):
         pass
 
 
 def advance(H: Array[Word], box: Word) -> bool:
-    """Close each set once, for the present messages. Returns whether the box has changed."""
+    """Close each set once, for the current messages. Returns whether the box has changed."""
     known = 0
-    # A shadow says nothing about a message that is first met here. So all is then done again.
+    # The cover mask says nothing about a newly discovered message, so the pass is then repeated.
     while known != H[Long.MESSAGES + Item.COUNT]:
-        shade(H, box)
+        fill_cover_mask(H, box)
         known = H[box + Box.KNOWN]
         for node in range(H[At.NODES]):
             H[Short.NEW + node] = closure_of(H, box, node)
-    if H[At.TROUBLE]:
+    if H[At.FAILURE]:
         return False
-    changes, shadow = 0, shadow_of(H, box)
+    changes, cover_mask = 0, cover_mask_of(H, box)
     for node in range(H[At.NODES]):
         closure = H[Short.NEW + node]
         changes |= H[box + Box.SETS + node] ^ H[closure + Closure.SET]
         H[box + Box.SETS + node], H[box + Box.CLOSURES + node] = H[closure + Closure.SET], closure
         for j in range(H[closure + Closure.WIDTH]):
-            news = H[closure + Closure.BITS + j] & ~H[shadow + j]
+            news = H[closure + Closure.BITS + j] & ~H[cover_mask + j]
             H[box + Box.MESSAGES + j] |= news
             changes |= news
     return changes != 0
@@ -83,11 +87,11 @@ def advance(H: Array[Word], box: Word) -> bool:
 def closure_of(H: Array[Word], box: Word, node: Word) -> Word:
     """The closure of a node's set in a box. Boxes that look alike to the node share it."""
     members = H[box + Box.SETS + node]
-    live, shadow = fates_of(H, members) + Fates.LIVE, shadow_of(H, box)
+    live, cover_mask = statuses_of(H, members) + Statuses.LIVE, cover_mask_of(H, box)
     for j in range(H[At.WIDTH]):
         matter = H[live + j] | H[live + H[At.CAPACITY] + j]
         H[Short.RECEIVED + j] = H[box + Box.MESSAGES + j] & matter
-        H[Short.THERE + j] = H[shadow + j] | H[Short.LOOSE + j]
+        H[Short.THERE + j] = H[cover_mask + j] | H[Short.RELAXED + j]
     H[Short.RECEIVED] |= H[At.PERMITS]
     last = H[box + Box.CLOSURES + node]
     if last != 0 and H[last + Closure.SET] == members and still_fits(H, last):
@@ -95,26 +99,26 @@ def closure_of(H: Array[Word], box: Word, node: Word) -> Word:
     closure = H[closure_memo(H, members, node)]
     if closure == 0:
         closure = close(H, members)
-        # The node may have sent a message for the first time, which changes the question.
+        # The node may have sent a message for the first time, which changes the memo key.
         H[closure_memo(H, members, node)] = closure
     return closure
 
 
 def still_fits(H: Array[Word], closure: Word) -> bool:
-    """Whether a closure was made for the present `Short.RECEIVED` and `Short.THERE`."""
+    """Whether a closure was made for the current `Short.RECEIVED` and `Short.THERE`."""
     width, difference = H[closure + Closure.WIDTH], 0
     received = closure + Closure.BITS + width
-    sends, no_news = received + width, received + 2 * width
+    sends, invisible = received + width, received + 2 * width
     for j in range(width):
         difference |= H[received + j] ^ H[Short.RECEIVED + j]
-        difference |= H[no_news + j] ^ (H[Short.THERE + j] & H[sends + j])
+        difference |= H[invisible + j] ^ (H[Short.THERE + j] & H[sends + j])
     for j in range(width, H[At.WIDTH]):
         difference |= H[Short.RECEIVED + j]
     return difference == 0
 
 
 def closure_memo(H: Array[Word], members: Word, node: Word) -> Word:
-    """Where the closure is remembered. The question has all that the closure depends on."""
+    """Where the closure is memoized. The key has everything that the closure depends on."""
     H[Short.KEY], H[Short.KEY + 1] = H[At.SHARED], members
     for j in range(H[At.WIDTH]):
         H[Short.KEY + 2 + 2 * j] = H[Short.RECEIVED + j]
@@ -129,7 +133,7 @@ def close(H: Array[Word], members: Word) -> Word:
     while root != 0 and not is_too_much(H, H[Long.ROOTS + Item.COUNT] * H[members + Item.COUNT]):
         flags |= spread(H, root, stamp)
         root = least_unseen(H, members, stamp)
-    if H[At.TROUBLE]:
+    if H[At.FAILURE]:
         return 0
     count = 0
     for i in range(Long.ROOTS, end_of(H, Long.ROOTS)):
@@ -160,7 +164,7 @@ def spread(H: Array[Word], root: Word, stamp: Word) -> Word:
     at, level, flags = end_of(H, Long.MEMBERS), 0, 0
     push(H, Long.ROOTS, root)
     push(H, Long.MEMBERS, root)
-    while at < end_of(H, Long.MEMBERS) and not H[At.TROUBLE]:
+    while at < end_of(H, Long.MEMBERS) and not H[At.FAILURE]:
         if at >= level:
             level = end_of(H, Long.MEMBERS)
         for is_shared in range(2):
@@ -188,7 +192,7 @@ def follow(H: Array[Word], local: Word, steps: Word, root: Word, level: Word, st
             add_transition(H, local, target, label)
         if label != 0:
             if H[label + Label.SEEN] != stamp:
-                H[label + Label.SEEN], H[label + Label.REST] = stamp, news_in(H, label)
+                H[label + Label.SEEN], H[label + Label.REST] = stamp, visible_part(H, label)
             label = H[label + Label.REST]
         if label != 0:
             add_exit(H, label, target, level, stamp)
@@ -200,8 +204,8 @@ def follow(H: Array[Word], local: Word, steps: Word, root: Word, level: Word, st
     return flags
 
 
-def news_in(H: Array[Word], label: Word) -> Word:
-    """A label without the messages that are there, dead or loose; 0 if its step is silent."""
+def visible_part(H: Array[Word], label: Word) -> Word:
+    """A label without its sent, dead or relaxed messages; 0 if its step is silent."""
     begin_label(H, H[label])
     for i in range(label + 1, end_of(H, label)):
         add_bit(H, Short.SENDS, H[i])
@@ -211,7 +215,7 @@ def news_in(H: Array[Word], label: Word) -> Word:
 
 
 def add_transition(H: Array[Word], local: Word, target: Word, label: Word) -> None:
-    """Note what wide tests see of a step: two views, and the new shared value or 0."""
+    """Record what wide tests see of a step: two views, and the new shared value or 0."""
     before, after = view_of(H, local, STEP_VIEW), view_of(H, target, STEP_VIEW)
     shared = H[label] if label != 0 else 0
     if before != after or shared != 0:  # each state is tested for a stutter anyway
@@ -230,13 +234,13 @@ def begin_exits(H: Array[Word]) -> Word:
 
 
 def add_exit(H: Array[Word], label: Word, target: Word, level: Word, stamp: Word) -> None:
-    """Note a step that is not silent. The steps of one label form a chain."""
+    """Record a step that is not silent. The steps of one label form a chain."""
     if H[label + Item.MARK] != stamp:
         H[label + Item.MARK], H[label + Label.LAST] = stamp, 0
         push(H, Long.LABELS, label)
     at = end_of(H, Long.VISIBLE)
     if at + 3 > Long.VISIBLE + MOST_ITEMS:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
+        H[At.FAILURE] = Failure.TOO_LARGE
         return
     H[at], H[at + 1], H[at + 2] = target, level, H[label + Label.LAST]
     H[label + Label.LAST] = at
@@ -258,13 +262,13 @@ def list_targets(H: Array[Word], label: Word) -> None:
 def end_exits(H: Array[Word], members: Word, flags: Word) -> Word:
     """The closure with the collected steps. Joint steps have no `members`, and are all exits."""
     width = H[At.WIDTH]
-    closure = allocate(H, Arena.PASSING, Closure.BITS + 4 * width)
+    closure = allocate(H, Arena.PER_TASK, Closure.BITS + 4 * width)
     eager = closure + Closure.BITS
     for j in range(width):
         sends = H[Short.SENDS + j]
-        H[eager + j], H[eager + width + j] = sends & H[Short.LOOSE + j], H[Short.RECEIVED + j]
+        H[eager + j], H[eager + width + j] = sends & H[Short.RELAXED + j], H[Short.RECEIVED + j]
         H[eager + 2 * width + j], H[eager + 3 * width + j] = sends, sends & H[Short.THERE + j]
-    exits, count = new_list(H, Arena.PASSING, 2 * H[Long.LABELS + Item.COUNT]), 0
+    exits, count = new_list(H, Arena.PER_TASK, 2 * H[Long.LABELS + Item.COUNT]), 0
     sort_by_hash(H, Long.LABELS)
     for i in range(Long.LABELS, end_of(H, Long.LABELS)):
         label = H[i]

@@ -34,7 +34,7 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
     local_of,
     message_images,
     message_of,
-    note_if_loose,
+    note_if_relaxed,
     orders_of,
     set_of,
     shared_image,
@@ -48,22 +48,22 @@ OF_QUORUMS = 2
 class Command:
     """What `run` does. Each is named after the function that it calls."""
 
-    BEGIN, WORK, LOOSEN, GROW_CATALOG, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(8)
+    BEGIN, WORK, RELAX, GROW_CATALOG, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(8)
     BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, RENAME_LABEL, MESSAGE_OF, EXPORT = range(8, 15)
 
 
 def run(
     H: Array[Word], rows: Array[Int32], command: Word, first: Word, second: Word, third: Word
 ) -> Word:
-    """Do a command. Returns its result, or 0."""
+    """Run a command. Returns its result, or 0."""
     if command == Command.BEGIN:
         begin(H, first, second, third)
     elif command == Command.WORK:
         return work(H, rows, first)
-    elif command == Command.LOOSEN:
-        loosen(H, first, second)
+    elif command == Command.RELAX:
+        relax(H, first, second)
     elif command == Command.GROW_CATALOG:
-        return extend(H, Arena.LASTING, catalog_of(first), second)
+        return extend(H, Arena.PERMANENT, catalog_of(first), second)
     elif command == Command.ADD_PAGES:
         add_pages(H, first, second)
     elif command == Command.BOX_OF_STATE:
@@ -93,17 +93,17 @@ def run(
     return 0
 
 
-def loosen(H: Array[Word], kinds: Word, permits: Word) -> None:
-    """Choose the loose kinds of messages, and the joint actions that lose their guards."""
-    H[At.LOOSE_KINDS], H[At.PERMITS] = kinds, permits | 1
-    clear(H, Short.LOOSE, H[At.CAPACITY])
+def relax(H: Array[Word], kinds: Word, permits: Word) -> None:
+    """Set the relaxed kinds of messages, and the joint actions that drop their guards."""
+    H[At.RELAXED_KINDS], H[At.PERMITS] = kinds, permits | 1
+    clear(H, Short.RELAXED, H[At.CAPACITY])
     for message in range(first_message(H), H[Long.MESSAGES + Item.COUNT]):
-        note_if_loose(H, message)
+        note_if_relaxed(H, message)
 
 
 def box_of_state(H: Array[Word], row: Word, size: Word) -> Word:
     """A new box with one state."""
-    box = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
+    box = allocate(H, Arena.PER_TASK, H[At.BOX_SIZE])
     begin_label(H, 0)
     H[box + Box.SHARED], H[box + Box.LABEL] = shared_of(H, row), kept_label(H)
     orders_of(H, H[box + Box.SHARED])
@@ -119,7 +119,7 @@ def box_of_state(H: Array[Word], row: Word, size: Word) -> Word:
 def box_after(H: Array[Word], box: Word, at: Word) -> Word:
     """A new box, after an exit."""
     take_exit(H, box, at)
-    after = allocate(H, Arena.PASSING, H[At.BOX_SIZE])
+    after = allocate(H, Arena.PER_TASK, H[At.BOX_SIZE])
     copy_words(H, after, H, Short.OFFER, H[At.BOX_SIZE])
     return after
 
@@ -128,7 +128,7 @@ def examine(H: Array[Word], box: Word) -> Word:
     """Saturate a box, and list its exits. Returns all its flags."""
     turn_to(H, H[box + Box.SHARED])
     saturate(H, box)
-    return 0 if H[At.TROUBLE] else flags_of(H, box) | list_exits(H, box)
+    return 0 if H[At.FAILURE] else flags_of(H, box) | list_exits(H, box)
 
 
 def rename_label(H: Array[Word], label: Word, order: Word) -> Word:

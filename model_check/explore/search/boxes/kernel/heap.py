@@ -1,4 +1,4 @@
-"""Memory, lists, sets of bits, and tables that keep each value once."""
+"""Allocation, lists, bit sets, and hash-consing tables."""
 
 from __future__ import annotations
 
@@ -9,10 +9,10 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Arena,
     At,
     Cell,
+    Failure,
     Item,
     Short,
     Table,
-    Trouble,
     Vector,
 )
 
@@ -22,12 +22,12 @@ _ODD = Word(0x5851F42D4C957F2D)
 
 
 def allocate(H: Array[Word], arena: Word, count: Word) -> Word:
-    """The address of new zeros. Beyond its limit, an arena has room to end the present step."""
+    """Allocate zeroed words. Beyond its limit, an arena has room to finish the current step."""
     at = H[arena + Arena.NEXT]
     H[arena + Arena.NEXT] = at + count
     if at + count > H[arena + Arena.LIMIT]:
-        H[At.TROUBLE] = Trouble.NO_MEMORY
-    if arena == Arena.PASSING:
+        H[At.FAILURE] = Failure.NO_MEMORY
+    if arena == Arena.PER_TASK:
         clear(H, at, count)
     return at
 
@@ -54,7 +54,7 @@ def push(H: Array[Word], items: Word, value: Word) -> None:
     """Append to a list of `Long`."""
     count = H[items + Item.COUNT]
     if count == MOST_ITEMS:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
+        H[At.FAILURE] = Failure.TOO_LARGE
         return
     H[items + count] = value
     H[items + Item.COUNT] = count + 1
@@ -75,8 +75,8 @@ def extend(H: Array[Word], arena: Word, vector: Word, more: Word) -> Word:
 def is_too_much(H: Array[Word], work: Word) -> bool:
     """Give up before a loop that would take seconds, since nothing can interrupt it."""
     if work > 1 << 30:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
-    return H[At.TROUBLE] != 0
+        H[At.FAILURE] = Failure.TOO_LARGE
+    return H[At.FAILURE] != 0
 
 
 def sort_by_hash(H: Array[Word], items: Word) -> None:
@@ -113,7 +113,7 @@ def hashed(before: Word, word: Word) -> Word:
 
 
 def intern(H: Array[Word], table: Word, at: Word, count: Word, fields: Word) -> Word:
-    """The one record of a table with these contents. The fields of a new one are zeros."""
+    """The unique record of a table with these contents. The fields of a new one are zeros."""
     if 2 * H[table + Table.COUNT] >= H[table + Table.MASK]:
         grow_table(H, table)
     tag = count
@@ -144,8 +144,8 @@ def has_contents(H: Array[Word], record: Word, at: Word, count: Word) -> bool:
 
 
 def arena_of(table: Word) -> Word:
-    """Where the records of a table lie."""
-    return Arena.LASTING if table < Table.PASSING else Arena.PASSING
+    """The arena that holds the records of a table."""
+    return Arena.PERMANENT if table < Table.PER_TASK else Arena.PER_TASK
 
 
 def grow_table(H: Array[Word], table: Word) -> None:
@@ -163,11 +163,11 @@ def grow_table(H: Array[Word], table: Word) -> None:
 
 
 def memo(H: Array[Word], table: Word, count: Word) -> Word:
-    """The address of the answer to the question in `Short.KEY`. It holds 0 at first."""
+    """The address of the memoized result for `Short.KEY`. It is initially 0."""
     return intern(H, table, Short.KEY, count, Cell.FIELDS) + Cell.VALUE
 
 
 def memo_of(H: Array[Word], table: Word, first: Word, second: Word, third: Word) -> Word:
-    """The same for a question of three words."""
+    """The address of the memoized result for a key of three words."""
     H[Short.KEY], H[Short.KEY + 1], H[Short.KEY + 2] = first, second, third
     return memo(H, table, 3)

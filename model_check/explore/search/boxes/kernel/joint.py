@@ -41,16 +41,16 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Box,
     Cell,
     Closure,
+    Failure,
     Item,
     Joint,
+    JointStep,
     Long,
     Question,
     Short,
     Step,
     Table,
-    Trouble,
     Vector,
-    Way,
 )
 from ionian.model_check.explore.search.boxes.kernel.steps import label_of, steps_of, target_of
 from ionian.model_check.explore.search.boxes.kernel.values import (
@@ -82,7 +82,9 @@ def list_joint_steps(H: Array[Word], box: Word) -> Word:
         for node in range(1 if test != 0 else H[At.NODES]):
             candidates = candidates_of(H, joint, H[box + Box.SETS + node])
             if candidates != 0:
-                flags |= add_ways(H, joint, box, node, ways_of(H, joint, box, node, candidates))
+                flags |= add_joint_steps(
+                    H, joint, box, node, joint_steps_of(H, joint, box, node, candidates)
+                )
     sort_by_hash(H, Long.JOINT)
     return flags
 
@@ -107,26 +109,26 @@ def candidates_of(H: Array[Word], joint: Word, members: Word) -> Word:
     return H[known] - 1
 
 
-def ways_of(H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word) -> Word:
-    """A list with the flags of a node's joint steps, and then their records of `Way`."""
+def joint_steps_of(H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word) -> Word:
+    """A list with the flags of a node's joint steps, and then their records of `JointStep`."""
     nodes, view = H[At.NODES], H[joint + Joint.VIEW]
     for i in range(nodes - 1):
         H[Short.CHOSEN + i] = views_of(H, H[box + Box.SETS + other_than(node, i)], view)
         if H[H[Short.CHOSEN + i] + Item.COUNT] > MOST_VIEWS:
-            H[At.TROUBLE] = Trouble.TOO_LARGE
-    known = joint_memo(H, Table.WAYS, joint, candidates, Short.CHOSEN)
+            H[At.FAILURE] = Failure.TOO_LARGE
+    known = joint_memo(H, Table.JOINT_STEPS, joint, candidates, Short.CHOSEN)
     if H[known] == 0:
-        H[Long.WAYS], H[Long.WAYS + Item.COUNT] = 0, 1
+        H[Long.JOINT_STEPS], H[Long.JOINT_STEPS + Item.COUNT] = 0, 1
         count = combinations(H, Short.CHOSEN, nodes - 1)
         for number in range(count):
             if not is_too_much(H, _WORK_OF_A_STEP * count * H[candidates + Item.COUNT]):
                 try_views(H, joint, box, node, candidates, number)
-        if H[At.TROUBLE]:
-            H[Long.WAYS + Item.COUNT] = 1
+        if H[At.FAILURE]:
+            H[Long.JOINT_STEPS + Item.COUNT] = 1
         for i in range(nodes - 1):
-            merge_ways(H, Way.MASKS + i)
-        H[known] = new_list(H, Arena.PASSING, H[Long.WAYS + Item.COUNT])
-        copy_words(H, H[known], H, Long.WAYS, H[Long.WAYS + Item.COUNT])
+            merge_joint_steps(H, JointStep.MASKS + i)
+        H[known] = new_list(H, Arena.PER_TASK, H[Long.JOINT_STEPS + Item.COUNT])
+        copy_words(H, H[known], H, Long.JOINT_STEPS, H[Long.JOINT_STEPS + Item.COUNT])
     return H[known]
 
 
@@ -145,7 +147,7 @@ def joint_memo(H: Array[Word], table: Word, joint: Word, candidates: Word, other
 def try_views(
     H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word, number: Word
 ) -> None:
-    """Add to `Long.WAYS` the steps for one combination of the views in `Short.CHOSEN`."""
+    """Add to `Long.JOINT_STEPS` the steps for one combination of the views in `Short.CHOSEN`."""
     picked, masks = Short.CHOSEN + MOST_NODES, Short.CHOSEN + 2 * MOST_NODES
     for i in range(H[At.NODES] - 1):
         views = H[Short.CHOSEN + i]
@@ -159,16 +161,16 @@ def try_views(
             members = H[box + Box.SETS + other_than(node, i)]
             place_local(H, Short.ROW, with_view(H, members, H[joint + Joint.VIEW], H[picked + i]))
         H[known] = take_joint_steps(H, joint, node, candidates)
-    if H[At.TROUBLE]:
+    if H[At.FAILURE]:
         return
-    H[Long.WAYS] |= H[H[known] + Closure.FLAGS]
+    H[Long.JOINT_STEPS] |= H[H[known] + Closure.FLAGS]
     exits = H[H[known] + Closure.EXITS]
     for at in range(exits, end_of(H, exits), 2):
-        push(H, Long.WAYS, H[at])
-        push(H, Long.WAYS, H[at + 1])
-        push(H, Long.WAYS, H[H[known] + Closure.TRANSITIONS])
+        push(H, Long.JOINT_STEPS, H[at])
+        push(H, Long.JOINT_STEPS, H[at + 1])
+        push(H, Long.JOINT_STEPS, H[H[known] + Closure.TRANSITIONS])
         for i in range(H[At.NODES] - 1):
-            push(H, Long.WAYS, H[masks + i])
+            push(H, Long.JOINT_STEPS, H[masks + i])
 
 
 def take_joint_steps(H: Array[Word], joint: Word, node: Word, candidates: Word) -> Word:
@@ -184,45 +186,47 @@ def take_joint_steps(H: Array[Word], joint: Word, node: Word, candidates: Word) 
                 add_transition(H, H[i], target, label)
             if label != 0 or target != H[i]:
                 add_exit(H, label or kept_label(H), target, 0, stamp)
-    return 0 if H[At.TROUBLE] else end_exits(H, 0, flags)
+    return 0 if H[At.FAILURE] else end_exits(H, 0, flags)
 
 
-def merge_ways(H: Array[Word], field: Word) -> None:
-    """Join the ways that differ only in the views of one node."""
-    size, stamp = Way.MASKS + H[At.NODES] - 1, new_stamp(H)
-    way = end = Long.WAYS + 1
-    while way < end_of(H, Long.WAYS):
-        copy_words(H, Short.KEY, H, way, size)
+def merge_joint_steps(H: Array[Word], field: Word) -> None:
+    """Merge the joint steps that differ only in the views of one node."""
+    size, stamp = JointStep.MASKS + H[At.NODES] - 1, new_stamp(H)
+    joint_step = end = Long.JOINT_STEPS + 1
+    while joint_step < end_of(H, Long.JOINT_STEPS):
+        copy_words(H, Short.KEY, H, joint_step, size)
         H[Short.KEY + field], H[Short.KEY + size] = 0, stamp
-        first, mask = memo(H, Table.MERGED, size + 1), H[way + field]
+        first, mask = memo(H, Table.MERGED, size + 1), H[joint_step + field]
         if H[first] == 0:
             H[first] = end
             copy_words(H, end, H, Short.KEY, size)
             end += size
         H[H[first] + field] |= mask
-        way += size
-    H[Long.WAYS + Item.COUNT] = end - Long.WAYS
+        joint_step += size
+    H[Long.JOINT_STEPS + Item.COUNT] = end - Long.JOINT_STEPS
 
 
-def add_ways(H: Array[Word], joint: Word, box: Word, node: Word, ways: Word) -> Word:
-    """Add the boxes after some ways to `Long.JOINT`. Returns the flags of their steps."""
-    flags, nodes, way = H[ways], H[At.NODES], ways + 1
+def add_joint_steps(H: Array[Word], joint: Word, box: Word, node: Word, joint_steps: Word) -> Word:
+    """Add the boxes after some joint steps to `Long.JOINT`. Returns the flags of these steps."""
+    flags, nodes, joint_step = H[joint_steps], H[At.NODES], joint_steps + 1
     sets = Short.PART + Box.SETS
     H[Short.PART + Box.SHARED] = H[At.SHARED]
-    while way < end_of(H, ways):
-        H[sets + node] = H[way + Way.TARGETS]
+    while joint_step < end_of(H, joint_steps):
+        H[sets + node] = H[joint_step + JointStep.TARGETS]
         for i in range(nodes - 1):
             other = other_than(node, i)
             members = H[box + Box.SETS + other]
-            H[sets + other] = narrowed(H, members, H[joint + Joint.VIEW], H[way + Way.MASKS + i])
-        flags |= flags_of_steps(H, Short.PART, node, H[way + Way.TRANSITIONS])
-        found = allocate(H, Arena.PASSING, Cell.FIELDS + 1 + nodes) + Cell.FIELDS
-        H[found] = H[way + Way.LABEL]
+            H[sets + other] = narrowed(
+                H, members, H[joint + Joint.VIEW], H[joint_step + JointStep.MASKS + i]
+            )
+        flags |= flags_of_steps(H, Short.PART, node, H[joint_step + JointStep.TRANSITIONS])
+        found = allocate(H, Arena.PER_TASK, Cell.FIELDS + 1 + nodes) + Cell.FIELDS
+        H[found] = H[joint_step + JointStep.LABEL]
         copy_words(H, found + 1, H, sets, nodes)
         for i in range(found, found + 1 + nodes):
             H[found + Item.HASH] = hashed(H[found + Item.HASH], H[H[i] + Item.HASH])
         push(H, Long.JOINT, found)
-        way += Way.MASKS + nodes - 1
+        joint_step += JointStep.MASKS + nodes - 1
     return flags
 
 

@@ -15,20 +15,20 @@ from ionian.model_check.explore.native.compiling.runtime import (
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.search.boxes.kernel.heap import end_of, memo
 from ionian.model_check.explore.search.boxes.kernel.records import (
-    DOUBT,
     MOST_ITEMS,
     MOST_NODES,
+    UNDECIDED,
     VIOLATION,
     At,
     Box,
     Closure,
+    Failure,
     Item,
     Long,
     Question,
     Short,
     Table,
     Test,
-    Trouble,
 )
 from ionian.model_check.explore.search.boxes.kernel.values import (
     ask,
@@ -101,8 +101,8 @@ def absent_flags(H: Array[Word], box: Word, test: Word, values: Word, count: Wor
 
 
 def note_absent(H: Array[Word], absent: Word, wanted: Word, found: Word) -> None:
-    """Remember the result of a test. After a doubt, nothing is certain."""
-    if found & DOUBT == 0:
+    """Memoize the result of a test. After the flag UNDECIDED, nothing is certain."""
+    if found & UNDECIDED == 0:
         H[absent] |= wanted & ~found
 
 
@@ -112,7 +112,7 @@ def combinations(H: Array[Word], sets: Word, count: Word) -> Word:
     for i in range(sets, sets + count):
         total *= H[H[i] + Item.COUNT]
         if total > MOST_ITEMS:
-            H[At.TROUBLE] = Trouble.TOO_LARGE
+            H[At.FAILURE] = Failure.TOO_LARGE
             return 0
     return total
 
@@ -141,7 +141,7 @@ def place_messages(H: Array[Word], box: Word) -> Word:
 
 
 def evaluate(H: Array[Word], test: Word, box: Word, picked: Word, wanted: Word) -> Word:
-    """The flags of one combination. The views of the first violation go to `Short.CULPRIT`."""
+    """The flags of one combination. The views of the first violation go to `Short.VIOLATING`."""
     place_samples(H, box)
     for i in range(H[test + Test.NODES]):
         place_local(H, Short.ROW, H[picked + i])
@@ -157,7 +157,7 @@ def evaluate(H: Array[Word], test: Word, box: Word, picked: Word, wanted: Word) 
         flags = ask(H, Question.TEST_WITH_MESSAGES, H[test + Test.NUMBER], wanted, tail)
     else:
         flags = ask(H, Question.TEST, H[test + Test.NUMBER], wanted, 0)
-    if flags & VIOLATION != 0 and H[Short.CULPRIT] == 0:
-        H[Short.CULPRIT] = test
-        copy_words(H, Short.CULPRIT + 1, H, picked, MOST_NODES)
+    if flags & VIOLATION != 0 and H[Short.VIOLATING] == 0:
+        H[Short.VIOLATING] = test
+        copy_words(H, Short.VIOLATING + 1, H, picked, MOST_NODES)
     return flags

@@ -13,12 +13,12 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     MOST_COUNTED,
     Arena,
     At,
+    Failure,
     Item,
     Long,
     Question,
     Short,
     Table,
-    Trouble,
     Vector,
 )
 from ionian.model_check.explore.search.boxes.kernel.steps import add_step, label_of, target_of
@@ -41,9 +41,9 @@ def quorum_steps_of(H: Array[Word], local: Word) -> Word:
         count += count_bits(H[Short.KEY + 2 + j])
     known = memo(H, Table.QUORUM_STEPS, 2 + H[At.WIDTH])
     if H[known] == 0:
-        H[known] = allocate(H, Arena.PASSING, Vector.SIZE)
+        H[known] = allocate(H, Arena.PER_TASK, Vector.SIZE)
         if count > MOST_COUNTED:
-            H[At.TROUBLE] = Trouble.TOO_LARGE
+            H[At.FAILURE] = Failure.TOO_LARGE
         else:
             copy_words(H, Short.GIVEN, H, Short.KEY + 2, H[At.WIDTH])
             try_messages(H, local, H[known])
@@ -59,7 +59,7 @@ def try_messages(H: Array[Word], local: Word, steps: Word) -> None:
     node, tail = node_of(H, local), place_all(H, Short.ROW, Short.GIVEN)
     flags = ask(H, Question.STEPS, 4 * first_message(H), node, tail)
     if flags != 0:
-        add_step(H, Arena.PASSING, steps, 0, 0, 0, flags)
+        add_step(H, Arena.PER_TASK, steps, 0, 0, 0, flags)
     for k in range(H[Long.FLAGS + Item.COUNT]):
         label = label_of(H, k, node, 1, 0)
-        add_step(H, Arena.PASSING, steps, 0, target_of(H, k, node), label, H[Long.FLAGS + k])
+        add_step(H, Arena.PER_TASK, steps, 0, target_of(H, k, node), label, H[Long.FLAGS + k])

@@ -1,7 +1,7 @@
 """The steps of one local state. The spec is asked once for each local state and message.
 
-The first numbers of messages are *permits*. Permit 0 enables the steps that need no message. Each
-further one enables a joint action without its guards on other nodes.
+The lowest message numbers are pseudo-messages, or *permits*. Permit 0 enables the steps that need
+no message. Each further one enables a joint action without its guards on other nodes.
 """
 
 from __future__ import annotations
@@ -46,13 +46,13 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
 
 
 def turn_to(H: Array[Word], shared: Word) -> None:
-    """Make a shared value the present one."""
+    """Make a shared value the current one."""
     if H[At.SHARED] != shared:
         H[At.SHARED], H[At.TURN] = shared, new_stamp(H)
 
 
 def renew(H: Array[Word], local: Word) -> None:
-    """Forget what a local state knows of an earlier turn."""
+    """Invalidate what a local state has cached for an earlier shared value."""
     if H[local + Local.TURN] != H[At.TURN]:
         H[local + Local.TURN] = H[At.TURN]
         H[local + Local.SHARED_STEPS] = H[local + Local.COLUMN] = 0
@@ -78,7 +78,9 @@ def steps_of(H: Array[Word], local: Word, is_shared: Word, received: Word) -> Wo
 
 def new_steps(H: Array[Word], is_shared: Word) -> Word:
     """An empty vector of steps."""
-    steps = allocate(H, Arena.PASSING if is_shared else Arena.LASTING, Vector.SIZE + H[At.CAPACITY])
+    steps = allocate(
+        H, Arena.PER_TASK if is_shared else Arena.PERMANENT, Vector.SIZE + H[At.CAPACITY]
+    )
     if is_shared and not H[At.HAS_SHARED_RECEIPTS]:
         for j in range(H[At.CAPACITY]):
             H[steps + Vector.SIZE + j] = -1
@@ -89,7 +91,7 @@ def new_steps(H: Array[Word], is_shared: Word) -> Word:
 def try_message(H: Array[Word], local: Word, is_shared: Word, steps: Word, message: Word) -> None:
     """Add the steps that a message enables.
 
-    The rest of the row is that of a first state. Neither the steps nor their tests depend on it.
+    The rest of the row is that of an initial state. Neither the steps nor their tests depend on it.
     """
     add_bit(H, steps + Vector.SIZE, message)
     copy_words(H, Short.ROW, H, H[At.BASE], H[At.FIXED])
@@ -99,7 +101,7 @@ def try_message(H: Array[Word], local: Word, is_shared: Word, steps: Word, messa
     node, tail, group = node_of(H, local), 0, min(message, first_message(H))
     if group == first_message(H):
         tail = place_message(H, Short.ROW, H[Long.MESSAGES + message])
-    arena = Arena.PASSING if is_shared else Arena.LASTING
+    arena = Arena.PER_TASK if is_shared else Arena.PERMANENT
     flags = ask(H, Question.STEPS, 2 * group + is_shared, node, tail)
     if flags != 0:
         add_step(H, arena, steps, message, 0, 0, flags)
@@ -132,7 +134,7 @@ def label_of(H: Array[Word], k: Word, node: Word, is_shared: Word, received: Wor
 def add_step(
     H: Array[Word], arena: Word, steps: Word, message: Word, target: Word, label: Word, flags: Word
 ) -> None:
-    """Note a step. Without a target, it has only flags, such as that it would leave the scope."""
+    """Record a step. Without a target, it has only flags, such as that it would leave the scope."""
     start, found = H[steps + Vector.START], 0
     for step in range(start, start + H[steps + Vector.COUNT], Step.SIZE):
         is_alike = H[step + Step.TARGET] == target and H[step + Step.LABEL] == label

@@ -8,7 +8,11 @@ from __future__ import annotations
 
 from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.search.boxes.kernel.catalog import mail_of, read_row, write_row
+from ionian.model_check.explore.search.boxes.kernel.catalog import (
+    message_set_of,
+    read_row,
+    write_row,
+)
 from ionian.model_check.explore.search.boxes.kernel.closure import saturate
 from ionian.model_check.explore.search.boxes.kernel.cover import (
     box_at,
@@ -25,11 +29,11 @@ from ionian.model_check.explore.search.boxes.kernel.heap import (
     push,
 )
 from ionian.model_check.explore.search.boxes.kernel.joint import list_joint_steps
-from ionian.model_check.explore.search.boxes.kernel.message_masks import shade
+from ionian.model_check.explore.search.boxes.kernel.message_masks import fill_cover_mask
 from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
-    DOUBT,
     MOST_NODES,
+    UNDECIDED,
     VIOLATION,
     Arena,
     At,
@@ -48,21 +52,21 @@ from ionian.model_check.explore.search.boxes.kernel.values import orders_of
 
 _MOST_COUNTED = 1 << 20
 _MOST_QUESTIONS = 100_000
-"""After so many, Python gets a turn to look at the clock."""
+"""After this many, control returns to Python, which checks the clock."""
 
 
 def begin(H: Array[Word], number: Word, earlier: Word, wanted: Word) -> None:
     """Begin a task. The first `earlier` rows are boxes that earlier tasks have kept."""
-    H[Arena.PASSING + Arena.NEXT] = H[Arena.PASSING + Arena.START]
-    clear(H, Table.PASSING, Table.END - Table.PASSING)
+    H[Arena.PER_TASK + Arena.NEXT] = H[Arena.PER_TASK + Arena.START]
+    clear(H, Table.PER_TASK, Table.END - Table.PER_TASK)
     clear(H, Vector.BOXES, Vector.SENT + Vector.SIZE - Vector.BOXES)
     clear(H, Short.COUNTS, 64)
-    H[At.TASK], H[At.EARLIER], H[At.OPEN] = number, earlier, wanted | VIOLATION | DOUBT
-    H[At.CURSOR] = H[At.OFFERS] = H[At.STATES] = H[At.FOUND] = H[At.SHARED] = H[Short.CULPRIT] = 0
+    H[At.TASK], H[At.EARLIER], H[At.OPEN] = number, earlier, wanted | VIOLATION | UNDECIDED
+    H[At.CURSOR] = H[At.OFFERS] = H[At.STATES] = H[At.FOUND] = H[At.SHARED] = H[Short.VIOLATING] = 0
 
 
 def work(H: Array[Word], rows: Array[Int32], most: Word) -> bool:
-    """Go on with the task for at most so many boxes. Returns whether it has ended."""
+    """Continue the task for a limited number of boxes. Returns whether it has finished."""
     given, earlier = rows.size // (Box.SETS + H[At.NODES]), H[At.EARLIER]
     enough = H[At.QUESTIONS] + _MOST_QUESTIONS
     for _ in range(most):
@@ -70,9 +74,9 @@ def work(H: Array[Word], rows: Array[Int32], most: Word) -> bool:
             break
         at, new = H[At.CURSOR], max(0, H[Vector.BOXES + Vector.COUNT] - earlier)
         H[At.CURSOR] += 1
-        if H[At.TROUBLE]:
+        if H[At.FAILURE]:
             return True
-        if H[At.FOUND] & (VIOLATION | DOUBT) != 0 or at == given + 2 * new:
+        if H[At.FOUND] & (VIOLATION | UNDECIDED) != 0 or at == given + 2 * new:
             for number in range(earlier, earlier + new):
                 write_row(H, Vector.KEPT, box_at(H, number))
             return True
@@ -101,14 +105,14 @@ def offer(H: Array[Word]) -> None:
     if H[Vector.BOXES + Vector.COUNT] >= H[At.MOST_BOXES]:
         return
     H[At.OFFERS] += 1
-    shade(H, Short.OFFER)
+    fill_cover_mask(H, Short.OFFER)
     H[At.COVER], H[At.COVER_ORDER] = H[Vector.BOXES + Vector.COUNT], 0  # if it is kept
     is_known = is_covered(H, Short.OFFER, 0)
     link(H, H[Short.OFFER + Box.SOURCE], H[Short.OFFER + Box.PARENT], H[Short.OFFER + Box.ORDER])
     if is_known:
         return
     saturate(H, Short.OFFER)
-    if H[At.TROUBLE]:
+    if H[At.FAILURE]:
         return
     box, states = keep(H, Short.OFFER), 1
     note(H, H[Vector.BOXES + Vector.COUNT] - 1 - H[At.EARLIER], flags_of(H, box))
@@ -119,7 +123,7 @@ def offer(H: Array[Word]) -> None:
 
 def link(H: Array[Word], source: Word, parent: Word, order: Word) -> None:
     """Record a `Link` to `At.COVER`."""
-    at = extend(H, Arena.PASSING, Vector.LINKS, Link.SIZE)
+    at = extend(H, Arena.PER_TASK, Vector.LINKS, Link.SIZE)
     H[at + Link.SOURCE], H[at + Link.PARENT], H[at + Link.ORDER] = source, parent, order
     H[at + Link.COVER], H[at + Link.COVER_ORDER] = H[At.COVER], H[At.COVER_ORDER]
 
@@ -150,7 +154,7 @@ def expand(H: Array[Word], number: Word, outwards: Word) -> None:
     if not outwards:
         note(H, number, flags)
     at = Long.NEXT
-    while at < end_of(H, Long.NEXT) and not H[At.TROUBLE]:
+    while at < end_of(H, Long.NEXT) and not H[At.FAILURE]:
         if (H[H[at]] != 0) == outwards:
             take_exit(H, box, at)
             H[Short.OFFER + Box.SOURCE], H[Short.OFFER + Box.PARENT] = H[At.TASK], number
@@ -194,8 +198,8 @@ def take_exit(H: Array[Word], box: Word, at: Word) -> None:
 def send(H: Array[Word], box: Word) -> None:
     """Write a box for the task of its least shared value, unless an equal one was written."""
     shared, nodes = H[box + Box.SHARED], H[At.NODES]
-    shade(H, box)
-    H[Short.KEY], H[Short.KEY + 1] = shared, mail_of(H, box + Box.MESSAGES)
+    fill_cover_mask(H, box)
+    H[Short.KEY], H[Short.KEY + 1] = shared, message_set_of(H, box + Box.MESSAGES)
     copy_words(H, Short.KEY + 2, H, box + Box.SETS, nodes)
     was_sent = memo(H, Table.SENT, 2 + nodes)
     if H[was_sent]:

@@ -30,6 +30,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Arena,
     At,
     Box,
+    Failure,
     Item,
     Label,
     Local,
@@ -39,7 +40,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
     Shared,
     Short,
     Table,
-    Trouble,
 )
 
 
@@ -78,7 +78,7 @@ def shared_of(H: Array[Word], row: Word) -> Word:
 
 
 def node_of(H: Array[Word], local: Word) -> Word:
-    """Whose local state this is."""
+    """The node to which a local state belongs."""
     return H[local + H[At.FIXED]]
 
 
@@ -103,7 +103,7 @@ def place_message(H: Array[Word], row: Word, word: Word) -> Word:
 
 
 def place_all(H: Array[Word], row: Word, messages: Word) -> Word:
-    """The same for a set of messages."""
+    """Put a set of messages into a row that has none. Returns the length of the tail."""
     tail = 0
     for j in range(H[At.WIDTH]):
         bits = H[messages + j]
@@ -164,7 +164,7 @@ def message_of(H: Array[Word], word: Word) -> Word:
     for order in range(orders):
         add_message(H, word_image(H, word, order))
     for message in range(first, H[Long.MESSAGES + Item.COUNT]):
-        note_if_loose(H, message)
+        note_if_relaxed(H, message)
         for order in range(orders):
             image = word_image(H, H[Long.MESSAGES + message], order)
             H[message_images(H, order) + message] = H[memo_of(H, Table.MESSAGES, image, 0, 0)]
@@ -177,7 +177,7 @@ def add_message(H: Array[Word], word: Word) -> None:
     if H[number] != 0:
         return
     if count == 64 * H[At.CAPACITY]:
-        H[At.TROUBLE] = Trouble.MANY_MESSAGES
+        H[At.FAILURE] = Failure.MANY_MESSAGES
         return
     H[number], H[At.WIDTH] = count, (count >> 6) + 1
     push(H, Long.MESSAGES, word)
@@ -188,11 +188,11 @@ def first_message(H: Array[Word]) -> Word:
     return H[H[At.JOINTS] + Item.COUNT] + 1
 
 
-def note_if_loose(H: Array[Word], message: Word) -> None:
-    """Add a message to `Short.LOOSE` if its kind is loose, and likewise to `Short.COUNTED`."""
+def note_if_relaxed(H: Array[Word], message: Word) -> None:
+    """Add a message to `Short.RELAXED` if its kind is relaxed, and likewise to `Short.COUNTED`."""
     kind = ask(H, Question.KIND, Short.SINGLE, single_row(H, H[Long.MESSAGES + message]), 0)
-    if H[At.LOOSE_KINDS] >> kind & 1:
-        add_bit(H, Short.LOOSE, message)
+    if H[At.RELAXED_KINDS] >> kind & 1:
+        add_bit(H, Short.RELAXED, message)
     if H[At.COUNTED_KINDS] >> kind & 1:
         add_bit(H, Short.COUNTED, message)
 
@@ -222,7 +222,7 @@ def begin_label(H: Array[Word], shared: Word) -> None:
 
 
 def end_label(H: Array[Word]) -> Word:
-    """That label; 0 if it is empty."""
+    """The label in `Long.LABEL`; 0 if it is empty."""
     shared, count = H[Long.LABEL], H[Long.LABEL + Item.COUNT]
     if shared == 0 and count == 1:
         return 0
@@ -230,7 +230,7 @@ def end_label(H: Array[Word]) -> Word:
 
 
 def kept_label(H: Array[Word]) -> Word:
-    """That label as a record, even if it is empty."""
+    """The label in `Long.LABEL` as a record, even if it is empty."""
     label = intern(H, Table.LABELS, Long.LABEL, H[Long.LABEL + Item.COUNT], Label.FIELDS)
     if H[label + Item.HASH] == 0:
         total = H[H[label] + Item.HASH] if H[label] != 0 else 1
@@ -275,7 +275,7 @@ def set_of(H: Array[Word], items: Word) -> Word:
         if are_marked(H, H[link], stamp):
             return H[link]
         link = H[link] + Set.SAME_HASH
-    found = allocate(H, Arena.LASTING, Set.FIELDS + count) + Set.FIELDS
+    found = allocate(H, Arena.PERMANENT, Set.FIELDS + count) + Set.FIELDS
     copy_words(H, found, H, items, count)
     H[found + Item.COUNT], H[found + Item.HASH] = count, hashed(total, H[H[items] + Item.HASH])
     H[link] = found
@@ -283,7 +283,7 @@ def set_of(H: Array[Word], items: Word) -> Word:
 
 
 def plain_set_of(H: Array[Word], items: Word) -> Word:
-    """The same, with the least value as the sample."""
+    """The set of a list's values, with the least value as the sample."""
     for i in range(items + 1, end_of(H, items)):
         if H[H[i] + Item.HASH] < H[H[items] + Item.HASH]:
             H[i], H[items] = H[items], H[i]
@@ -291,7 +291,7 @@ def plain_set_of(H: Array[Word], items: Word) -> Word:
 
 
 def is_subset(H: Array[Word], some: Word, others: Word) -> bool:
-    """Whether a set lies within another one."""
+    """Whether a set is a subset of another one."""
     if some == others:
         return True
     if H[some + Item.COUNT] > H[others + Item.COUNT]:
@@ -309,7 +309,7 @@ def is_subset(H: Array[Word], some: Word, others: Word) -> bool:
 def slot_in(H: Array[Word], field: Word, choices: Word, number: Word) -> Word:
     """A place in the array that a field points to. The array has a word for each of the choices."""
     if H[field] == 0:
-        H[field] = allocate(H, Arena.LASTING, H[choices + Item.COUNT])
+        H[field] = allocate(H, Arena.PERMANENT, H[choices + Item.COUNT])
     return H[field] + number
 
 
@@ -327,7 +327,7 @@ def local_image(H: Array[Word], local: Word, order: Word) -> Word:
 
 
 def new_image(H: Array[Word], local: Word, order: Word) -> Word:
-    """The rare case stands apart, so that `local_image` is short enough to be inlined."""
+    """The slow path is separate, so that `local_image` is short enough to be inlined."""
     image = slot_in(H, local + Item.IMAGES, H[At.ORDERS], order)
     ask(H, Question.RENAME, local, 0, order)
     H[image] = local_of(H, Short.RENAMED, node_image(H, node_of(H, local), order))
@@ -366,7 +366,7 @@ def orders_of(H: Array[Word], shared: Word) -> Word:
                 least, H[Long.MAPPED + Item.COUNT] = image, 0
             if image == least:
                 push(H, Long.MAPPED, order)
-        orders = new_list(H, Arena.LASTING, H[Long.MAPPED + Item.COUNT])
+        orders = new_list(H, Arena.PERMANENT, H[Long.MAPPED + Item.COUNT])
         copy_words(H, orders, H, Long.MAPPED, H[orders + Item.COUNT])
         H[shared + Shared.LEAST], H[shared + Shared.ORDERS] = least, orders
     return H[shared + Shared.ORDERS]

@@ -1,4 +1,4 @@
-"""The compiled loops of the search over diagrams. They are the same for every spec.
+"""The compiled loops of the search over decision diagrams. They are the same for every spec.
 
 All work on `H`, the heap of one task. Each module imports only from those after it.
 
@@ -7,6 +7,6 @@ All work on `H`, the heap of one task. Each module imports only from those after
 - `counting.py`: counts states, and measures their depths.
 - `steps.py`: takes steps in all states of a diagram.
 - `cases.py`: what the program of a spec calls while it evaluates an expression.
-- `set_operations.py`: the diagrams, and the operations of sets.
-- `heap.py`, `records.py`: the memory, and what lies where.
+- `set_operations.py`: builds diagrams, and computes union, intersection and difference.
+- `heap.py`, `records.py`: the memory and its layout.
 """

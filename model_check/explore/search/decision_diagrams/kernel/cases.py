@@ -25,20 +25,20 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     Area,
     At,
     Effect,
+    Failure,
     Memo,
     Question,
     Record,
     Tally,
     Trail,
-    Trouble,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
-    fork,
     is_flat,
     join,
     meet,
     minus,
     row_at,
+    vertex,
 )
 
 
@@ -58,7 +58,7 @@ def with_bit(H: Array[Word], view: Word, word: Word, shift: Word) -> Word:
     children = borrow(H, H[Area.SIZES + level])
     for i in range(H[Area.SIZES + level]):
         H[children + i] = H[row_at(H, level, i) + word] >> shift & 1
-    return remember(H, key, fork(H, level, 0, children))
+    return remember(H, key, vertex(H, level, 0, children))
 
 
 def first_case(trail: Array[Word], states: Word) -> None:
@@ -81,16 +81,16 @@ def next_case(H: Array[Word], trail: Array[Word]) -> bool:
         known = last + Trail.CHOICE
     trail[Trail.TAKEN], trail[Trail.KNOWN] = Trail.CHOICES, known
     trail[Trail.STATES] = trail[Trail.FIRST]
-    return trail[Trail.FIRST] != EMPTY and H[At.TROUBLE] == 0
+    return trail[Trail.FIRST] != EMPTY and H[At.FAILURE] == 0
 
 
 def decide(H: Array[Word], trail: Array[Word], condition: Word) -> Word:
-    """Whether a condition is true in the present case."""
+    """Whether a condition is true in the current case."""
     if condition <= FULL:
         return condition
     at = trail[Trail.TAKEN]
     if at == Trail.SIZE:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
+        H[At.FAILURE] = Failure.TOO_LARGE
         return 0
     if at == trail[Trail.KNOWN]:
         states = trail[Trail.STATES]
@@ -105,7 +105,7 @@ def decide(H: Array[Word], trail: Array[Word], condition: Word) -> Word:
 
 
 def narrow(H: Array[Word], trail: Array[Word], guard: Word) -> bool:
-    """Drop the states of the present case that fail a guard. Returns whether any are left."""
+    """Drop the states of the current case that fail a guard. Returns whether any are left."""
     trail[Trail.STATES] = meet(H, trail[Trail.STATES], guard)
     return trail[Trail.STATES] != EMPTY
 
@@ -113,7 +113,7 @@ def narrow(H: Array[Word], trail: Array[Word], guard: Word) -> bool:
 def read_field(
     H: Array[Word], trail: Array[Word], view: Word, word: Word, shift: Word, width: Word
 ) -> Word:
-    """A bit field of a view, in the present case."""
+    """A bit field of a view, in the current case."""
     code = 0
     for bit in range(width):
         code |= decide(H, trail, with_bit(H, view, word, shift + bit)) << bit
@@ -122,7 +122,7 @@ def read_field(
 
 def tallied(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
     """A tally in which some more states have a value."""
-    if states == EMPTY or H[At.TROUBLE] != 0:
+    if states == EMPTY or H[At.FAILURE] != 0:
         return tally
     entry = tally
     while entry != 0:
@@ -148,9 +148,9 @@ def summed(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
 
 
 def ask(H: Array[Word], topic: Word, guard: Word, effect: Word) -> None:
-    """Add a question."""
+    """Add a query."""
     if H[At.QUESTIONS] == MOST_QUESTIONS:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
+        H[At.FAILURE] = Failure.TOO_LARGE
     elif guard != EMPTY:
         at = Area.QUESTIONS + Question.SIZE * H[At.QUESTIONS]
         H[at + Question.TOPIC], H[at + Question.GUARD] = topic, guard
@@ -159,8 +159,8 @@ def ask(H: Array[Word], topic: Word, guard: Word, effect: Word) -> None:
 
 
 def add_step(H: Array[Word], topic: Word, guard: Word) -> None:
-    """Note that some states have a step to the view in `Area.DRAFT`."""
-    if H[At.TROUBLE] != 0:
+    """Record that some states have a step to the view in `Area.DRAFT`."""
+    if H[At.FAILURE] != 0:
         return
     H[Area.DRAFT + 2 * H[At.WORDS]] = H[At.EPOCH]
     effect = intern(H, Record.EFFECT, Area.DRAFT, 2 * H[At.WORDS] + 1)
@@ -200,7 +200,7 @@ def without_steps(H: Array[Word]) -> Word:
 
 
 def outside_topic(H: Array[Word], states: Word, topic: Word) -> Word:
-    """Those of some states that no question with a topic asks for."""
+    """Those of some states that no query with a topic asks for."""
     for i in range(H[At.QUESTIONS] if states != EMPTY else 0):
         at = Area.QUESTIONS + Question.SIZE * i
         if H[at + Question.TOPIC] == topic:

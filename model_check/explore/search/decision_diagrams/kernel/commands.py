@@ -13,7 +13,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     Command,
     Effect,
     Memo,
-    Parcel,
+    PackedSet,
     Table,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.serialization import (
@@ -22,8 +22,8 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.serialization im
     unpack,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
+    is_subset,
     join,
-    lies_in,
     meet,
     minus,
 )
@@ -61,46 +61,46 @@ def obey(H: Array[Word], command: Word, first: Word, second: Word) -> Word:
 
 
 def open_task(H: Array[Word], end: Word) -> None:
-    """Begin with the parcels that Python has put between `Area.END` and `end`."""
+    """Begin with the packed sets that Python has put between `Area.END` and `end`."""
     cleared(H, At.NEXT, Area.VIEW - At.NEXT)
-    H[At.PARCELS], H[At.NEXT], H[At.TOP] = end, end, Area.STACK
+    H[At.PACKED_SETS], H[At.NEXT], H[At.TOP] = end, end, Area.STACK
     grow(H, Table.RECORDS)
     grow(H, Table.MEMOS)
-    parcel = Area.END
-    copy_words(H, Area.VIEW, H, parcel + Parcel.SHARED, H[At.WORDS])
-    while parcel < end:
-        admit(H, parcel)
-        parcel += H[parcel + Parcel.SIZE]
+    packed_set = Area.END
+    copy_words(H, Area.VIEW, H, packed_set + PackedSet.SHARED, H[At.WORDS])
+    while packed_set < end:
+        admit(H, packed_set)
+        packed_set += H[packed_set + PackedSet.SIZE]
     copy_words(H, Area.ARRIVED, H, Area.SIZES, H[At.LEVELS])
     new_epoch(H)
 
 
-def arrive(H: Array[Word], has_earlier: Word, leaps: Word) -> Word:
-    """Find the new states. With `has_earlier`, the first parcel has those that are not new."""
-    parcel, earlier, reached = Area.END, EMPTY, EMPTY
-    while parcel < H[At.PARCELS]:
-        states = unpack(H, parcel, H[parcel + Parcel.ROOT])
-        if has_earlier and parcel == Area.END:
+def arrive(H: Array[Word], has_earlier: Word, saturates: Word) -> Word:
+    """Find the new states. With `has_earlier`, the first packed set has those that are not new."""
+    packed_set, earlier, reached = Area.END, EMPTY, EMPTY
+    while packed_set < H[At.PACKED_SETS]:
+        states = unpack(H, packed_set, H[packed_set + PackedSet.ROOT])
+        if has_earlier and packed_set == Area.END:
             earlier = reached = states
-        elif not leaps:
+        elif not saturates:
             reached = join(H, reached, states)
-        elif not lies_in(H, states, reached):
-            # One parcel often leaps to all states of the others, whose union would be far larger.
+        elif not is_subset(H, states, reached):
+            # Saturating one set often reaches all states of the others, whose union is far larger.
             reached = join(H, reached, advance(H, Memo.CLOSURE, states))
-        parcel += H[parcel + Parcel.SIZE]
+        packed_set += H[packed_set + PackedSet.SIZE]
     H[At.NEW], H[At.REACHED] = minus(H, reached, earlier), reached
     return H[At.NEW]
 
 
-def depart(H: Array[Word], leaps: Word) -> Word:
-    """Pack the successors of the new states. Returns the first of the linked parcels."""
+def depart(H: Array[Word], saturates: Word) -> Word:
+    """Pack the successors of the new states. Returns the first of the linked packed sets."""
     effect, first = H[At.EFFECTS], 0
-    if not leaps:
+    if not saturates:
         first = pack(H, advance(H, Memo.STEP, H[At.NEW]), Area.VIEW)
     while effect != 0:
         if changed_levels(H, effect) != 0 and not is_silent(H, effect):
-            parcel = pack(H, meet(H, H[At.NEW], H[effect + Effect.GUARD]), effect)
-            if parcel != 0:
-                H[parcel + Parcel.NEXT], first = first, parcel
+            packed_set = pack(H, meet(H, H[At.NEW], H[effect + Effect.GUARD]), effect)
+            if packed_set != 0:
+                H[packed_set + PackedSet.NEXT], first = first, packed_set
         effect = H[effect + Effect.NEXT]
     return first

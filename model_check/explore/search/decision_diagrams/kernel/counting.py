@@ -24,12 +24,12 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     MOST_LOCALS,
     Area,
     At,
-    Fork,
     Local,
     Memo,
     Partition,
     Question,
     Record,
+    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
     aligned,
@@ -58,61 +58,61 @@ def sizes_of(H: Array[Word], partition: Word) -> Word:
     return H[partition + Partition.SIZES]
 
 
-def append_forks(H: Array[Word], x: Word, mark: Word) -> Word:
-    """Append the forks of a diagram that lack a mark to the heap, each after its children."""
-    H[x + Fork.ABOVE] = mark
+def append_vertices(H: Array[Word], x: Word, mark: Word) -> Word:
+    """Append the vertices of a diagram that lack a mark to the heap, each after its children."""
+    H[x + Vertex.ABOVE] = mark
     for i in range(width_of(H, x)):
-        child = H[x + Fork.CHILDREN + i]
-        if child > FULL and H[child + Fork.ABOVE] != mark and H[At.TROUBLE] == 0:
-            append_forks(H, child, mark)
+        child = H[x + Vertex.CHILDREN + i]
+        if child > FULL and H[child + Vertex.ABOVE] != mark and H[At.FAILURE] == 0:
+            append_vertices(H, child, mark)
     H[allocate(H, 1)] = x
     return H[At.NEXT]
 
 
-def forks_of(H: Array[Word], x: Word) -> tuple[Word, Word]:
-    """The beginning and the end of a list of a diagram's forks, each after its children."""
+def vertices_of(H: Array[Word], x: Word) -> tuple[Word, Word]:
+    """The beginning and the end of a list of a diagram's vertices, each after its children."""
     first = H[At.NEXT]
-    end = append_forks(H, x, -new_stamp(H)) if x > FULL else first
-    return first, end if H[At.TROUBLE] == 0 else first
+    end = append_vertices(H, x, -new_stamp(H)) if x > FULL else first
+    return first, end if H[At.FAILURE] == 0 else first
 
 
 def below(H: Array[Word], x: Word) -> Word:
-    """What the present pass has noted for a diagram."""
-    return x if x <= FULL else H[x + Fork.BELOW]
+    """What the current pass has noted for a diagram."""
+    return x if x <= FULL else H[x + Vertex.BELOW]
 
 
 def count_below(H: Array[Word], first: Word, end: Word) -> None:
-    """Note the number of states in each fork of a list."""
+    """Record the number of states in each vertex of a list."""
     for at in range(first, end):
-        if H[At.TROUBLE] != 0:
+        if H[At.FAILURE] != 0:
             return
         x, total = H[at], 0
-        sizes = sizes_of(H, H[x + Fork.PARTITION])
+        sizes = sizes_of(H, H[x + Vertex.PARTITION])
         for i in range(width_of(H, x)):
-            total += H[sizes + i] * below(H, H[x + Fork.CHILDREN + i])
-        H[x + Fork.BELOW], H[x + Fork.ABOVE] = reduced(H, total), at == end - 1
+            total += H[sizes + i] * below(H, H[x + Vertex.CHILDREN + i])
+        H[x + Vertex.BELOW], H[x + Vertex.ABOVE] = reduced(H, total), at == end - 1
 
 
 def count_shares(H: Array[Word], first: Word, end: Word, shares: Word) -> None:
     """Count the states that have each local state. This answers all flat guards at once."""
     for at in range(end - 1, first - 1, -1):
-        if H[At.TROUBLE] != 0:
+        if H[At.FAILURE] != 0:
             return
         x, each = H[at], H[At.TOP]
-        level, partition = H[x + Fork.LEVEL], H[x + Fork.PARTITION]
-        above, sizes = reduced(H, H[x + Fork.ABOVE]), sizes_of(H, partition)
+        level, partition = H[x + Vertex.LEVEL], H[x + Vertex.PARTITION]
+        above, sizes = reduced(H, H[x + Vertex.ABOVE]), sizes_of(H, partition)
         for i in range(width_of(H, x)):
-            child = H[x + Fork.CHILDREN + i]
+            child = H[x + Vertex.CHILDREN + i]
             H[each + i] = reduced(H, above * below(H, child))
             if child > FULL:
-                H[child + Fork.ABOVE] += reduced(H, above * H[sizes + i])
+                H[child + Vertex.ABOVE] += reduced(H, above * H[sizes + i])
         for i in range(H[Area.SIZES + level]):
             H[shares + level * MOST_LOCALS + i] += H[each + H[partition + i]]
 
 
 def count_common(H: Array[Word], x: Word, guard: Word) -> Word:
-    """The number of a counted fork's states that lie in another fork."""
-    if H[At.TROUBLE] != 0:
+    """The number of a counted vertex's states that are in another vertex."""
+    if H[At.FAILURE] != 0:
         return 0
     partition, pairs = aligned(H, x, guard)
     sizes, total = sizes_of(H, partition), 0
@@ -131,18 +131,18 @@ def count_within(H: Array[Word], guard: Word, shares: Word) -> Word:
         return below(H, H[At.NEW])
     if not is_flat(H, guard):
         return count_common(H, H[At.NEW], guard)
-    level, total = H[guard + Fork.LEVEL], 0
+    level, total = H[guard + Vertex.LEVEL], 0
     for i in range(H[Area.SIZES + level]):
         total += child_at(H, guard, i) * reduced(H, H[shares + level * MOST_LOCALS + i])
     return reduced(H, total)
 
 
 def answer(H: Array[Word], modulus: Word) -> Word:
-    """Answer all questions. Returns the number of new states."""
+    """Answer all queries. Returns the number of new states."""
     H[At.MODULUS] = modulus
     if modulus:
         forget(H)
-    first, end = forks_of(H, H[At.NEW])
+    first, end = vertices_of(H, H[At.NEW])
     count_below(H, first, end)
     shares = borrow(H, H[At.LEVELS] * MOST_LOCALS)
     for level in range(H[At.LEVELS]):
@@ -156,15 +156,15 @@ def answer(H: Array[Word], modulus: Word) -> Word:
 
 
 def measure(H: Array[Word], states: Word) -> None:
-    """Note the least and the greatest sum of heights among some states."""
-    first, end = forks_of(H, states)
+    """Record the least and the greatest sum of heights among some states."""
+    first, end = vertices_of(H, states)
     for at in range(first, end):
         x, least, most = H[at], _FAR, 0
-        level = H[x + Fork.LEVEL]
+        level = H[x + Vertex.LEVEL]
         for i in range(H[Area.SIZES + level]):
             child, height = child_at(H, x, i), H[local_at(H, level, i) + Local.HEIGHT]
             if child != EMPTY:
-                least = min(least, height + (0 if child == FULL else H[child + Fork.BELOW]))
-                most = max(most, height + (0 if child == FULL else H[child + Fork.ABOVE]))
-        H[At.NEAREST] = H[x + Fork.BELOW] = least
-        H[At.FARTHEST] = H[x + Fork.ABOVE] = most
+                least = min(least, height + (0 if child == FULL else H[child + Vertex.BELOW]))
+                most = max(most, height + (0 if child == FULL else H[child + Vertex.ABOVE]))
+        H[At.NEAREST] = H[x + Vertex.BELOW] = least
+        H[At.FARTHEST] = H[x + Vertex.ABOVE] = most

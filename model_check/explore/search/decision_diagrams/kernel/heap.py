@@ -1,6 +1,6 @@
-"""The memory of a task: records that are kept once, remembered results, and a stack.
+"""The memory of a task: a unique table, an operation cache, and a stack.
 
-Nothing is freed before the task ends. After trouble, results are meaningless but in bounds, and
+Nothing is freed before the task ends. After a failure, results are meaningless but in bounds, and
 every loop ends soon.
 """
 
@@ -12,9 +12,9 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     ADDRESS_BITS,
     Area,
     At,
+    Failure,
     Record,
     Table,
-    Trouble,
 )
 
 UNKNOWN = -1
@@ -23,19 +23,19 @@ _FIRST_SLOTS = 1024
 
 
 def allocate(H: Array[Word], count: Word) -> Word:
-    """The address of new words. Beyond its limit, the heap has room to end the present step."""
+    """The address of new words. Beyond its limit, the heap has room to end the current step."""
     at = H[At.NEXT]
     H[At.NEXT] = at + count
     if at + count > H[At.LIMIT]:
-        H[At.TROUBLE] = Trouble.NO_MEMORY
+        H[At.FAILURE] = Failure.NO_MEMORY
     return at
 
 
 def has_room(H: Array[Word], count: Word) -> bool:
-    """Whether the task goes on, with room for a large array."""
+    """Whether the task can continue, with room for a large array."""
     if H[At.NEXT] + count > H[At.LIMIT]:
-        H[At.TROUBLE] = Trouble.NO_MEMORY
-    return H[At.TROUBLE] == 0
+        H[At.FAILURE] = Failure.NO_MEMORY
+    return H[At.FAILURE] == 0
 
 
 def cleared(H: Array[Word], at: Word, count: Word) -> Word:
@@ -46,7 +46,7 @@ def cleared(H: Array[Word], at: Word, count: Word) -> Word:
 
 
 def borrow(H: Array[Word], count: Word) -> Word:
-    """Words on the stack. To give them back, store their address in `At.TOP`."""
+    """Allocate words on the stack. To free them, store their address in `At.TOP`."""
     H[At.TOP] += count
     return H[At.TOP] - count
 
@@ -55,7 +55,7 @@ def spend(H: Array[Word], work: Word) -> None:
     """Count work. It is not timed, so the same task always gives up at the same point."""
     H[At.WORK] += work
     if H[At.WORK] > H[At.MOST_WORK]:
-        H[At.TROUBLE] = Trouble.TOO_SLOW
+        H[At.FAILURE] = Failure.TOO_SLOW
 
 
 def new_stamp(H: Array[Word]) -> Word:
@@ -92,7 +92,7 @@ def put(H: Array[Word], table: Word, key: Word, value: Word) -> Word:
     """Enter a key. Returns the value."""
     if 2 * H[table + Table.COUNT] > H[table + Table.MASK]:
         grow(H, table)
-    if H[At.TROUBLE] == 0:
+    if H[At.FAILURE] == 0:
         slot = slot_of(H, table, key)
         H[slot], H[slot + 1] = key, value
         H[table + Table.COUNT] += 1
@@ -105,7 +105,7 @@ def key_of(operation: Word, x: Word, y: Word) -> Word:
 
 
 def recall(H: Array[Word], key: Word) -> Word:
-    """A remembered result, or `UNKNOWN`."""
+    """A cached result, or `UNKNOWN`."""
     slot = slot_of(H, Table.MEMOS, key)
     return H[slot + 1] if H[slot] != 0 else UNKNOWN
 
@@ -116,13 +116,13 @@ def remember(H: Array[Word], key: Word, result: Word) -> Word:
 
 
 def forget(H: Array[Word]) -> None:
-    """Drop all remembered results."""
+    """Drop all cached results."""
     cleared(H, Table.MEMOS, 3)
     grow(H, Table.MEMOS)
 
 
 def intern(H: Array[Word], kind: Word, at: Word, count: Word) -> Word:
-    """The one record with these contents. The head of a new one has zeros."""
+    """The unique record with these contents. The header of a new one is zeroed."""
     key = shape = 4 * count + kind
     for i in range(at, at + count):
         key = (key ^ key >> 29 ^ H[i]) * _ODD

@@ -1,8 +1,8 @@
-"""What lies where in the heap of a task."""
+"""The layout of a task's heap."""
 
 MOST_LEVELS = 16
 MOST_LOCALS = 1 << 16
-"""The local states of one node, beside one shared value."""
+"""The maximum number of local states of one node, for one shared value."""
 MOST_WORDS = 256
 MOST_QUESTIONS = 1 << 18
 MOST_CHOICES = 256
@@ -15,13 +15,13 @@ EMPTY, FULL = 0, 1
 class At:
     """Single words. Words 0 and 1 hold the level of `EMPTY` and `FULL`, which is below all."""
 
-    TROUBLE, LEVELS, WORDS, LIMIT, MOST_WORK, CLASSIFIED = range(2, 8)
+    FAILURE, LEVELS, WORDS, LIMIT, MOST_WORK, CLASSIFIED = range(2, 8)
     NEXT, TOP, WORK, MODULUS, IS_UNEVEN = range(8, 13)
     """The ends of the records and of the stack. From here on, each task begins with zeros."""
     EPOCH = 14
     """A stamp. Diagrams of an earlier epoch lack some local states."""
-    EFFECTS, PARCELS = 15, 16
-    """The first of the linked effects, and the end of the parcels that have arrived."""
+    EFFECTS, PACKED_SETS = 15, 16
+    """The first of the linked effects, and the end of the packed sets that have arrived."""
     NEW, REACHED = 17, 18
     """The diagrams of the new states, and of all so far."""
     QUESTIONS, NEAREST, FARTHEST, STAMP = range(20, 24)
@@ -40,7 +40,7 @@ class Area:
     SIZES = 32
     """The number of local states of each level."""
     ARRIVED = SIZES + MOST_LEVELS
-    """How many of these have come in parcels."""
+    """How many of these have come in packed sets."""
     MOVES = ARRIVED + MOST_LEVELS
     """For each level, an array with the first `Move` from each local state."""
     VIEW = MOVES + MOST_LEVELS
@@ -57,12 +57,12 @@ class Area:
 
 
 class Record:
-    """Each record is kept once. Three words before its contents do not tell it from others."""
+    """Records are hash-consed. The three header words are not part of their identity."""
 
     HEAD = 3
     SHAPE = -1
     """Four times the length of the contents, plus the kind."""
-    PARTITION, FORK, LOCAL, EFFECT = range(4)
+    PARTITION, VERTEX, LOCAL, EFFECT = range(4)
 
 
 class Partition:
@@ -71,8 +71,8 @@ class Partition:
     CLASSES, SIZES = -2, -3
 
 
-class Fork:
-    """A diagram: a level, a partition of its local states, and another diagram for each class."""
+class Vertex:
+    """A decision diagram node: a level, a partition of its local states, and a child per class."""
 
     LEVEL, PARTITION, CHILDREN = range(3)
     BELOW, ABOVE = -2, -3
@@ -83,7 +83,7 @@ class Local:
     """A local state: its level, and a row with the bits of that level alone.
 
     Number 0 of each level is in no state. So a diagram of states never skips a level, and class 0
-    of each of its forks is `EMPTY`.
+    of each of its vertices is `EMPTY`.
     """
 
     LEVEL, ROW = range(2)
@@ -103,13 +103,13 @@ class Move:
 
 
 class Question:
-    """How many new states lie in `GUARD`? The program of the spec gives `TOPIC` its meaning."""
+    """A query for the number of new states in `GUARD`. The spec's program interprets `TOPIC`."""
 
     TOPIC, GUARD, EFFECT, ANSWER, SIZE = range(5)
 
 
 class Trail:
-    """The present case of an evaluation: its states, and the choices that led to it."""
+    """The current case of an evaluation: its states, and the choices that led to it."""
 
     STATES, FIRST, TAKEN, KNOWN, CHOICES = range(5)
     TRUTH, THEN, OTHERWISE, CHOICE = range(4)
@@ -122,11 +122,11 @@ class Tally:
     VALUE, STATES, NEXT, SIZE = range(4)
 
 
-class Parcel:
-    """A diagram of states outside a heap. Its addresses count from its beginning.
+class PackedSet:
+    """A serialized diagram of states. Its addresses are relative to its start.
 
     After the shared row, each level has a count, then the heights, then the rows.
-    Then come partitions and forks, without their heads.
+    Then come partitions and vertices, without their heads.
     """
 
     SIZE, ROOT, NEXT, LOCALS = range(4)
@@ -136,12 +136,12 @@ class Parcel:
 
 
 class Memo:
-    """The operations whose results are remembered."""
+    """The operations whose results are cached."""
 
     MEET, JOIN, MINUS, PRODUCT, COARSER, BIT, CLOSURE, STEP, COMMON, SEEN = range(1, 11)
 
 
-class Trouble:
+class Failure:
     """Why a task ends without a result."""
 
     STOPPED, NO_MEMORY, TOO_LARGE, TOO_SLOW = range(1, 5)

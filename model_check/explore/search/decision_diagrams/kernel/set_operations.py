@@ -1,7 +1,7 @@
-"""Diagrams, and the operations of sets on them. Equal sets have the same address.
+"""Decision diagrams and their set operations. Equal sets have the same address.
 
-Many forks divide the local states in the same way. So what depends on the number of local states
-is done once for each partition, and a fork costs only as much as it has children.
+Many vertices divide the local states in the same way. So what depends on the number of local states
+is done once for each partition, and the cost of a vertex is proportional to its number of children.
 """
 
 from __future__ import annotations
@@ -25,11 +25,11 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     MOST_LOCALS,
     Area,
     At,
-    Fork,
     Local,
     Memo,
     Partition,
     Record,
+    Vertex,
 )
 
 
@@ -44,13 +44,13 @@ def row_at(H: Array[Word], level: Word, number: Word) -> Word:
 
 
 def width_of(H: Array[Word], x: Word) -> Word:
-    """The number of a fork's children."""
-    return (H[x + Record.SHAPE] >> 2) - Fork.CHILDREN
+    """The number of a vertex's children."""
+    return (H[x + Record.SHAPE] >> 2) - Vertex.CHILDREN
 
 
 def child_at(H: Array[Word], x: Word, number: Word) -> Word:
-    """The child of a fork for a local state."""
-    return H[x + Fork.CHILDREN + H[H[x + Fork.PARTITION] + number]]
+    """The child of a vertex for a local state."""
+    return H[x + Vertex.CHILDREN + H[H[x + Vertex.PARTITION] + number]]
 
 
 def partition_of(H: Array[Word], classes: Word, count: Word, width: Word) -> Word:
@@ -60,23 +60,23 @@ def partition_of(H: Array[Word], classes: Word, count: Word, width: Word) -> Wor
     return partition
 
 
-def fork(H: Array[Word], level: Word, partition: Word, children: Word) -> Word:
+def vertex(H: Array[Word], level: Word, partition: Word, children: Word) -> Word:
     """The diagram with a child for each class; without a partition, for each local state.
 
-    The children lie on top of the stack, and are given back.
+    The children are popped from the stack.
     """
     count = H[partition + Partition.CLASSES] if partition else H[Area.SIZES + level]
-    made = borrow(H, Fork.CHILDREN + count)
-    width = classify(H, children, count, made + Fork.CHILDREN)
+    made = borrow(H, Vertex.CHILDREN + count)
+    width = classify(H, children, count, made + Vertex.CHILDREN)
     found = EMPTY
     if width == 1:
-        found = H[made + Fork.CHILDREN]
-    elif H[At.TROUBLE] == 0:
+        found = H[made + Vertex.CHILDREN]
+    elif H[At.FAILURE] == 0:
         if partition == 0 or width < count:
             merged = partition_of(H, children, count, width)
             partition = coarser(H, partition, merged) if partition else merged
-        H[made + Fork.LEVEL], H[made + Fork.PARTITION] = level, partition
-        found = intern(H, Record.FORK, made, Fork.CHILDREN + width)
+        H[made + Vertex.LEVEL], H[made + Vertex.PARTITION] = level, partition
+        found = intern(H, Record.VERTEX, made, Vertex.CHILDREN + width)
     H[At.TOP] = children
     return found
 
@@ -110,25 +110,25 @@ def product(H: Array[Word], one: Word, other: Word) -> Word:
 
 
 def aligned(H: Array[Word], x: Word, y: Word) -> tuple[Word, Word]:
-    """The partition that two diagrams need at their first level, and its pairs if both fork."""
-    if H[x + Fork.LEVEL] != H[y + Fork.LEVEL]:
-        return H[(x if H[x + Fork.LEVEL] < H[y + Fork.LEVEL] else y) + Fork.PARTITION], 0
-    both = product(H, H[x + Fork.PARTITION], H[y + Fork.PARTITION])
+    """The common partition of two diagrams at their top level, and its pairs if both branch."""
+    if H[x + Vertex.LEVEL] != H[y + Vertex.LEVEL]:
+        return H[(x if H[x + Vertex.LEVEL] < H[y + Vertex.LEVEL] else y) + Vertex.PARTITION], 0
+    both = product(H, H[x + Vertex.PARTITION], H[y + Vertex.PARTITION])
     return H[both], both + 1
 
 
 def children_of(H: Array[Word], x: Word, y: Word, pairs: Word, i: Word) -> tuple[Word, Word]:
-    """What is left of two diagrams in a class of `aligned`."""
+    """The cofactors of two diagrams for a class of `aligned`."""
     if pairs:
         pair = H[pairs + i]
-        return H[x + Fork.CHILDREN + (pair >> 16)], H[y + Fork.CHILDREN + (pair & 65535)]
-    if H[x + Fork.LEVEL] < H[y + Fork.LEVEL]:
-        return H[x + Fork.CHILDREN + i], y
-    return x, H[y + Fork.CHILDREN + i]
+        return H[x + Vertex.CHILDREN + (pair >> 16)], H[y + Vertex.CHILDREN + (pair & 65535)]
+    if H[x + Vertex.LEVEL] < H[y + Vertex.LEVEL]:
+        return H[x + Vertex.CHILDREN + i], y
+    return x, H[y + Vertex.CHILDREN + i]
 
 
 def evident(operation: Word, x: Word, y: Word) -> Word:
-    """The result of an operation if it needs no look into the diagrams, else `UNKNOWN`."""
+    """The result of an operation in a terminal case, else `UNKNOWN`."""
     if operation == Memo.MINUS:
         return EMPTY if x == EMPTY or y == FULL or x == y else x if y == EMPTY else UNKNOWN
     low, high = min(x, y), max(x, y)
@@ -144,8 +144,8 @@ def pair_key(operation: Word, x: Word, y: Word) -> Word:
 
 
 def combine(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
-    """The result of an operation that is neither evident nor remembered."""
-    if H[At.TROUBLE] != 0:
+    """The result of an operation that is neither a terminal case nor cached."""
+    if H[At.FAILURE] != 0:
         return EMPTY
     partition, pairs = aligned(H, x, y)
     children = borrow(H, H[partition + Partition.CLASSES])
@@ -155,8 +155,8 @@ def combine(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
         if child == UNKNOWN:
             child = recall(H, pair_key(operation, left, right))
         H[children + i] = combine(H, operation, left, right) if child == UNKNOWN else child
-    level = min(H[x + Fork.LEVEL], H[y + Fork.LEVEL])
-    return remember(H, pair_key(operation, x, y), fork(H, level, partition, children))
+    level = min(H[x + Vertex.LEVEL], H[y + Vertex.LEVEL])
+    return remember(H, pair_key(operation, x, y), vertex(H, level, partition, children))
 
 
 def apply(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
@@ -182,18 +182,18 @@ def minus(H: Array[Word], x: Word, y: Word) -> Word:
     return apply(H, Memo.MINUS, x, y)
 
 
-def lies_in(H: Array[Word], x: Word, y: Word) -> bool:
-    """Whether all states of the first diagram are in the second. It makes no fork."""
+def is_subset(H: Array[Word], x: Word, y: Word) -> bool:
+    """Whether all states of the first diagram are in the second. It makes no vertex."""
     rest = evident(Memo.MINUS, x, y)
     if rest == UNKNOWN:
         rest = recall(H, key_of(Memo.MINUS, x, y))
-    if rest != UNKNOWN or H[At.TROUBLE] != 0:
+    if rest != UNKNOWN or H[At.FAILURE] != 0:
         return rest == EMPTY
     partition, pairs = aligned(H, x, y)
     spend(H, H[partition + Partition.CLASSES])
     for i in range(H[partition + Partition.CLASSES]):
         left, right = children_of(H, x, y, pairs, i)
-        if left != EMPTY and not lies_in(H, left, right):
+        if left != EMPTY and not is_subset(H, left, right):
             return False
     remember(H, key_of(Memo.MINUS, x, y), EMPTY)
     return True
@@ -203,4 +203,4 @@ def is_flat(H: Array[Word], x: Word) -> bool:
     """Whether a diagram depends on exactly one level."""
     if x <= FULL or width_of(H, x) > 2:
         return False
-    return max(H[x + Fork.CHILDREN], H[x + Fork.CHILDREN + 1]) == FULL
+    return max(H[x + Vertex.CHILDREN], H[x + Vertex.CHILDREN + 1]) == FULL

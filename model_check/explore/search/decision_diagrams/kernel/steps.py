@@ -30,21 +30,21 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     Area,
     At,
     Effect,
-    Fork,
+    Failure,
     Local,
     Memo,
     Move,
     Record,
-    Trouble,
+    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
     child_at,
-    fork,
     is_flat,
     join,
     local_at,
     meet,
     row_at,
+    vertex,
     width_of,
 )
 
@@ -53,8 +53,8 @@ def number_of(H: Array[Word], level: Word, row: Word, height: Word) -> Word:
     """The number of a local state, which may be new."""
     words, size = H[At.WORDS], max(1, H[Area.SIZES + level])
     if size == MOST_LOCALS:
-        H[At.TROUBLE] = Trouble.TOO_LARGE
-    if H[At.TROUBLE] != 0:
+        H[At.FAILURE] = Failure.TOO_LARGE
+    if H[At.FAILURE] != 0:
         return 0
     spend(H, 4 + words)
     H[H[At.TOP] + Local.LEVEL] = level
@@ -98,7 +98,7 @@ def is_silent(H: Array[Word], effect: Word) -> bool:
     changed, guard = changed_levels(H, effect), H[effect + Effect.GUARD]
     if count_bits(changed) != 1 or changed >> H[At.LEVELS] != 0:
         return False
-    return guard == FULL or (is_flat(H, guard) and 1 << H[guard + Fork.LEVEL] == changed)
+    return guard == FULL or (is_flat(H, guard) and 1 << H[guard + Vertex.LEVEL] == changed)
 
 
 def write_after(H: Array[Word], effect: Word, level: Word, row: Word, target: Word) -> bool:
@@ -111,17 +111,17 @@ def write_after(H: Array[Word], effect: Word, level: Word, row: Word, target: Wo
     return difference != 0
 
 
-def discover(H: Array[Word], leaps: Word) -> bool:
+def discover(H: Array[Word], saturates: Word) -> bool:
     """List the silent steps. Returns whether they lead to new local states, and a new epoch."""
     sizes = borrow(H, H[At.LEVELS])
     for level in range(H[At.LEVELS]):
         size = H[sizes + level] = H[Area.SIZES + level]
         H[Area.MOVES + level] = cleared(H, allocate(H, size), size)
     effect, has_grown = H[At.EFFECTS], False
-    while effect != 0 and H[At.TROUBLE] == 0:
+    while effect != 0 and H[At.FAILURE] == 0:
         if is_silent(H, effect):
             level = lowest_bit(changed_levels(H, effect))
-            add_moves(H, effect, level, H[(sizes if leaps else Area.ARRIVED) + level])
+            add_moves(H, effect, level, H[(sizes if saturates else Area.ARRIVED) + level])
             has_grown = has_grown or H[Area.SIZES + level] > H[sizes + level]
         effect = H[effect + Effect.NEXT]
     H[At.TOP] = sizes
@@ -146,16 +146,16 @@ def add_moves(H: Array[Word], effect: Word, level: Word, size: Word) -> None:
 
 def advance(H: Array[Word], how: Word, x: Word) -> Word:
     """The states after one silent step (`Memo.STEP`), or after any number (`Memo.CLOSURE`)."""
-    if x <= FULL or H[At.TROUBLE] != 0:
+    if x <= FULL or H[At.FAILURE] != 0:
         return x if how == Memo.CLOSURE else EMPTY
     found = recall(H, key_of(how, x, 0))
     if found != UNKNOWN:
         return found
-    level, partition = H[x + Fork.LEVEL], H[x + Fork.PARTITION]
+    level, partition = H[x + Vertex.LEVEL], H[x + Vertex.PARTITION]
     children = borrow(H, H[Area.SIZES + level])
     below = borrow(H, width_of(H, x))
     for i in range(width_of(H, x)):
-        H[below + i] = advance(H, how, H[x + Fork.CHILDREN + i])
+        H[below + i] = advance(H, how, H[x + Vertex.CHILDREN + i])
     for i in range(H[Area.SIZES + level]):
         H[children + i] = H[below + H[partition + i]]
     H[At.TOP] = below
@@ -163,12 +163,12 @@ def advance(H: Array[Word], how: Word, x: Word) -> Word:
         spread(H, level, children)
     else:
         move_once(H, x, children)
-    return remember(H, key_of(how, x, 0), fork(H, level, 0, children))
+    return remember(H, key_of(how, x, 0), vertex(H, level, 0, children))
 
 
 def move_once(H: Array[Word], x: Word, children: Word) -> None:
-    """Add each child of a fork to the children of the local states one move further."""
-    level = H[x + Fork.LEVEL]
+    """Add each child of a vertex to the children of the local states one move further."""
+    level = H[x + Vertex.LEVEL]
     for i in range(H[Area.SIZES + level]):
         child, move = child_at(H, x, i), H[H[Area.MOVES + level] + i]
         while move != 0 and child != EMPTY:
@@ -182,7 +182,7 @@ def spread(H: Array[Word], level: Word, children: Word) -> None:
     size = H[Area.SIZES + level]
     passed = cleared(H, borrow(H, size), size)
     first = 0
-    while first < size and H[At.TROUBLE] == 0:
+    while first < size and H[At.FAILURE] == 0:
         spend(H, size)
         start, first = first, size
         for i in range(start, size):
@@ -217,7 +217,7 @@ def origins(H: Array[Word], goal: Word) -> Word:
             for i in range(H[Area.SIZES + level]):
                 fits = box != EMPTY and leads_to(H, effect, level, row_at(H, level, i), goal)
                 H[children + i] = box if fits else EMPTY
-            box = fork(H, level, 0, children)
+            box = vertex(H, level, 0, children)
         found = meet(H, meet(H, box, H[effect + Effect.GUARD]), H[At.NEW])
         effect = H[effect + Effect.NEXT]
     return found

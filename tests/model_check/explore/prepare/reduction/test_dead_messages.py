@@ -15,7 +15,7 @@ from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction import dead_messages as dead
 from ionian.model_check.explore.prepare.reduction import messages as eager
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
-from ionian.model_check.explore.prepare.reduction.abstract_values import UNKNOWN, World, values
+from ionian.model_check.explore.prepare.reduction.abstract_values import UNKNOWN, Branch, values
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search import interpreter
 from ionian.spec.abstract.replicated_log import Index, Term
@@ -159,22 +159,22 @@ def test_nothing_is_lost_of_many(first: int, tmp_path: Path) -> None:
     assert list(losing(examples(tmp_path, 500, first))) == []
 
 
-def _sure_require(self: Possibilities, s: ir.Require, world: World) -> list[World]:
+def _sure_require(self: Possibilities, s: ir.Require, branch: Branch) -> list[Branch]:
     return [
         after
-        for v, after in self._forced((s.condition,), world)
+        for v, after in self._forced((s.condition,), branch)
         if v is not UNKNOWN and (v[0] or s.rule in self.protocol.without)
     ]
 
 
-def _ruled_require(self: Possibilities, s: ir.Require, world: World) -> list[World]:
-    return [after for v, after in self._forced((s.condition,), world) if v is UNKNOWN or v[0]]
+def _ruled_require(self: Possibilities, s: ir.Require, branch: Branch) -> list[Branch]:
+    return [after for v, after in self._forced((s.condition,), branch) if v is UNKNOWN or v[0]]
 
 
-def _first_branch(self: Possibilities, s: ir.If, world: World) -> list[World]:
+def _first_branch(self: Possibilities, s: ir.If, branch: Branch) -> list[Branch]:
     return [
         w
-        for v, after in self._forced((s.condition,), world)
+        for v, after in self._forced((s.condition,), branch)
         for w in self._all(s.otherwise if v == (False,) else s.then, [after])
     ]
 
@@ -182,10 +182,10 @@ def _first_branch(self: Possibilities, s: ir.If, world: World) -> list[World]:
 def _cells_only(
     self: Possibilities,
     s: Any,
-    world: World,
-    right: Callable[..., list[World]] = Possibilities._change,
-) -> list[World]:
-    return [world] if self.watched and s.variable not in self.followed else right(self, s, world)
+    branch: Branch,
+    right: Callable[..., list[Branch]] = Possibilities._change,
+) -> list[Branch]:
+    return [branch] if self.watched and s.variable not in self.followed else right(self, s, branch)
 
 
 def _not_without_cells(
@@ -216,7 +216,7 @@ MUTANTS: dict[str, tuple[Any, str, Any]] = {
         lambda self, variable, fields, state: True,
     ),
     "only one receiver counts": (MessageReduction, "_places", _one_receiver),
-    "nothing but the parameters matters": (dead, "_matters", lambda i, count, fates: False),
+    "nothing but the parameters matters": (dead, "_matters", lambda i, count, statuses: False),
     "a removed rule is in force": (Possibilities, "_require", _ruled_require),
 }
 

@@ -8,7 +8,7 @@ import pytest
 
 from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.spec.language import State
 from tests.model_check.explore.prepare.reduction.test_observed_messages import STEPS
@@ -137,7 +137,7 @@ def seeds(quick, long):
 @pytest.mark.parametrize("seed", seeds(1, 20))
 def test_no_run_loses_its_violation(seed, load_spec):
     texts = generated(seed, 30)
-    protocol = respelled(protocol_with(texts, load_spec))
+    protocol = normalized(protocol_with(texts, load_spec))
     runs, reduced = list(random_runs(protocol, seed)), 0
     for text, invariant in zip(texts, protocol.ir.of_kind("invariant"), strict=True):
         options = Options(eager=True, cover=True, properties=(invariant.name,))
@@ -152,7 +152,7 @@ def assert_searches_agree(text, reductions, load_spec):
     protocol = protocol_with([text], load_spec)
     plain = native.explore(protocol, Options()).violation
     for options in reductions:
-        reduced = native.explore(respelled(protocol, options.cover), options).violation
+        reduced = native.explore(normalized(protocol, options.cover), options).violation
         assert (reduced is None) == (plain is None), (options, text)
     return plain
 

@@ -8,9 +8,8 @@ from ionian.model_check.checking.check import check
 from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Request
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
-from ionian.model_check.explore.prepare.reduction import findings
-from ionian.model_check.explore.prepare.reduction import observed_messages as watching
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
+from ionian.model_check.explore.prepare.reduction import findings, observed_messages
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction, message_sets
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.spec.language import Scope
@@ -62,7 +61,7 @@ def protocol(tmp_path_factory):
 
 def hidden(protocol, most=200):
     """The invariants that a step breaks, but that hold without the messages dropped so far."""
-    found, protocol = set(), respelled(protocol)
+    found, protocol = set(), normalized(protocol)
     for invariant in protocol.ir.of_kind("invariant"):
         options = Options(eager=True, cover=True, properties=(invariant.name,))
         forget = MessageReduction(protocol, options).forget
@@ -78,15 +77,15 @@ def hidden(protocol, most=200):
 
 
 def test_no_dropped_message_is_needed(protocol):
-    assert message_sets(respelled(protocol), COVER) == {"asks", "replies"}
+    assert message_sets(normalized(protocol), COVER) == {"asks", "replies"}
     assert not hidden(protocol)
 
 
 MISTAKES = {
     "a change of state needs a send": (findings.Cases, "_needs_send", lambda *_: True),
     "a count needs no message": (findings.Cases, "_counted", lambda *_: ()),
-    "nothing is ever sent": (watching._UntilSent, "_needs", lambda *_: ()),
-    "nothing ever changes": (watching._Needs, "steps", lambda *_: []),
+    "nothing is ever sent": (observed_messages._UntilSent, "_needs", lambda *_: ()),
+    "nothing ever changes": (observed_messages._Needs, "steps", lambda *_: []),
 }
 
 

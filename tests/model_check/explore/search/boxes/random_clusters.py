@@ -17,7 +17,7 @@ from ionian.model_check.explore.certify.checker.claim import Claim
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.permutations import permutations, permute
-from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
+from ionian.model_check.explore.search.boxes.abstraction_choice import relaxation_choices
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import Box, Short
@@ -236,7 +236,7 @@ class Truth:
 
 def cores_in_boxes(search):
     """All states of the boxes, in all renamings, without messages."""
-    heap, cores = search.crew.own.begin(EXACT, 0), set()
+    heap, cores = search.worker_pool.own.begin(EXACT, 0), set()
     for shared in search.sweep.tasks_of:
         for row in itertools.chain(*search.sweep.uncovered(shared)):
             heap.run(Command.READ_ROW, rows=row)
@@ -295,7 +295,9 @@ def compare(seed, folder):
     symmetry = author.random() < 0.6
     for protocol, truth in itertools.islice(small_protocols(author, folder), OF_A_TEXT):
         search = box_search(protocol, symmetry=symmetry, certify=author.random() < 0.3)
-        loose = [name for name in loose_choices(search.engine.program) if author.random() < 0.7]
+        loose = [
+            name for name in relaxation_choices(search.engine.program) if author.random() < 0.7
+        ]
         for chosen in ((), loose):
             difference = mismatch(search, truth, chosen)
             assert not difference, f"{difference}: seed {seed}, {protocol.without}, loose {chosen}"

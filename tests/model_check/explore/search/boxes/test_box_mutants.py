@@ -12,8 +12,14 @@ import pytest
 from ionian.model_check.explore.prepare.reduction.locality import Locality
 from ionian.model_check.explore.search.boxes import program, search, sweep
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
-from ionian.model_check.explore.search.boxes.kernel import closure, cover, joint, properties, task
-from ionian.model_check.explore.search.boxes.kernel import message_masks as shadows
+from ionian.model_check.explore.search.boxes.kernel import (
+    closure,
+    cover,
+    joint,
+    message_masks,
+    properties,
+    task,
+)
 from tests.model_check.explore.certify.test_checker import objection
 from tests.model_check.explore.search.boxes.random_clusters import Truth, box_search, mismatch
 from tests.model_check.explore.search.boxes.small_clusters import CASES
@@ -33,13 +39,23 @@ LOSING = {
     "a memo ignores messages": ("echo", closure.closure_memo, "2 + 2 * H[At.WIDTH]", "2"),
     "one pass saturates": ("echo", closure.advance, "changes != 0", "False"),
     "shared steps are left out": ("election", closure.spread, "range(2)", "range(1)"),
-    "an answer is not awaited": ("echo", shadows.shade, "revive(H, box)", "False"),
-    "one node decides what is dead": ("election", shadows.shade, "j] |= H[fates", "j] = H[fates"),
+    "an answer is not awaited": (
+        "echo",
+        message_masks.fill_cover_mask,
+        "propagate_live(H, box)",
+        "False",
+    ),
+    "one node decides what is dead": (
+        "election",
+        message_masks.fill_cover_mask,
+        "j] |= H[statuses",
+        "j] = H[statuses",
+    ),
     "an exit sends nothing": ("election", task.take_exit, "label + 1", "label + 2"),
     "rows with other sets count as sent": ("finish", task.send, "2 + nodes", "2"),
     "rows are not delivered": ("election", sweep.Sweep.round, "done.sent", "done.sent[:0]"),
     "steps of no node are left out": ("no owner", joint.list_joint_steps, "0) == 0", "0) >= 0"),
-    "joint steps lack wide tests": ("wide joint step", joint.add_ways, "flags |= ", ""),
+    "joint steps lack wide tests": ("wide joint step", joint.add_joint_steps, "flags |= ", ""),
     "a test ignores the shared value": (
         "node and shared",
         properties.absent_flags,
@@ -67,7 +83,7 @@ ADDING = {
     "loose flags count": (
         "false witness",
         search.BoxSearch._round,
-        "not sweep.looseness.adds_states",
+        "not sweep.relaxation.adds_states",
         "True",
     ),
 }

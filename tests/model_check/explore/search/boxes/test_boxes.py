@@ -13,7 +13,7 @@ from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.boxes import search, sweep
-from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
+from ionian.model_check.explore.search.boxes.abstraction_choice import relaxation_choices
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.raft import Raft
@@ -40,7 +40,7 @@ def test_exact_and_loose_boxes_agree_with_cpython(name, load_spec):
     found, truth = box_search(protocol, symmetry=True), Truth(protocol, 1000)
     assert truth.is_known
     assert not mismatch(found, truth)
-    assert not mismatch(found, truth, list(loose_choices(found.engine.program)))
+    assert not mismatch(found, truth, list(relaxation_choices(found.engine.program)))
 
 
 @pytest.mark.parametrize(

@@ -12,8 +12,7 @@ import pytest
 from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import Options, Save, WorkerLost
-from ionian.model_check.explore.search.boxes import journal, search, worker
-from ionian.model_check.explore.search.boxes import worker_pool as crew
+from ionian.model_check.explore.search.boxes import journal, search, worker, worker_pool
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.spec.language import IonianError, Scope
@@ -30,7 +29,7 @@ BROKEN = Raft(SCOPE, without=("truncate on conflict",))
 
 @pytest.fixture(autouse=True)
 def small_slices(monkeypatch):
-    monkeypatch.setattr(crew, "FEW_ROWS", 0)
+    monkeypatch.setattr(worker_pool, "FEW_ROWS", 0)
     monkeypatch.setattr(worker, "SLICE_SECONDS", 0)
 
 

@@ -8,7 +8,7 @@ from ionian.model_check.explore.certify.checker.monotonicity import demand_monot
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.explore.search.boxes.abstraction_choice import loose_choices
+from ionian.model_check.explore.search.boxes.abstraction_choice import relaxation_choices
 from ionian.model_check.explore.search.boxes.applicability import locality_of
 from tests.model_check.explore.search.boxes.random_clusters import Truth, box_search, mismatch
 
@@ -122,7 +122,7 @@ def test_exact_and_loose_boxes_agree_with_cpython(terms, load_spec):
         found = box_search(searched(spec(without=without), OPTIONS), symmetry=True)
         assert (truth.is_known, truth.is_violated) == (True, bool(without))
         assert not mismatch(found, truth)
-        assert not mismatch(found, truth, list(loose_choices(found.engine.program)))
+        assert not mismatch(found, truth, list(relaxation_choices(found.engine.program)))
 
 
 @pytest.mark.slow

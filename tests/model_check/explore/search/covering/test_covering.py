@@ -14,8 +14,7 @@ from ionian.model_check.explore.native.generating import layout
 from ionian.model_check.explore.prepare.reduction import cached_tables
 from ionian.model_check.explore.prepare.reduction.messages import message_sets, only_sends
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
-from ionian.model_check.explore.search.covering import loops, search, store
-from ionian.model_check.explore.search.covering import message_masks as shadows
+from ionian.model_check.explore.search.covering import loops, message_masks, search, store
 from ionian.model_check.explore.search.program import engine
 from ionian.model_check.shared.running.trace import first_wrong_step
 from ionian.spec.abstract.replicated_log import ReplicatedLog
@@ -50,8 +49,8 @@ def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypat
     for seed in seeds:
         # Messages lie in one word, in several or in the tail; masks or single look-ups; crowds.
         monkeypatch.setattr(layout, "BITSET_LIMIT", (504, 504, 12, 7, 504)[seed % 5])
-        monkeypatch.setattr(shadows, "MOST_LOOKUPS", (128, 128, 128, 128, 3)[seed % 5])
-        monkeypatch.setattr(loops, "CROWD", 64 if seed % 7 else 1)
+        monkeypatch.setattr(message_masks, "MOST_LOOKUPS", (128, 128, 128, 128, 3)[seed % 5])
+        monkeypatch.setattr(loops, "MOST_PER_KEY", 64 if seed % 7 else 1)
         scope = Scope(node=2 + (seed % 3 == 0), clock=8 if seed % 11 == 10 else 2)
         try:
             protocol = load_spec(messengers(seed)).Messengers(scope)
@@ -98,7 +97,7 @@ def test_raft_has_the_same_cores_and_witnesses(spec, sizes, eager):
     def orbits(rows):
         distinct = {row.tobytes() for row in rows & mask}
         return {
-            plain.code.print_of(np.frombuffer(row, np.int64), 0, 0, np.uint64(0))
+            plain.code.fingerprint_of(np.frombuffer(row, np.int64), 0, 0, np.uint64(0))
             for row in distinct
         }
 

@@ -6,8 +6,7 @@ import pytest
 
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.prepare.reduction import message_sets
-from ionian.model_check.explore.search.covering import frontier as waiting
-from ionian.model_check.explore.search.covering import message_masks as shadows
+from ionian.model_check.explore.search.covering import frontier, message_masks
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.spec.language import Scope
 from ionian.spec.raft import Raft
@@ -29,8 +28,8 @@ IN_THE_PROGRAM = {
     "live messages count as dead": (r"dead = ~live0", "dead = ~(live0 & live0 - 1)"),
     "a sibling stands for all": returns("has_all", True),
     "a new state retires its whole core": (
-        r"(if shaded\(kept, old\))",
-        r"if True or shaded(kept, old)",
+        r"(if cover_bit_count\(kept, old\))",
+        r"if True or cover_bit_count(kept, old)",
     ),
     "a worker overlooks a successor": (
         r"range\(spans\[i\], ",
@@ -76,15 +75,15 @@ def test_in_the_program(name, protocol, monkeypatch):
 
 
 def test_a_state_is_never_expanded(protocol, monkeypatch):
-    add = waiting.Waiting.add
+    add = frontier.Frontier.add
     monkeypatch.setattr(
-        waiting.Waiting, "add", lambda self, urgent, others: add(self, urgent, others[:1])
+        frontier.Frontier, "add", lambda self, urgent, others: add(self, urgent, others[:1])
     )
     caught(protocol)
 
 
 def test_an_answer_is_not_awaited(monkeypatch):
-    monkeypatch.setattr(shadows, "ANSWERED", 1000)
+    monkeypatch.setattr(message_masks, "ANSWERED", 1000)
     caught(Raft(Scope(node=2, term=2, index=1, value=1)))
 
 

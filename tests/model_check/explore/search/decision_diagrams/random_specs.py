@@ -21,7 +21,7 @@ from random_protocols import Generator, at_scope
 
 from ionian.model_check.explore.common.contract import Options, Stopped
 from ionian.model_check.explore.native.generating.layout import Layout
-from ionian.model_check.explore.prepare.normal_form.steps import respelled
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.decision_diagrams import program
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
@@ -97,7 +97,7 @@ def compare(protocol, options):
     if plain is not None and plain.stopped:
         return "too large"
     try:
-        found = DiagramSearch(respelled(protocol), options, FREE_WORK).run()
+        found = DiagramSearch(normalized(protocol), options, FREE_WORK).run()
     except Unsuited as reason:
         return "undefined" if plain is None else f"unsuited: {str(reason)[-42:]}"
     except SpecError:

@@ -22,7 +22,7 @@ STAYS = claim("action_property", "safe", "all(after.on[n] == self.on[n] for n in
 MISTAKES = {
     "a leap falls short": (STEPS, steps.spread, "H[move + Move.NEXT]", "0"),
     "local states stay unknown": (STEPS, steps.add_moves, "range(1, size)", "range(1, 2)"),
-    "no parcel leaves": (STEPS, commands.depart, "parcel != 0", "False"),
+    "no parcel leaves": (STEPS, commands.depart, "packed_set != 0", "False"),
     "a case is lost": (STEPS, cases.decide, "minus(H, states, condition)", "EMPTY"),
     "a guard is ignored": (STEPS, cases.narrow, "STATES], guard)", "STATES], FULL)"),
     "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "guard == FULL", "True"),

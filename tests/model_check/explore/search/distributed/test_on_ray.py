@@ -46,7 +46,11 @@ class Machines:
             pytest.skip(str(missing))
         from ray.cluster_utils import Cluster
 
-        self.ray, self.fleet, self.call = on_ray.ray, on_ray.RayFleet, on_ray.RayFleet.call
+        self.ray, self.group, self.call = (
+            on_ray.ray,
+            on_ray.RayWorkerGroup,
+            on_ray.RayWorkerGroup.call,
+        )
         self.cluster = Cluster(
             initialize_head=True, head_node_args={**MACHINE, "include_dashboard": False}
         )
@@ -66,19 +70,19 @@ class Machines:
         """
         self.sizes = []
 
-        def call(fleet: Any, methods: Sequence[str], arguments: Any, seconds: float) -> Any:
+        def call(group: Any, methods: Sequence[str], arguments: Any, seconds: float) -> Any:
             nonlocal calls
             calls -= 1
             if methods == ["check"]:
-                self.sizes.append(fleet.size)
+                self.sizes.append(group.size)
             if calls == 0:
-                places = dict(self.ray.get([worker.place.remote() for worker in fleet.workers]))
+                places = dict(self.ray.get([worker.place.remote() for worker in group.workers]))
                 assert len(places) == 2, "one worker on each machine"
                 fault(list(places.values()))
                 seconds = patience or seconds
-            return self.call(fleet, methods, arguments, seconds)
+            return self.call(group, methods, arguments, seconds)
 
-        monkeypatch.setattr(self.fleet, "call", call)
+        monkeypatch.setattr(self.group, "call", call)
 
     def replace_second(self) -> None:
         self.second = self.cluster.add_node(**MACHINE)
@@ -105,17 +109,17 @@ def test_two_machines_give_the_answer_of_one(machines: Machines) -> None:
 def test_boxes_survive_a_killed_worker(machines: Machines, monkeypatch) -> None:
     raft, call_one, calls = (
         Raft(Scope(node=3, term=2, index=1, value=1)),
-        machines.fleet.call_one,
+        machines.group.call_one,
         [],
     )
 
-    def call(fleet, number, *others):
+    def call(group, number, *others):
         calls.append(number)
         if number == 1 and calls.count(1) == 2:
-            kill(machines.ray.get(fleet.workers[1].place.remote())[1])
-        return call_one(fleet, number, *others)
+            kill(machines.ray.get(group.workers[1].place.remote())[1])
+        return call_one(group, number, *others)
 
-    monkeypatch.setattr(machines.fleet, "call_one", call)
+    monkeypatch.setattr(machines.group, "call_one", call)
     local = answer(check(raft, boxes=True, certify=False))
     reason = {"not_certified": "a search on ray makes no certificate"}
     assert answer(check(raft, boxes=True, on="ray")) == local | reason

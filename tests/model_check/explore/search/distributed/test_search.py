@@ -138,7 +138,7 @@ def test_a_search_without_memory_moves_between_one_machine_and_many(
 def test_a_worker_that_hangs_again_and_again_ends_the_search(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(search, "PATIENCE", 10_000)
+    monkeypatch.setattr(search, "LEAST_TIMEOUT", 10_000)
     waited = []
 
     class Hanging(Here):
@@ -148,10 +148,10 @@ def test_a_worker_that_hangs_again_and_again_ends_the_search(
                 raise WorkerLost("no answer")
             return super().call(methods, arguments, seconds)
 
-    found = in_parts(Paxos(PAXOS), Options(save=Save(tmp_path)), fleet=Hanging)
+    found = in_parts(Paxos(PAXOS), Options(save=Save(tmp_path)), group=Hanging)
     assert found.stopped.startswith("no answer, 3 times at depth 3; the largest worker held ")
     assert waited == [10_000, 40_000, 160_000]
-    unsaved = in_parts(Paxos(PAXOS), Options(), fleet=Hanging)
+    unsaved = in_parts(Paxos(PAXOS), Options(), group=Hanging)
     assert unsaved.stopped == "no answer; with --save DIR, the others would have gone on"
     assert unsaved.distinct_states == found.distinct_states == sum(expected("holds")["levels"][:4])
 

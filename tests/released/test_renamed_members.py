@@ -1,0 +1,34 @@
+"""Renamed attributes, methods and parameters still work under their former names."""
+
+import inspect
+import re
+from dataclasses import replace
+from importlib import import_module
+
+import pytest
+
+from ionian.former.names.members import MEMBERS
+from ionian.spec.raft import Raft
+
+
+@pytest.mark.slow
+def test_each_alias_of_the_engines_has_a_target():
+    for module in (name for name in MEMBERS if name.startswith("ionian.model_check.")):
+        for name, pairs in MEMBERS[module].items():
+            source = inspect.getsource(getattr(import_module(module), name))
+            assert set(re.findall(r"=(\w+)", pairs)) <= set(re.findall(r"\w+", source)), name
+
+
+def test_a_field_a_property_and_a_keyword():
+    from ionian.model_check.explore.ladder import Ladder
+
+    scopes = Ladder.of(Raft)
+    assert scopes.rungs == scopes.entries != ()
+    assert Ladder(Raft, rungs=()) == replace(scopes, rungs=())
+    assert len(Ladder(Raft, rungs=()).on_no_rung) == len(Raft.ir.rules)
+
+
+def test_a_constant():
+    from ionian.model_check.explore.search.boxes.kernel.records import At
+
+    assert At.TROUBLE == At.FAILURE
