@@ -2,20 +2,20 @@
 
 A spec is an ordinary Python class. `Protocol.successors` runs its methods under CPython, and this
 defines what the spec means. When the class is defined, the parser also turns its source into a
-typed intermediate representation (`ir/`), which all engines read. What lies outside the language is
+typed intermediate representation (`ir/`), which all engines read. Anything outside the language is
 rejected there, with file, line, column and what to write instead.
 
-Engines rest on these rules:
+Engines rely on these rules:
 
 - **Only storing leaves the scope.** `x + 1` and `append` may exceed their sorts. A step whose next
   state would hold such a value is not enabled, so every state space is finite (`scope_bounds/`).
 - **An expression without a value is an error of the spec**: a field of None, a read past the end,
-  `x - 1` at 0. CPython would pass None on in silence where it is stored, put into a record or given
-  to a helper. There the parser asks for a guard (`parsing/narrowing.py`).
+  `x - 1` at 0. CPython would silently propagate None where it is stored, put into a record or given
+  to a helper. There the parser requires a guard (`parsing/narrowing.py`).
 - **A step is atomic and sequential.** Statements see what earlier ones have stored. A guard that
   fails anywhere undoes the whole step.
-- **Evaluation follows the text**, and the IR keeps its order. Places in the source are for messages
-  only; no engine decides by them.
+- **Evaluation follows the source order**, and the IR keeps its order. Places in the source are for
+  messages only; no engine depends on them.
 - **Elements are visited in one order** (`sort_key`). So all engines number the steps of a state
   alike, and a list of positions is a complete counterexample.
 - **The iterations of a `for` do not interact** (`order_dependent`). If one could see or undo what
@@ -28,41 +28,22 @@ Engines rest on these rules:
 - **Refinement.** A mapping gives the abstract state for each state. A step is allowed if the
   abstract state stays the same, or takes a step of the abstract protocol.
 
-Values are immutable. Records keep their hash, because a message is looked up far more often than it
-is made.
+Values are immutable. Records cache their hash, because a message is looked up far more often than
+it is created.
 
-Also in this folder:
+Each part imports only those below it:
 
-- `values/`, `protocol.py`, `execution/states.py`, `values/context.py`, `execution/set_order.py`: what a spec means under
-  CPython. `declarations/decorators.py` marks its methods, and `declarations/scope_sizes.py` fits a scope to it.
-- `execution/action_arguments.py`: the arguments that CPython tries, also for `enabled`.
-- `parsing/idioms/`: rewrites forms such as `match` or `x.copy()` into simpler Python.
-- `introspection/`: finds the text of what Python would run, and compares the IR with the live class.
-- `parsing/parser.py`, `parsing/statements/bodies.py`: parse classes and statements, also `send` and `receive`.
-- `parsing/action_parser.py`, `parsing/property_parser.py`, `parsing/signatures.py`: parse the methods of a class.
-- `parsing/statements/local_names.py`, `parsing/statements/assignments.py`: parse the statements that set local names, and variables.
-- `parsing/statements/loops.py`, `parsing/statements/loop_splitting.py`, `parsing/expressions/ranges.py`: parse `for`.
-- `parsing/statements/helper_bodies.py` turns a helper into one expression.
-- `rewriting/desugaring.py`: rewrites statements such as an early `return` before they are parsed.
-- `parsing/tuples.py`, `parsing/expressions/elements.py`: the IR for tuples, and for numbers that mean elements.
-  `execution/plain_values.py` has their conversions under CPython.
-- `parsing/super_calls.py`: finds the method that `super()` calls. `parsing/results.py` takes its result apart.
-- `parsing/expressions/operators.py`: the base of the parser of expressions. `parsing/expressions/names.py`, `parsing/expressions/comparisons.py`, `parsing/expressions/binders.py`,
-  `parsing/expressions/arithmetic.py` and `parsing/expressions/calls.py` add `m.term`, `<`, `for`, `+` and calls such as `max`.
-  `parsing/expressions/sequences.py` adds lists and slices, and `parsing/expressions/extrema.py` the forms of `min` and `max`.
-- `parsing/expressions/fixed_values.py`, `parsing/expressions/fixed_constants.py`, `declarations/tables.py`, `parsing/expressions/maps.py`, `parsing/expressions/enabled_actions.py`: parse fixed values, maps
-  and `enabled`. These become comparisons and helpers, so no engine has a case for them.
-- `types.py`, `declarations/annotations.py`: types, and how they are written.
-- `parsing/environment.py`, `parsing/checks.py`: visible names, and checks beyond types.
-- `declarations/channels.py`, `declarations/captions.py`: faults of channels, and captions of actions.
-- `declarations/switches.py`, `declarations/configurations.py`: parts that a scope turns on, and records that say who decides.
-- `declarations/optional_parts.py`, `declarations/plain_bases.py`: switches that scopes and subclasses need not know.
-- `declarations/omissions.py`: the actions, refinements and switches that a variant leaves out.
-- `declarations/counted_quorums.py`: majorities, and quorums of a given size.
-- `declarations/quorum_kinds.py`: kinds of quorum, which of them meet, and their sizes in a scope.
-- `declarations/liveness_decorators.py`: the decorators for theorems of progress and their stages.
-- `declarations/scope_lists.py`: the scopes of a thorough check.
-- `source.py`, `errors.py`: places and errors.
+- `protocol.py`: the base class, which runs a spec under CPython.
+- `parsing/`: turns the methods of a spec into the IR.
+- `declarations/`: decorators, annotations, channels, quorums, switches and scopes.
+- `execution/`: states, steps and the arguments of actions under CPython.
+- `introspection/`: finds the source of what Python would run, and compares the IR with it.
+- `source.py`: source files, and locations in them.
+- `rewriting/`: simplifies syntax trees, for both the parser and CPython.
+- `scope_bounds/`: what happens when a value exceeds the scope.
+- `ir/`, `types.py`: the intermediate representation, and its types.
+- `values/`: elements, records, maps and sequences under CPython.
+- `errors.py`: the exceptions.
 """
 
 from ionian.spec.language.declarations.configurations import configuration

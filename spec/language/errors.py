@@ -20,7 +20,7 @@ class IonianError(Exception):
 
 
 class InternalError(IonianError):
-    """A bug of Ionian, never of the user's input. A command ends with status 4."""
+    """A bug in Ionian, never in the user's input. A command ends with status 4."""
 
 
 class SpecError(IonianError):
@@ -77,7 +77,7 @@ def shown_place(file: str, line: int) -> str:
 @functools.lru_cache(maxsize=256)
 def _relative_to(current: str, file: str) -> str:
     path = Path(file)
-    # The environment may lie within the current folder, and nobody edits the files there.
+    # The environment may be within the current folder, and nobody edits the files there.
     is_packaged = _INSTALLED.parent.name.endswith("-packages")
     for folder in (_INSTALLED, current) if is_packaged else (current, _INSTALLED):
         if path.is_relative_to(folder):
@@ -86,7 +86,7 @@ def _relative_to(current: str, file: str) -> str:
 
 
 def running_line(module: str) -> int:
-    """The line at which the import of a module stands; 0 if it is not being imported."""
+    """The line that a module's import is executing; 0 if it is not being imported."""
     frame = inspect.currentframe()
     while frame is not None:
         if frame.f_code.co_name == "<module>" and frame.f_globals.get("__name__") == module:

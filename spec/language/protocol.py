@@ -39,7 +39,7 @@ from ionian.spec.language.errors import (
 )
 from ionian.spec.language.execution.action_arguments import initial_choices, values_in
 from ionian.spec.language.execution.set_order import AscendingSet, ascending, order_matters
-from ionian.spec.language.execution.states import Overgrown, State, Step, within_scope
+from ionian.spec.language.execution.states import OverflowedState, State, Step, within_scope
 from ionian.spec.language.introspection.cross_check import compare, compare_instance
 from ionian.spec.language.introspection.lazy_parsing import is_unread, read_on_request
 from ionian.spec.language.introspection.marks import generated
@@ -80,18 +80,18 @@ class Protocol:
     leaves_out: ClassVar[str] = ""
     """Parts of the real protocol that the spec does not have.
 
-    Every good verdict names them as not covered.
+    Every passing verdict names them as not covered.
     """
     order: ClassVar[tuple[type, ...]] = ()
-    """For a proof: the sorts from the highest to the lowest; functions lead down."""
+    """For a proof: the stratification of the sorts. Functions map earlier sorts to later ones."""
     weakly_fair: ClassVar[tuple[str, ...]] = ()
-    """For liveness: actions that happen in the end if they stay possible.
+    """For liveness: actions that eventually happen if they stay enabled.
 
-    `"send"` is the action with any arguments, and `"send(n)"` is the action for each n.
-    With `"send(n) or receive(n)"`, one of the two happens if one or the other stays possible.
+    `"send"` is the action with any arguments, and `"send(n)"` is the action for each n. With
+    `"send(n) or receive(n)"`, one of the two happens if one or the other stays enabled.
     """
     strongly_fair: ClassVar[tuple[str, ...]] = ()
-    """For liveness: actions that happen in the end if they are possible again and again."""
+    """For liveness: actions that eventually happen if they are enabled infinitely often."""
     theorems: ClassVar[tuple[str, ...]] = ()
     """For a proof: invariants that follow from the lemmas and the theorems before them."""
     dropped_lemmas: ClassVar[tuple[str, ...]] = ()
@@ -232,7 +232,7 @@ class Protocol:
             name, least = sort_option(element.type.name), number + 1 - element.type.cls.beyond
             if given.sizes.get(name, least) < least:
                 raise ScopeError(
-                    f"{short_path(str(element.place))}: {element.type}({number}) lies outside the "
+                    f"{short_path(str(element.place))}: {element.type}({number}) is outside the "
                     f"scope; write {name}={least} or more"
                 )
         check_tables(cls.ir, given)
@@ -243,7 +243,7 @@ class Protocol:
 
     @classmethod
     def rule_named(cls, name: str) -> str:
-        """The rule with this name, or the only rule whose name begins so.
+        """The rule with this name, or the only rule whose name begins with it.
 
         Raises SpecError if there is no such rule.
         """
@@ -378,7 +378,7 @@ class Protocol:
         return list(extend(()))
 
     def holds(self, prop: tree.Property, state: State, after: State | None = None) -> bool:
-        """The value of a property in a state (of a step where it is one of steps)."""
+        """The value of a property in a state or, for a property of steps, in a step."""
         activate(self.context)
         arguments = [self.frame(after)] if prop.on_step and after is not None else []
         return bool(getattr(self.frame(state), prop.name)(*arguments))
@@ -397,7 +397,7 @@ class Protocol:
 def _after(protocol: Protocol, frame: object, action: str, arguments: Iterable[Any]) -> State:
     overflow = run(protocol.ir, frame, action, arguments)
     state = protocol._freeze(protocol._names, vars(frame))
-    return state if overflow is None else Overgrown(state, overflow)
+    return state if overflow is None else OverflowedState(state, overflow)
 
 
 def refresh(protocol: Protocol | type[Protocol]) -> None:
@@ -468,7 +468,7 @@ def _read(cls: type[Protocol]) -> None:
             raise reading.ir.place.error(
                 f"the scope would have a sort and a constant called `{name}`; rename one of the two"
             )
-        # A new member of a chapter would outdate the classes that extend it already.
+        # A new member of a lazily parsed class would invalidate its existing subclasses.
         if name not in (dir(cls) if is_unread(cls) else vars(cls)):
             setattr(cls, name, _constant(name))
     for name in (*cls.dropped_switches, *not_taken_over(cls)):
@@ -492,8 +492,8 @@ def _with_optional_sorts(cls: type[Protocol], given: Scope) -> tuple[Scope, dict
         if name not in dict(cls.ir.switches) and sizes.pop(name, 0):
             owner = next(base for base in cls.__mro__ if vars(base).get("optional_parts"))
             raise ScopeError(
-                f"{cls.ir.name} does not take over the optional part `{name}`; "
-                f"write in it: optional_parts = {owner.__name__}.optional_parts"
+                f"{cls.ir.name} does not inherit the optional part `{name}`; "
+                f"add to it: optional_parts = {owner.__name__}.optional_parts"
             )
     names |= {name: 1 for name in kind_names(cls.ir) if name in sizes}
     if defaults := sizes_of_parts(cls, sizes):
@@ -521,7 +521,7 @@ def _set_switches(protocol: Protocol, has_quorums: bool) -> dict[str, bool]:
     if has_quorums and on and not tree.sorts_with_quorums(protocol.ir):
         raise ScopeError(
             f"with {' and '.join(sorted(on))}, {cls.ir.name} does not use a quorum system; "
-            "leave out the one or the other"
+            "leave out one or the other"
         )
     return values
 

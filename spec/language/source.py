@@ -1,4 +1,4 @@
-"""Where a class or function of a spec stands in its file, and errors that point there."""
+"""Finds a spec's classes and functions in their files, and makes errors that point there."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ionian.spec.language.rewriting.conversions import Conversion, Site
 
 @functools.lru_cache(maxsize=256)
 def tree_of_text(file: str, text: str) -> ast.Module:
-    """The syntax tree of a text.
+    """The syntax tree of a source file.
 
     Private names are as Python sees them: `__x` in a class C is `_C__x`.
     """
@@ -44,7 +44,7 @@ def _mangle(node: ast.AST, owner: str) -> None:
 
 
 def read_text(file: str) -> str:
-    """The present text of a source file; empty if there is none."""
+    """The current text of a source file; empty if there is none."""
     linecache.checkcache(file)
     known = "".join(linecache.getlines(file))
     # An edit may keep the file's size and time, which is all that `linecache` compares.

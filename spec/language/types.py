@@ -1,6 +1,6 @@
 """The types of the spec language, as the parser sees them.
 
-A type is bounded once a scope gives each sort its size; nothing here knows a scope.
+A type is bounded once a scope gives each sort its size; nothing here depends on a scope.
 """
 
 from __future__ import annotations
@@ -105,7 +105,7 @@ class TupleType(RecordType):
     def of(cls, parts: Iterable[Type]) -> TupleType:
         """The type of the tuples with values of these types."""
         types = tuple(parts)
-        # Brackets leave their mark, so that different types get different names.
+        # The name encodes the brackets, so that different types get different names.
         words = (re.sub(r"\W", "_", str(part).replace(" ", "")) for part in types)
         fields = tuple(zip(FIELDS[: len(types)], types, strict=True))
         return cls("_".join(["Tuple", *words]), fields, tuple_class(len(types)))

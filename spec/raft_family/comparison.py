@@ -1,8 +1,8 @@
 """Replicas compare the results of their commands, and agree on versions of `apply`.
 
-This is the protocol of `impl/runtime/replica/divergence/tally.py` and `versions.py`.
-It begins where Raft
-ends: there is one log, and all its entries are committed.
+This is the protocol of `divergence/tally.py` and `rolling_upgrades/versions.py` in
+`impl/runtime/replica/`. It begins where Raft ends: there is one log, and all its entries are
+committed.
 
 A faulty node may get any command wrong, in any of its incarnations. At most half of the nodes are
 faulty. All wrong states have the same digest, which is the worst case: faulty nodes confirm each

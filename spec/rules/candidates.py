@@ -7,7 +7,7 @@ from ionian.spec.rules.record import Rule, Search
 
 _A_FOURTH_VOTER = Search(Scope(node=4, term=2, index=2))
 
-NEXT_VOTERS_STAND = Rule(
+NEXT_VOTERS_CAMPAIGN = Rule(
     "next voters stand",
     says="A new voter may start an election while it is still catching up.",
     paper="",
@@ -18,7 +18,7 @@ NEXT_VOTERS_STAND = Rule(
     breaks_at=_A_FOURTH_VOTER,
 )
 
-STAND_UNTIL_COMMITTED = Rule(
+CAMPAIGN_UNTIL_COMMITTED = Rule(
     "stand until the removal is committed",
     says=(
         "A removed node may still start elections until the configuration without it is committed."
@@ -31,4 +31,4 @@ STAND_UNTIL_COMMITTED = Rule(
     breaks_at=_A_FOURTH_VOTER,
 )
 
-RULES = (NEXT_VOTERS_STAND, STAND_UNTIL_COMMITTED)
+RULES = (NEXT_VOTERS_CAMPAIGN, CAMPAIGN_UNTIL_COMMITTED)

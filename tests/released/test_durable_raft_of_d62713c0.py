@@ -33,7 +33,7 @@ def test_the_spec_has_the_digest_that_its_saved_searches_name(reads, digest):
 def test_a_subclass_keeps_its_digest_and_its_fixed_members(own, name, digest):
     spec = find_protocol(f"{own}:{name}")
     assert spec_digest(spec().ir) == digest
-    with pytest.raises(ScopeError, match=f"{name} does not take over the optional part"):
+    with pytest.raises(ScopeError, match=f"{name} does not inherit the optional part"):
         spec(spec.default_scope.replace(members=1))
 
 

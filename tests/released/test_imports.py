@@ -98,5 +98,5 @@ def test_stale_bytecode_is_refused_in_a_module_with_former_names(tmp_path):
     loader = _WithFormerNames("limits", str(file))
     module = module_from_spec(spec_from_loader("limits", loader))
     loader.exec_module(module)
-    with pytest.raises(SpecError, match="Python runs an older text"):
+    with pytest.raises(SpecError, match="Python runs an older version"):
         refuse_stale_bytecode(vars(module))

@@ -59,7 +59,7 @@ def test_explicit_quorums_need_not_intersect() -> None:
 
 
 @pytest.mark.parametrize("quorums", [[], [[]], [[0]], [[4]]])
-def test_quorums_of_nobody_or_of_strangers(quorums: list[list[int]]) -> None:
+def test_empty_quorums_and_quorums_with_non_members(quorums: list[list[int]]) -> None:
     with pytest.raises(
         ScopeError, match="^each quorum must name one or more of the members 1 to 3$"
     ):

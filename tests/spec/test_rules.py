@@ -42,7 +42,7 @@ def test_a_rule_means_the_same_in_every_spec():
     assert len(meanings) == len({rule.name for rule in ALL})
 
 
-def test_a_record_speaks_in_whole_sentences():
+def test_a_record_is_written_in_whole_sentences():
     for rule in ALL:
         assert rule.says.endswith("."), rule.name
         assert rule.why.endswith("."), rule.name

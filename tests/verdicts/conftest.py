@@ -29,7 +29,7 @@ def ionian(capsys):
 
 @pytest.fixture
 def changed(tmp_path):
-    """Write a copy of a case with some texts replaced, and `more` at its end. Returns its path."""
+    """Write a copy of a case with strings replaced, and `more` at its end. Returns its path."""
 
     def write(name, replaced=None, more=""):
         text = (CASES / name).read_text()
@@ -55,7 +55,7 @@ def lock(changed):
 
 
 @pytest.fixture
-def judged(ionian, tmp_path):
+def with_caveats(ionian, tmp_path):
     """Run a command with --json. Returns its status, its output and its caveats by their `what`.
 
     The terminal must show each caveat that JSON has.

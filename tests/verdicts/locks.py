@@ -1,4 +1,4 @@
-"""Changes to `cases/lock.py` that several tests make. Each maps a text to its replacement."""
+"""Changes to `cases/lock.py` that several tests make. Each maps a string to its replacement."""
 
 ABOVE = "# above the spec"
 UNGUARDED = {"require(self.free())": "require(not self.has[n])"}

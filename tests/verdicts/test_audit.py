@@ -1,4 +1,4 @@
-"""The audit alone keeps a search from HOLDS: each test plants a mistake in an engine."""
+"""The audit alone keeps a search from HOLDS: each test injects a bug into an engine."""
 
 import importlib
 
@@ -50,7 +50,7 @@ def rejected(ionian, caught):
 
 @pytest.fixture
 def miscompile(monkeypatch):
-    def plant(old, new):
+    def inject(old, new):
         original = Program._text
 
         def text(self):
@@ -63,7 +63,7 @@ def miscompile(monkeypatch):
             "ionian.model_check.explore.search.interpreted_searches._AFTER_FAILED_AUDIT", 0.0
         )
 
-    return plant
+    return inject
 
 
 def test_a_number_that_overflows(monkeypatch, caught):
@@ -76,7 +76,7 @@ def test_a_wrong_row_of_a_table(monkeypatch, caught):
         "ionian.model_check.explore.native.generating.expressions.beyond_scope", lambda *_: False
     )
     table = Writer.table
-    # What lies behind a table is a matter of luck. Here, all bits are set.
+    # The memory after a table may hold anything. Here, all bits are set.
     monkeypatch.setattr(Writer, "table", lambda self, name, rows: table(self, name, [*rows, 15]))
     caught("check beyond_table.py", 1, "takes `act` otherwise")
 
@@ -104,7 +104,7 @@ def test_a_mapping_that_allows_everything(monkeypatch, caught, changed):
     caught(f"refine {path}:Forwards {path}:InOrder", 1, "`in_order` is false for a step")
 
 
-def test_a_deadlock_that_passes_for_an_end_of_the_scope(monkeypatch, caught, changed):
+def test_a_deadlock_that_looks_like_a_bound_of_the_scope(monkeypatch, caught, changed):
     monkeypatch.setattr(
         "ionian.model_check.explore.search.program.codegen.guard_follows_store", lambda *_: False
     )

@@ -48,9 +48,9 @@ BUSY = method("busy", "return not self.free()", "constraint")
 
 
 @pytest.mark.parametrize("command", ["check", "check --engine interpreter", "bmc --depth 4"])
-def test_a_constraint_that_is_false_at_the_start_is_not_green(command, judged, lock):
+def test_a_constraint_that_is_false_at_the_start_does_not_pass(command, with_caveats, lock):
     path = lock(UNGUARDED, more=BUSY)
-    status, text, caveats = judged(f"{command} {path} --constraint busy")
+    status, text, caveats = with_caveats(f"{command} {path} --constraint busy")
     assert (status, "no step was taken" in caveats, "satisfies busy" in text) == (3, True, True)
     with pytest.raises(AssertionError, match="no step was taken"):
         assert_holds(find_protocol(str(path)), constraints=("busy",))
@@ -58,32 +58,36 @@ def test_a_constraint_that_is_false_at_the_start_is_not_green(command, judged, l
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
-def test_a_spec_that_never_starts_is_not_green(command, judged, lock):
-    status, _, caveats = judged(
+def test_a_spec_that_never_starts_does_not_pass(command, with_caveats, lock):
+    status, _, caveats = with_caveats(
         f"{command} {lock(STUCK, more=method('anywhere', 'return True', 'may_end'))}"
     )
     assert (status, "no step was taken" in caveats) == (3, True)
 
 
-def test_a_spec_whose_steps_change_nothing_is_named(judged, lock):
+def test_a_spec_whose_steps_change_nothing_is_named(with_caveats, lock):
     """Such a step counts as a step, but a walk does not take it."""
     path = lock({"self.has[n] = True": "self.has[n] = False"})
-    checked, walked, bounded = (judged(f"{command} {path}") for command in COMMANDS[:3])
+    checked, walked, bounded = (with_caveats(f"{command} {path}") for command in COMMANDS[:3])
     assert [status for status, _, _ in (checked, bounded, walked)] == [0, 0, 3]
     assert all(caveats["never taken"] == ["release"] for *_, caveats in (checked, bounded, walked))
     assert "no step changes the state" in bounded[2]
     assert "the possible steps change nothing" in walked[1]
-    assert "no step changes the state" not in judged(f"bmc --depth 3 {lock()}")[2]
+    assert "no step changes the state" not in with_caveats(f"bmc --depth 3 {lock()}")[2]
 
 
-def test_a_refinement_needs_a_step(judged, lock):
+def test_a_refinement_needs_a_step(with_caveats, lock):
     mapping = method("image", "return Lock.state_of(has=self.has)", "refines(Lock)", returns="Lock")
     path = lock(STUCK, more=f"class Same(Lock):{mapping}")
-    assert judged(f"refine {path}:Same {path}:Lock")[0] == 3
+    assert with_caveats(f"refine {path}:Same {path}:Lock")[0] == 3
 
 
-def test_a_depth_of_0_stays_green(judged, lock):
-    assert judged(f"check {lock()} --max-depth 0")[0] == judged(f"bmc {lock()} --depth 0")[0] == 0
+def test_a_depth_of_0_still_passes(with_caveats, lock):
+    assert (
+        with_caveats(f"check {lock()} --max-depth 0")[0]
+        == with_caveats(f"bmc {lock()} --depth 0")[0]
+        == 0
+    )
 
 
 # --- Declarations without an effect
@@ -93,26 +97,26 @@ STEAL = step("steal", "self.has[n] = True", mark="")
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
-def test_a_method_that_nothing_calls_is_named(command, judged, lock):
-    status, _, caveats = judged(f"{command} {lock(more=STEAL)}")
+def test_a_method_that_nothing_calls_is_named(command, with_caveats, lock):
+    status, _, caveats = with_caveats(f"{command} {lock(more=STEAL)}")
     assert (status, caveats["nothing calls"]) == (0, ["steal"])
 
 
-def test_a_mixin_is_searched_for_steps_and_properties_but_may_hold_other_python(judged, lock):
+def test_a_mixin_is_searched_for_steps_and_properties_but_may_hold_other_python(with_caveats, lock):
     others = method("describe", "return str(self.has)", returns="str") + method(
         "nobody", "return self.free()"
     )
-    assert judged(f"check {lock(mixins(A=STEAL + others))}")[2]["nothing calls"] == [
+    assert with_caveats(f"check {lock(mixins(A=STEAL + others))}")[2]["nothing calls"] == [
         "steal",
         "nobody",
     ]
 
 
-def test_a_caption_counts_as_a_call(judged, lock):
+def test_a_caption_counts_as_a_call(with_caveats, lock):
     caption = {"@action\n    def release": '@action("{self.idle()}")\n    def release'}
     assert (
         "nothing calls"
-        not in judged(f"check {lock(caption, more=method('idle', 'return self.free()'))}")[2]
+        not in with_caveats(f"check {lock(caption, more=method('idle', 'return self.free()'))}")[2]
     )
 
 
@@ -140,8 +144,8 @@ VOLATILE = {
         ("self.seen -= {n}; self.voted[n] = self.saved[n]", None),
     ],
 )
-def test_a_volatile_variable_that_nothing_clears_is_named(crash, named, judged, lock):
-    status, _, caveats = judged(
+def test_a_volatile_variable_that_nothing_clears_is_named(crash, named, with_caveats, lock):
+    status, _, caveats = with_caveats(
         f"check {lock(VOLATILE, more=step('crash', crash))} --engine interpreter"
     )
     assert (status, caveats.get("no action clears the Volatile")) == (0, named)
@@ -151,35 +155,35 @@ HELD = method("held", "return not self.free()", "eventually")
 UNFAIR = "no action is fair, so a run may stop anywhere"
 
 
-def test_liveness_that_fails_without_fairness_gets_a_hint(judged, lock):
-    status, text, caveats = judged(f"check {lock(more=HELD)}")
+def test_liveness_that_fails_without_fairness_gets_a_hint(with_caveats, lock):
+    status, text, caveats = with_caveats(f"check {lock(more=HELD)}")
     assert (status, UNFAIR in caveats, 'weakly_fair = ("acquire",)' in text) == (1, True, True)
-    status, text, caveats = judged(f"check {lock(more=HELD + '    weak_fair = (0,)')}")
+    status, text, caveats = with_caveats(f"check {lock(more=HELD + '    weak_fair = (0,)')}")
     assert (caveats["not a setting of Ionian"], "write `weakly_fair`" in text) == (
         ["weak_fair"],
         True,
     )
 
 
-def test_fairness_is_named_as_an_assumption_and_needs_no_hint(judged, lock):
+def test_fairness_is_named_as_an_assumption_and_needs_no_hint(with_caveats, lock):
     fair = lock(more=HELD + '    weakly_fair = ("acquire",)')
-    status, _, caveats = judged(f"check {fair}")
+    status, _, caveats = with_caveats(f"check {fair}")
     assert (status, caveats["assumed fair"]) == (0, ["acquire"])
-    status, _, caveats = judged(f"check {fair} --unfair acquire")
+    status, _, caveats = with_caveats(f"check {fair} --unfair acquire")
     assert (status, caveats) == (1, {})
 
 
 @pytest.mark.parametrize("command", ["check", "simulate", "bmc --depth 2"])
-def test_properties_that_were_not_asked_for_are_named(command, judged, lock):
+def test_properties_that_were_not_asked_for_are_named(command, with_caveats, lock):
     path = lock(UNGUARDED, more=method("sound", "return True", "invariant"))
-    status, _, caveats = judged(f"{command} {path} --property sound")
+    status, _, caveats = with_caveats(f"{command} {path} --property sound")
     assert (status, caveats["other properties, not checked"]) == (0, ["exclusive"])
 
 
 @pytest.mark.parametrize(
     "spec", ["paxos", "raft", "deployed-raft", "durable-raft", "etcd-raft", "elections"]
 )
-def test_a_shipped_spec_declares_nothing_in_vain(spec):
+def test_a_shipped_spec_declares_nothing_unused(spec):
     assert [caveat for caveat in spec_caveats(find_protocol(spec)()) if not caveat.routine] == []
 
 
@@ -189,10 +193,10 @@ NEEDLESS = {"require(self.has[n])": 'require(self.has[n], rule="release your own
 NECESSARY = {"require(self.free())": 'require(self.free(), rule="wait")'}
 
 
-def test_break_says_that_a_spec_is_violated_as_it_is(judged, lock):
+def test_break_says_that_a_spec_is_violated_as_it_is(with_caveats, lock):
     path = lock(UNGUARDED, NEEDLESS)
     for options in ("", "--rule release-your-own"):
-        status, text, _ = judged(f"break {path} {options}")
+        status, text, _ = with_caveats(f"break {path} {options}")
         assert (status, "the spec as it is violates exclusive" in text, "necessary" in text) == (
             1,
             True,
@@ -200,24 +204,24 @@ def test_break_says_that_a_spec_is_violated_as_it_is(judged, lock):
         )
 
 
-def test_break_sees_a_violation_that_is_longer_than_the_one_without_the_rule(judged, lock):
+def test_break_sees_a_violation_that_is_longer_than_the_one_without_the_rule(with_caveats, lock):
     late = {
         "    has: Map[Node, bool]\n": "    has: Map[Node, bool]\n    used: bool\n",
         "    def init(self) -> None:\n": "    def init(self) -> None:\n        self.used = False\n",
         "self.has[n] = False": "self.has[n] = False; self.used = True",
     }
     steal = step("steal", "require(self.used); self.has[n] = True")
-    status, text, _ = judged(f"break {lock(NECESSARY, late, more=steal)}")
+    status, text, _ = with_caveats(f"break {lock(NECESSARY, late, more=steal)}")
     assert (status, "the spec as it is violates exclusive" in text) == (1, True)
 
 
-def test_break_sees_that_liveness_fails_with_the_rule(judged, lock):
-    status, text, _ = judged(f"break {lock(NEEDLESS, more=HELD)}")
+def test_break_sees_that_liveness_fails_with_the_rule(with_caveats, lock):
+    status, text, _ = with_caveats(f"break {lock(NEEDLESS, more=HELD)}")
     assert (status, "the spec as it is violates held" in text) == (1, True)
 
 
-def test_break_still_finds_a_rule_necessary(judged, lock):
-    status, text, caveats = judged(f"break {lock(NECESSARY)}")
+def test_break_still_finds_a_rule_necessary(with_caveats, lock):
+    status, text, caveats = with_caveats(f"break {lock(NECESSARY)}")
     assert (status, "This rule is necessary" in text, caveats) == (0, True, {})
 
 

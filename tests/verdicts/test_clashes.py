@@ -1,4 +1,4 @@
-"""A clash of names never drops an action or a property in silence."""
+"""A name clash never silently drops an action or a property."""
 
 import pytest
 
@@ -82,15 +82,15 @@ def test_a_clash_is_refused_with_its_place(case, command, ionian, lock):
     assert (status, says in text, "lock.py:" in text) == (2, True, True), text
 
 
-def test_a_class_may_replace_what_it_extends_and_the_verdict_says_so(judged, lock):
-    status, _, caveats = judged(f"check {lock(mixins(A=STEALS), more=GIVES_UP)}")
+def test_a_class_may_replace_what_it_extends_and_the_verdict_says_so(with_caveats, lock):
+    status, _, caveats = with_caveats(f"check {lock(mixins(A=STEALS), more=GIVES_UP)}")
     assert (status, caveats["replaced by a method of the same name"]) == (0, ["timeout of A"])
     weaker = f"class More(Lock):{method('exclusive', 'return True')}"
-    status, _, caveats = judged(f"check {lock(UNGUARDED, more=weaker)}:More")
+    status, _, caveats = with_caveats(f"check {lock(UNGUARDED, more=weaker)}:More")
     assert (status, caveats["replaced by a method of the same name"]) == (0, ["exclusive of Lock"])
 
 
-def test_a_clash_that_is_settled_or_harmless_is_accepted(ionian, lock):
+def test_a_clash_that_is_resolved_or_harmless_is_accepted(ionian, lock):
     assert ionian(f"check {lock(mixins(A=GIVES_UP, B=STEALS), more=GIVES_UP)}")[0] == 0
     assert (
         ionian(f"check {lock(mixins(A=guarded('drop', True), B=guarded('steal', True)))}")[0] == 1
@@ -121,10 +121,10 @@ OTHER_PROTOCOL = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("case", OTHER_PROTOCOL)
-def test_a_proof_of_another_protocol_is_not_green(case, judged, lock):
+def test_a_proof_of_another_protocol_does_not_pass(case, with_caveats, lock):
     change, more = OTHER_PROTOCOL[case]
     spec = f"{lock(WRONG, change, more=more)}:Proof"
-    status, _, caveats = judged(f"prove {spec} --jobs 1")
+    status, _, caveats = with_caveats(f"prove {spec} --jobs 1")
     assert (status, caveats["not a proof of Lock, whose members it replaces"]) == (3, ["free"])
     assert not prove(find_protocol(spec))
     with pytest.raises(AssertionError, match="free"):
@@ -150,8 +150,8 @@ def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
         ("prove --jobs 1", f"class Fixed(Lock):{RIGHT}\nclass More(Fixed):{LEMMA}"),
     ],
 )
-def test_a_helper_that_a_subclass_replaces_is_named(command, more, judged, lock):
-    status, _, caveats = judged(f"{command} {lock(WRONG, more=more)}:More")
+def test_a_helper_that_a_subclass_replaces_is_named(command, more, with_caveats, lock):
+    status, _, caveats = with_caveats(f"{command} {lock(WRONG, more=more)}:More")
     assert (status, caveats["helpers that a subclass replaces"]) == (0, ["free of Lock"])
 
 

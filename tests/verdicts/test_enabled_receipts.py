@@ -1,4 +1,4 @@
-"""To ask whether a receipt is enabled is to read the messages, so `--eager` must keep them."""
+"""`enabled` of a message handler reads the messages, so `--eager` must keep them."""
 
 import pytest
 

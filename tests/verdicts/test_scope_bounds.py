@@ -1,4 +1,4 @@
-"""The edge of the scope makes no verdict green, and none red."""
+"""The bounds of the scope never make a verdict pass or fail."""
 
 import pytest
 

@@ -1,4 +1,4 @@
-"""Relatives of the cases: the order of sets, stutters, a faulty `init`, and ignored arguments."""
+"""Variations of the cases: the order of sets, stutters, a faulty `init`, and ignored arguments."""
 
 import pytest
 

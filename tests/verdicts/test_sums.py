@@ -1,4 +1,4 @@
-"""Neither a sum nor history is a guard: a mistake at the last element of a sort is found."""
+"""Neither a sum nor history is a guard: a bug at the last element of a sort is found."""
 
 import shutil
 from pathlib import Path
@@ -11,14 +11,14 @@ STORED = Path(__file__).parents[1] / "data" / "stored" / "d62713c0"
 FOLLOWING = "self.head = self.following()"
 LAST_TRY = "if self.failures + 1 > 2:"
 RECORDED = "self.first_silent = max(self.first_silent, n + 1)"
-MENDED = {" or self.is_tail(n))  # the mistake": ")"}
+FIXED = {" or self.is_tail(n))  # the mistake": ")"}
 IN_INIT = {
     "def init(self) ->": "def init(self, n: Node) ->",
     "super().init()": "super().init(n)",
     "self.answered = Set()": "self.answered = Set({p for p in Node if p == n and self.is_tail(n)})",
     "self.first_silent = Node(0)": "self.first_silent = n + 1",
     RECORDED: "pass",
-    **MENDED,
+    **FIXED,
 }
 PLAIN = "check --engine interpreter"
 
@@ -40,7 +40,7 @@ PLAIN = "check --engine interpreter"
         pytest.param("prove sum_relay.py:RelayProof --jobs 1", "one_works", marks=pytest.mark.slow),
     ],
 )
-def test_the_mistake_is_found(command, violated, ionian):
+def test_the_bug_is_found(command, violated, ionian):
     status, text = ionian(command)
     assert (status, f"VIOLATED {violated}" in text, "warning" in text) == (1, True, False), text
 
@@ -55,7 +55,7 @@ BY_KEY = {
 
 
 @pytest.mark.parametrize("command", [PLAIN, "bmc --depth 2", "induct"])
-def test_a_run_whose_history_lacks_a_key_is_not_green(command, ionian, changed):
+def test_a_run_whose_history_lacks_a_key_does_not_pass(command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_chain.py', BY_KEY)}:ChainProof")
     assert (status, "answers_are_stored fails in a run" in text) == (3, True), text
 
@@ -106,7 +106,7 @@ def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
         (READ_BY_A_STAGE, 3),
     ],
 )
-def test_progress_with_values_beyond_the_last_element(edits, status, ionian, changed):
+def test_a_liveness_proof_with_values_beyond_the_last_element(edits, status, ionian, changed):
     path = changed("sum_line.py", NEVER_LOST | edits)
     found, text = ionian(f"prove {path}:LineProof --liveness --jobs 1")
     assert found == status, text
@@ -140,7 +140,7 @@ def test_a_sequence_may_be_too_long_within_a_step(command, ionian, changed):
     assert (status, "VIOLATED lock_is" in text, "warning" in text) == (1, True, False), text
 
 
-def test_the_interpreter_takes_over_where_a_position_needs_room(ionian, changed):
+def test_the_interpreter_takes_over_where_a_position_needs_headroom(ionian, changed):
     wraps = "self.head += 1\n        if self.head == len(Slot):\n            self.head = Slot(0)"
     path = changed("sum_slots.py", {FOLLOWING: wraps, "Ordered": "Position"})
     status, text = ionian(f"check {path}:Buffer")
@@ -160,13 +160,13 @@ def test_history_removes_no_initial_state(command, ionian, changed):
 
 
 @pytest.mark.parametrize("command", [PLAIN, "bmc --depth 4", "induct"])
-def test_a_property_of_history_beyond_the_scope_is_not_green(command, ionian, changed):
-    status, text = ionian(f"{command} {changed('sum_chain.py', MENDED)}:ChainProof")
+def test_a_property_of_history_beyond_the_scope_does_not_pass(command, ionian, changed):
+    status, text = ionian(f"{command} {changed('sum_chain.py', FIXED)}:ChainProof")
     assert (status, "later_nodes_are_silent cannot be judged" in text) == (3, True), text
 
 
-def test_a_witness_of_such_history_leaves_the_verdict_green(ionian, changed):
-    path = changed("sum_chain.py", MENDED | {'@lemma("answers")': "@witness", "lemma,": "witness,"})
+def test_a_witness_of_such_history_leaves_the_verdict_passing(ionian, changed):
+    path = changed("sum_chain.py", FIXED | {'@lemma("answers")': "@witness", "lemma,": "witness,"})
     status, text = ionian(f"{PLAIN} {path}:ChainProof")
     assert (status, "never reached" in text) == (0, False), text
 
@@ -191,7 +191,7 @@ def test_a_run_with_history_beyond_the_scope_can_be_replayed(ionian, tmp_path):
     ],
 )
 def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, changed):
-    found, text = ionian(f"prove {changed('sum_chain.py', MENDED | edits)}:ChainProof --jobs 1")
+    found, text = ionian(f"prove {changed('sum_chain.py', FIXED | edits)}:ChainProof --jobs 1")
     assert (found, said in text) == (status, True), text
 
 
@@ -222,7 +222,7 @@ def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, change
         ("self.tried[d] = True", "require(self.tried[self.delay])", False),
     ],
 )
-def test_only_a_free_choice_that_is_stored_may_climb(step, other, is_named, load_spec):
+def test_only_a_free_choice_that_is_stored_may_grow(step, other, is_named, load_spec):
     text = f"""
 from ionian import *
 class Delay(Ordered): pass
@@ -252,11 +252,11 @@ def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):
         assert ionian(f"{PLAIN} {changed('sum_poll.py', edits, more)}")[0] == 0
 
 
-def test_bmc_says_that_it_covers_no_deadlocks(judged):
-    assert "not covered: deadlocks" in judged("bmc sum_tries.py --depth 2")[1]
+def test_bmc_says_that_it_covers_no_deadlocks(with_caveats):
+    assert "not covered: deadlocks" in with_caveats("bmc sum_tries.py --depth 2")[1]
 
 
-def test_a_saved_search_that_lacks_steps_is_not_green(ionian, tmp_path):
+def test_a_saved_search_that_lacks_steps_does_not_pass(ionian, tmp_path):
     """0.3.0 has saved the whole search, without the last step."""
     folder = shutil.copytree(STORED / "tries-search", tmp_path / "search")
     status, text = ionian(f"check sum_tries.py --resume {folder}")

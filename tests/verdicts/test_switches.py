@@ -20,8 +20,8 @@ YOUNG = method("young", "return all(not self.leases or not self.old[n] for n in 
 
 
 @pytest.mark.parametrize("command", COMMANDS[:-1])
-def test_every_verdict_names_the_switch_and_what_it_leaves_out(command, judged, lock):
-    status, _, caveats = judged(f"{command} {lock(LEASES, more=YOUNG)}")
+def test_every_verdict_names_the_switch_and_what_it_leaves_out(command, with_caveats, lock):
+    status, _, caveats = with_caveats(f"{command} {lock(LEASES, more=YOUNG)}")
     assert (status, caveats["switched off"]) == (0, ["leases"])
     assert caveats["properties of parts that are off"] == ["young"]
 
@@ -56,7 +56,7 @@ READERS = {
         "",
         "old: False",
     ),
-    "a lane": (
+    "a column": (
         {},
         method("cell", 'return f"<{self.old[n]}>"', "column", ", n: Node", "str"),
         "<False>",
@@ -100,9 +100,9 @@ def test_a_default_reduction_goes_with_the_messages(ionian, lock):
     assert ionian(f"check {path}")[0] == ionian(f"check {path} --scope-on 1")[0] == 0
 
 
-def test_break_finds_a_rule_that_needs_a_switch_off(judged, lock):
+def test_break_finds_a_rule_that_needs_a_switch_off(with_caveats, lock):
     rule = {"require(self.free())": 'require(not self.leases); require(self.free(), rule="wait")'}
-    assert judged(f"break {lock(LEASES, ON_BY_DEFAULT, rule)} --rule wait")[0] == 0
+    assert with_caveats(f"break {lock(LEASES, ON_BY_DEFAULT, rule)} --rule wait")[0] == 0
 
 
 def refining(has="self.has", old="self.old"):
@@ -141,9 +141,11 @@ STRICT = {"require(self.free())": "require(not self.leases or self.free())"}
         ),
     ],
 )
-def test_a_refinement_sets_the_switches_of_both_specs(changes, impl, status, engine, judged, lock):
+def test_a_refinement_sets_the_switches_of_both_specs(
+    changes, impl, status, engine, with_caveats, lock
+):
     path = lock(LEASES, *changes, more=impl)
-    found, text, caveats = judged(f"refine {path}:Impl {path}:Lock --engine {engine}")
+    found, text, caveats = with_caveats(f"refine {path}:Impl {path}:Lock --engine {engine}")
     assert (found, "warning" in text) == (status, False), text
     assert ("switched off in Lock" in caveats) == (ON_BY_DEFAULT not in changes)
 
@@ -172,10 +174,10 @@ def decides(some: Set[Node], members: Members) -> bool:
 
 
 @pytest.mark.slow
-def test_a_proof_turns_off_only_the_switches_of_configurations(judged, lock):
-    assert judged(f"prove {lock(with_members('self.fast or self.free()'))} --jobs 1")[0] == 1
+def test_a_proof_turns_off_only_the_switches_of_configurations(with_caveats, lock):
+    assert with_caveats(f"prove {lock(with_members('self.fast or self.free()'))} --jobs 1")[0] == 1
     path = lock(with_members(), {"Scope(node=2)": "Scope(node=2, members=1, fast=1)"})
-    status, text, caveats = judged(f"prove {path} --jobs 1")
+    status, text, caveats = with_caveats(f"prove {path} --jobs 1")
     assert (status, caveats["switched off"], "with and without: fast" in text) == (
         0,
         ["members"],
@@ -184,8 +186,10 @@ def test_a_proof_turns_off_only_the_switches_of_configurations(judged, lock):
     assert assert_proved(find_protocol(str(path))).caveats[0].names == ("members",)
 
 
-def test_a_violation_behind_a_switch_that_the_proof_leaves_off_is_shown(judged, lock):
-    status, text, _ = judged(f"prove {lock(with_members(change='self.has[n] = True'))} --jobs 1")
+def test_a_violation_behind_a_switch_that_the_proof_leaves_off_is_shown(with_caveats, lock):
+    status, text, _ = with_caveats(
+        f"prove {lock(with_members(change='self.has[n] = True'))} --jobs 1"
+    )
     assert (status, "needs a switch that the proof leaves off" in text) == (1, True)
 
 

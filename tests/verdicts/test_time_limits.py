@@ -97,14 +97,14 @@ def test_all_searches_of_a_command_share_one_clock():
 
 
 @pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
-def test_the_timeout_ends_the_writing_of_a_formula(command, judged, changed):
+def test_the_timeout_ends_the_writing_of_a_formula(command, with_caveats, changed):
     path = changed("majorities_meet.py", FOUR_SETS)
-    status, _, caveats = judged(f"{command} {path} --nodes 8 --timeout 0.2")
+    status, _, caveats = with_caveats(f"{command} {path} --nodes 8 --timeout 0.2")
     assert (status, "stopped: timeout" in caveats) == (3, True)
 
 
 @pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
-def test_the_timeout_ends_the_search_by_cpython(command, judged, monkeypatch):
+def test_the_timeout_ends_the_search_by_cpython(command, with_caveats, monkeypatch):
     monkeypatch.setattr("ionian.model_check.explore.interpreted.cross_check._Search.run", for_ever)
-    status, _, caveats = judged(f"{command} lock.py --timeout 0.3")
+    status, _, caveats = with_caveats(f"{command} lock.py --timeout 0.3")
     assert (status, "stopped: timeout" in caveats) == (3, True)

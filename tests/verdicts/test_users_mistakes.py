@@ -1,4 +1,4 @@
-"""A mistake in a user's own code is named at its place. It is no bug of Ionian, and no verdict."""
+"""A bug in a user's own code is reported with its location, not as a verdict or internal error."""
 
 import subprocess
 import sys
@@ -20,7 +20,7 @@ CASES = Path(__file__).parent / "cases"
         ("raise SystemExit(0)", "fails"),
     ],
 )
-def test_a_lane_that_fails(body, said, ionian, changed):
+def test_a_column_that_fails(body, said, ionian, changed):
     method = f"\n    @column\n    def cell(self, n: Node) -> str:\n        {body}\n"
     status, text = ionian(
         f"check {changed('mixin_action.py', {'invariant, ': 'invariant, column, '}, method)}"

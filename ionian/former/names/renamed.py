@@ -405,6 +405,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "spec.language.declarations.decorators": {"": "lane=column"},
     "spec.language.declarations.liveness_decorators": {"": "progress=liveness"},
     "spec.language.declarations.scope_lists": {"": "Rung=ThoroughScope"},
+    "spec.language.execution.states": {"": "Overgrown=OverflowedState"},
     "spec.language.introspection.marks": {"": "PROGRESS_KINDS=LIVENESS_KINDS"},
     "spec.language.parsing.checks": {"": "where_turns_meet=order_dependent"},
     "spec.language.protocol": {
@@ -432,5 +433,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "spec.raft_family.etcd_raft.replication": {
         "": "EtcdNodes=EtcdDisks",
         "spec.raft_family.etcd_raft.members": "EtcdReplication=EtcdMembers",
+    },
+    "spec.rules.candidates": {
+        "": "NEXT_VOTERS_STAND=NEXT_VOTERS_CAMPAIGN STAND_UNTIL_COMMITTED=CAMPAIGN_UNTIL_COMMITTED"
     },
 }

@@ -53,7 +53,7 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import SparseMap, Undefined, show
 
 _LANGUAGE = Path(ionian.spec.language.__file__).parent
-_OWN = (*Path(__file__).parents[1].iterdir(), _LANGUAGE, *_LANGUAGE.iterdir())
+_OWN = (Path(__file__).parents[1], _LANGUAGE)
 """The folders whose lines an error of a spec never names."""
 
 
@@ -69,7 +69,7 @@ def guarded(protocol: Protocol, doing: str | Step, state: State | None) -> Itera
         frames = [
             f
             for f in traceback.extract_tb(error.__traceback__)
-            if Path(f.filename).parent not in _OWN
+            if not any(map(Path(f.filename).is_relative_to, _OWN))
         ]
         if not frames:
             raise

@@ -32,7 +32,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.errors import HistoryOverflow
-from ionian.spec.language.execution.states import Overgrown
+from ionian.spec.language.execution.states import OverflowedState
 from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.parsing.statements.local_names import names_set_by
 
@@ -148,7 +148,9 @@ def _with_history(protocol: Protocol, trace: Trace, prefix: Trace | None) -> Tra
         if after is None:
             return None
         steps.append((step, state := after))
-        if isinstance(state, Overgrown) and len(steps) > (once := len(prefix.steps) + len(wanted)):
+        if isinstance(state, OverflowedState) and len(steps) > (
+            once := len(prefix.steps) + len(wanted)
+        ):
             del steps[once:]
             break
     return Trace(Origin.of(protocol), prefix.initial, tuple(steps), trace.violates, loop)

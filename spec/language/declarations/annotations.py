@@ -165,7 +165,7 @@ def _refuse(source: Source, node: ast.AST, instead: str = _WRITE) -> NoReturn:
 
 
 def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
-    """The expression in a quoted annotation; all of it stands at the quote's place."""
+    """The expression in a quoted annotation. All its nodes get the location of the string."""
     try:
         found = ast.parse(text, mode="eval").body
     except SyntaxError:
@@ -186,15 +186,13 @@ def _part(source: Source, node: ast.expr) -> Type:
     ):
         instead = "such a set must be a variable, or the value type of a map"
         if keys := _fields_as_keys(found.of):
-            instead = (
-                f"write Map[{keys}, bool], which says of each {found.of} whether it is a member"
-            )
+            instead = f"write Map[{keys}, bool], which says whether each {found.of} is a member"
         source.error(node, f"`{found}` is inside another type", instead)
     return found
 
 
 def _fields_as_keys(type_: Type) -> str:
-    """The keys of a map that stand for the fields of a record; empty if there are none."""
+    """The keys of a map that represent the fields of a record; empty if there are none."""
     if not isinstance(type_, RecordType) or not all(
         isinstance(t, (SortType, EnumType)) for _, t in type_.fields
     ):

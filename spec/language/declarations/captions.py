@@ -1,4 +1,4 @@
-"""How a spec words its own runs: the caption of an action, `@action("{n} times out")`.
+"""Captions, which describe the steps of a run: `@action("{n} times out")`.
 
 A caption is the text of an f-string over the action's arguments and `self`, the state after the
 step. It is for people only: no engine reads it.
@@ -57,7 +57,7 @@ def _check(source: Source, tree: ast.FunctionDef, decorator: ast.expr, text: str
             own = ", ".join(arguments)
             source.error(
                 decorator,
-                f"the caption of `{tree.name}` names `{name.id}`",
+                f"the caption of `{tree.name}` uses the unknown name `{name.id}`",
                 f"its arguments are {own}{did_you_mean(name.id, arguments)}",
             )
 

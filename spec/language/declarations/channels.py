@@ -1,7 +1,7 @@
 """The faults of channels: `Lossy`, `Duplicating` and `Reordering` each add an action.
 
 These actions are written in the spec language. CPython runs them and the parser reads them like all
-others, so no engine knows of channels.
+others, so no engine knows about channels.
 """
 
 from __future__ import annotations

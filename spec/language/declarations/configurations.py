@@ -1,7 +1,8 @@
-"""Configurations: records of sets that say who decides.
+"""Configurations: records whose sets name the voters.
 
 For CPython and the explorers, a configuration is an ordinary record. For the prover it is a name,
-and what it knows about quorums is proved by counting (`model_check/prove/encoding/configurations.py`).
+and what it knows about quorums is proved by counting
+(`model_check/prove/encoding/configurations.py`).
 """
 
 from __future__ import annotations

@@ -16,5 +16,5 @@ def majorities(size: int) -> tuple[frozenset[int], ...]:
 
 @cache
 def of_size(count: int) -> QuorumSystem:
-    """All sets of so many members."""
+    """All sets of a given size."""
     return cache(lambda size: tuple(map(frozenset, itertools.combinations(range(size), count))))

@@ -25,16 +25,16 @@ def action(caption: str, /) -> Callable[[F], F]: ...
 def action(method: F | str, /) -> F | Callable[[F], F]:
     """An atomic step; its parameters are the nondeterministic choice, `require` its guard.
 
-    `@action("{n} times out")` gives it a caption for counterexamples (`spec/language/declarations/captions.py`).
+    `@action("{n} times out")` gives it a caption for counterexamples (`captions.py`).
     """
     is_method = callable(method) or hasattr(method, "__get__")
     return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
 
 
 def column(method: F) -> F:
-    """Mark a plain Python method that sums up one node's state in a few characters.
+    """Mark a plain Python method that summarizes one node's state in a few characters.
 
-    A counterexample has a lane for each node, and shows this text in its cells.
+    A counterexample has a column for each node, and shows this string in its cells.
     """
     return Mark("column")(method)
 
@@ -71,17 +71,17 @@ def may_end(method: F) -> F:
 
 
 def infinitely_often(method: F) -> F:
-    """A state predicate that every fair behaviour makes true again and again."""
+    """A state predicate that every fair behaviour makes true infinitely often."""
     return Mark("infinitely_often")(method)
 
 
 def eventually_always(method: F) -> F:
-    """A state predicate that from some time on is always true, in every fair behaviour."""
+    """A state predicate that eventually stays true, in every fair behaviour."""
     return Mark("eventually_always")(method)
 
 
 def eventually(method: F) -> F:
-    """A state predicate that every fair behaviour makes true at some time."""
+    """A state predicate that every fair behaviour eventually makes true."""
     return Mark("eventually")(method)
 
 
@@ -97,7 +97,7 @@ def leads_to(method: F) -> F:
 
 
 def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
-    """An invariant that a proof rests on, under the topic that it belongs to.
+    """An invariant that a proof relies on, grouped by topic.
 
     The prover tries the lemmas in `uses` first.
     """
@@ -110,8 +110,8 @@ def refines(abstract: type[Protocol]) -> Callable[[F], F]:
 
 
 def _with_argument(kind: str, argument: object) -> Callable[[F], F]:
-    """A decorator.
+    """A decorator that takes one argument.
 
-    If the spec has left its argument out, the method comes instead, and the parser says so.
+    If the spec omits the argument, Python passes the method instead, and the parser reports that.
     """
     return Mark(kind)(argument) if isinstance(argument, FunctionType) else Mark(kind, argument)

@@ -1,7 +1,8 @@
-"""The decorators for theorems of progress and for their proofs.
+"""The decorators for liveness theorems and for their proofs.
 
 They only mark methods, and their arguments are other methods. None of this is in the IR of the
-protocol, so it changes no search and no proof of safety. `model_check/prove_liveness` gives it a meaning.
+protocol, so it changes no search and no safety proof. `model_check/prove_liveness` gives it a
+meaning.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ F = TypeVar("F", bound=Method)
 
 @dataclass(frozen=True)
 class Rises:
-    """A part of a rank that goes up, and the bound that it need not pass."""
+    """An increasing part of a ranking function, and its upper bound."""
 
     value: Method
     to: Method
@@ -90,8 +91,8 @@ def liveness(
     Args:
         method: The theorem, if the decorator has no parentheses.
         never: Actions, or `@steps_of` them, that do not happen between the start and the goal.
-        weakly_fair: Those that happen if they stay possible.
-        strongly_fair: Those that happen if they are possible again and again. If both lists are
+        weakly_fair: Those that eventually happen if they stay enabled.
+        strongly_fair: Those that happen if they are enabled infinitely often. If both lists are
             left out, the theorem has the fairness of its class.
         through: Other theorems. The goal of each is the start of a later one, or this goal.
         uses: The lemmas that the prover tries first.
@@ -103,7 +104,7 @@ def liveness(
 def steps_of(action: Method, *, each: tuple[str, ...] = ()) -> Callable[[F], F]:
     """A condition that selects some steps of an action, for an assumption of a theorem.
 
-    If the steps are fair, they are so for each value of the parameters in `each` by itself.
+    Fairness of these steps applies separately to each value of the parameters in `each`.
     """
     return Mark("steps_of", StepsMark(action, each))
 
@@ -121,10 +122,10 @@ def stage(
     Args:
         theorem: A method with `@leads_to`, `@eventually`, `@infinitely_often` or `@liveness`.
         by: The fair steps that help. A mapping gives each a helper that says when it does.
-        rank: Helpers whose values fall if a helpful step does not reach the stage. An earlier one
-            weighs more.
-        unless: In the place of both: a strongly fair step that reaches the goal, and that is
-            possible whenever the stage is false.
+        rank: Helpers whose values decrease if a helpful step does not reach the stage. They are
+            compared lexicographically.
+        unless: Instead of `by` and `rank`: a strongly fair step that reaches the goal, and that is
+            enabled whenever the stage is false.
         uses: The lemmas that the prover tries first.
     """
     return Mark("stage", StageMark(theorem, by, rank, unless), uses)
@@ -139,5 +140,5 @@ def meanwhile(theorem: Method) -> Callable[[F], F]:
 
 
 def rises(value: Method, *, to: Method) -> Rises:
-    """A part of a rank: the distance from a value up to a bound."""
+    """A part of a ranking function: the distance from a value up to a bound."""
     return Rises(value, to)

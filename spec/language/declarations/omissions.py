@@ -59,7 +59,7 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
 
 
 def rules_left_behind(cls: type) -> dict[str, list[ClassText]]:
-    """The rules of the optional parts that a class does not take over, with the bases that do."""
+    """The rules of the optional parts that a class does not inherit, with the bases that do."""
     found: dict[str, list[ClassText]] = {}
     names = not_taken_over(cls)
     for base in cls.__mro__[1:] if names else ():

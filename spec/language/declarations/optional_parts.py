@@ -1,4 +1,4 @@
-"""Optional parts: switches that leave no trace while they are off.
+"""Optional parts: switches that have no effect at all while they are off.
 
 A plain switch keeps its sorts and rules in every scope, and passes to every subclass. So adding one
 to a published spec would break the scopes, subclasses, proofs and saved searches that others have

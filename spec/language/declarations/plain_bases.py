@@ -28,14 +28,14 @@ from ionian.spec.language.source import class_text
 
 
 def avoid_clashes(cls: type, read: Callable[..., None]) -> None:
-    """Replace the bases of a new class, if it has the name of a part that it does not take over."""
+    """Replace the bases of a new class, if it has the name of a part that it does not inherit."""
     holders = _holders(cls)
     if not holders or cls in holders:
         return
     others = [c for c in cls.__mro__ if not any(c in holder.__mro__ for holder in holders)]
     own = {name for owner in others for name in _members(owner)}
     clashes = sorted(name for holder in holders for name in own & _names_of_parts(holder))
-    # With several bases, one may rest on a copy already. The others must share it.
+    # With several bases, one may extend a copy already. The others must share it.
     if not clashes and not any("__original__" in vars(owner) for owner in others):
         return
     try:

@@ -1,6 +1,6 @@
-"""Kinds of quorum: `class Electing(Quorum[Node])`, and which of them meet.
+"""Kinds of quorum: `class Electing(Quorum[Node])`, and which of them intersect.
 
-A proof knows of a kind only what `meeting_quorums` says. A search needs actual sets: there, a
+A proof knows about a kind only what `meeting_quorums` says. A search needs actual sets: there, a
 kind's quorums are all sets of one size, which the scope may give.
 """
 
@@ -60,7 +60,7 @@ class DeclaredQuorums:
                 found = "each group in `meeting_quorums` needs kinds of quorum of one sort"
                 raise place.error(f"{found}; declare each as `class Electing(Quorum[Node])`")
             if not any(domain.kind for domain in domains):
-                found = f"only two quorums of {domains[0].sort} always meet"
+                found = f"only two quorums of {domains[0].sort} are sure to intersect"
                 raise place.error(f"{found}; declare a kind: `class Fast(Quorum[Node])`")
             meetings.append(domains)
         return tuple(meetings)
@@ -78,7 +78,7 @@ class DeclaredQuorums:
         return ir.QuorumDomain(SortType(members), named)
 
     def domain(self, source: Source, node: ast.expr) -> ir.QuorumDomain:
-        """The quorums that a name stands for."""
+        """The quorums that a name denotes."""
         found = self.domain_of(named_by(source, node))
         if found is None:
             read_type(source, node)  # has a better message for an unknown name
@@ -98,7 +98,7 @@ def quorum_sizes(
 ) -> dict[type, int]:
     """The size of each kind's quorums. `given` has some, and the least size of each sort's own.
 
-    The other kinds begin with all members, and shrink in turn for as long as they still meet.
+    The other kinds begin with all members, and shrink in turn for as long as they still intersect.
     """
     sizes, free = dict(given), []
     for kind in spec.quorum_kinds:

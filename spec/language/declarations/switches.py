@@ -54,7 +54,7 @@ def at_switches(constants: Mapping[str, int], expr: ir.Expr) -> ir.Expr:
 
 
 def without_switches(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
-    """The IR in which these switches are off for good. The others stay switches."""
+    """The IR in which these switches are permanently off. The others stay switches."""
     found = _with_values(protocol, dict.fromkeys(names, False))
     return replace(found, switches=tuple(item for item in found.switches if item[0] not in names))
 
@@ -79,7 +79,7 @@ def _with_values(protocol: ir.ProtocolIR, values: Mapping[str, bool]) -> ir.Prot
 
 
 def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> dict[str, int]:
-    """The fewest switches that a scope must set otherwise, so that some step meets a rule."""
+    """The fewest switches that a scope must flip, so that some step uses a rule."""
 
     def meets_rule(found: ir.ProtocolIR) -> bool:
         nodes = ir.walk_all((found.init, *found.actions))
@@ -91,7 +91,7 @@ def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> dict[str, 
 def switches_until(
     protocol: ir.ProtocolIR, scope: Scope, suits: Callable[[ir.ProtocolIR], bool]
 ) -> dict[str, int]:
-    """The fewest switches to change for an IR that suits, with their new values; or none."""
+    """The fewest switches to flip so that the IR passes a test, with their new values; or none."""
     on = {name for name, _ in protocol.switches if scope.sizes.get(name)}
     names = sorted((name for name, _ in protocol.switches), key=on.__contains__)
     for count in range(len(names) + 1 if names else 0):
@@ -109,7 +109,7 @@ def _variables_in(protocol: ir.ProtocolIR) -> set[str]:
 
 
 class _Setter:
-    """Puts values in the place of switches, and removes what CPython then never evaluates."""
+    """Replaces switches with values, and removes what CPython then never evaluates."""
 
     def __init__(self, values: Mapping[str, bool]) -> None:
         self.values = values
@@ -121,7 +121,7 @@ class _Setter:
         """Whether a switch makes the first guard of an action false."""
         for statement in action.body:
             if isinstance(statement, ir.Require):
-                return self._settles(statement.condition, False) and not statement.rule
+                return self._decides(statement.condition, False) and not statement.rule
             if not isinstance(statement, ir.Let):
                 break
         return False
@@ -129,17 +129,17 @@ class _Setter:
     def empties(self, prop: ir.Property) -> bool:
         """Whether a switch leaves nothing to check of a property."""
         if prop.kind == "witness":
-            return self._settles(prop.body, False)
-        if prop.premise is not None and self._settles(prop.premise, False):
+            return self._decides(prop.body, False)
+        if prop.premise is not None and self._decides(prop.premise, False):
             return True
         is_claim = prop.kind in ("invariant", "action_property", *ir.TEMPORAL)
-        return is_claim and self._settles(prop.body, True)
+        return is_claim and self._decides(prop.body, True)
 
-    def _settles(self, expr: ir.Expr, value: bool) -> bool:
+    def _decides(self, expr: ir.Expr, value: bool) -> bool:
         """Whether the switches give an expression this value, also within helpers and loops."""
         if self._is_set(expr):
             return expr is (self.true if value else self.false)
-        # What stands before the switch is still evaluated, and must not fail.
+        # The code before the switch is still evaluated, and must not fail.
         return self._always(expr, value) and not (
             ir.may_lack_value(expr) or ir.may_leave_scope(expr)
         )
@@ -175,7 +175,7 @@ class _Setter:
         return replace(node, **changed) if changed else node
 
     def _remains(self, item: object) -> Iterator[object]:
-        """What stands in the place of a statement."""
+        """The statements that replace a statement."""
         if isinstance(item, ir.If) and self._is_set(item.condition):
             yield from item.then if item.condition is self.true else item.otherwise
         elif not (isinstance(item, ir.Require) and item.condition is self.true):

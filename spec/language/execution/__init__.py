@@ -1,1 +1,7 @@
-"""What CPython needs to run a spec."""
+"""What CPython needs to run a spec.
+
+- `states.py`: states and steps.
+- `action_arguments.py`: the arguments to try for an action, also in `enabled`.
+- `plain_values.py`: converts Python's numbers and containers to the values of a state.
+- `set_order.py`: iterates over sets in the same order as the other engines.
+"""

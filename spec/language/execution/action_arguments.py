@@ -103,7 +103,7 @@ def initial_choices(
 
 
 def _count(type_: Type, sizes: Mapping[type, int]) -> int:
-    """The number of values of a type. It is exact up to the limit, and above the limit beyond."""
+    """The number of values of a type. Beyond the limit, the result is just some larger number."""
     most = MOST_INITIAL_CHOICES.bit_length()
     match type_:
         case OptionType(of=of):
@@ -172,7 +172,7 @@ def _passes_guards(action: str, frame: object, arguments: tuple[Any, ...]) -> bo
     except LeavesScope as leaving:
         return not leaving.is_forbidden
     except HistoryOverflow:
-        return True  # the parser has checked that no guard follows (`parsing/expressions/enabled_actions.py`)
+        return True  # the parser has checked that no guard follows
     except NotEnabled:
         return False
     finally:

@@ -58,7 +58,7 @@ class State:
     def diff(self, after: State) -> list[str]:
         """The differences to another state, each as a line `variable[key]: old -> new`.
 
-        Sets and channels show what came and what went.
+        Sets and channels show what was added and removed.
         """
         lines: list[str] = []
         for (name, old), (_, new) in zip(self.items(), after.items(), strict=True):
@@ -71,8 +71,8 @@ class State:
         return lines
 
 
-class Overgrown(State):
-    """A state whose history does not fit the scope. A run may go on from it; a search cannot."""
+class OverflowedState(State):
+    """A state whose history does not fit the scope. A run may continue from it; a search cannot."""
 
     __slots__ = ("__overflow__",)
 
@@ -112,6 +112,6 @@ class Step:
 
 def within_scope(state: State) -> State:
     """A state for a search. Raises HistoryOverflow if its history does not fit."""
-    if isinstance(state, Overgrown):
+    if isinstance(state, OverflowedState):
         raise state.__overflow__
     return state

@@ -8,12 +8,12 @@ that each was compiled from.
 - `functions.py`: from a function to its text.
 - `members.py`: the methods of a class and of all its bases, in Python's order.
 - `clashes.py`: refuses a class in which a clash of names would drop a part of the spec.
-- `parse_record.py`: the objects that an IR was made from. If one is replaced, the class is read again.
-- `snapshots.py`: the same for fixed sets and tables, which may change in place.
-- `lazy_parsing.py`: the chapters of a shipped proof are read only on request.
+- `parse_record.py`: the objects that an IR was made from. If one is replaced, the class is parsed
+  again.
+- `snapshots.py`: detects fixed sets and tables that have changed in place.
+- `lazy_parsing.py`: parses the intermediate classes of a shipped proof only on request.
 - `cross_check.py`: compares the IR with the live class before any engine runs. It does not use
-  `members.py`, so a mistake there ends in a refusal, and not in a wrong verdict.
-- `value_classes.py`: the same for sorts, enumerations and records.
-- `../rewriting/conversions.py`: makes CPython convert plain values, such as `0` for a term.
+  `members.py`, so a bug there causes an error, and not a wrong verdict.
+- `value_classes.py`: the cross-check for sorts, enumerations and records.
 - `bytecode.py`: compares running code with its text.
 """

@@ -24,7 +24,7 @@ _IONIAN = Path(__file__).resolve().parents[3]
 
 @functools.lru_cache(maxsize=2048)
 def is_compiled_from(code: CodeType, tree: ast.FunctionDef, text: str) -> bool:
-    """Whether some code is what CPython makes of a `def` in a text."""
+    """Whether some code is what CPython makes of a `def` in a source file."""
     candidates = _codes(text).get(first_line(tree), [])
     return _instructions(code) in map(_instructions, candidates)
 
@@ -37,7 +37,7 @@ def _compiled(text: str) -> CodeType:
 
 @functools.lru_cache(maxsize=32)
 def _codes(text: str) -> dict[int, list[CodeType]]:
-    """All code in a text, by its first line."""
+    """All code in a source file, by its first line."""
     found: dict[int, list[CodeType]] = {}
     waiting = [_compiled(text)]
     while waiting:
@@ -97,7 +97,7 @@ def _compare_with_cache(module: Mapping[str, Any], file: str) -> None:
         return
     if _instructions(loader.get_code(loader.name)) != _instructions(_compiled(read_text(file))):
         raise SpecError(
-            f"Python runs an older text of this file; delete {short_path(cached)}", file, 1, 1
+            f"Python runs an older version of this file; delete {short_path(cached)}", file, 1, 1
         )
 
 

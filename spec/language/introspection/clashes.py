@@ -1,8 +1,8 @@
 """Refuses a class in which a clash of names would drop a part of the spec.
 
-Python resolves a clash in silence: the first base class wins. That is meant where a class replaces
-a method of a class that it extends. Between two classes that do not know each other, it is an
-accident, and a verdict would be about another protocol than the one that was written.
+Python resolves a clash silently: the first base class wins. That is intended where a class replaces
+a method of a class that it extends. Between two unrelated classes, it is an accident, and a verdict
+would be about a different protocol from the one that was written.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ def _own_helpers(owner: type, used: set[str]) -> set[str]:
 
 def _alike(one: object, other: object) -> bool:
     if isinstance(one, FunctionType) and isinstance(other, FunctionType):
-        # The copy of a helper stands on other lines, and still means the same.
+        # The copy of a helper is on other lines, and still means the same.
         codes = one.__code__, other.__code__
         return len({(code.co_code, code.co_names, _constants(code)) for code in codes}) == 1
     return one == other

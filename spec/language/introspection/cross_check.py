@@ -1,7 +1,7 @@
-"""The parser's witness: compares an IR with the class that Python would run now.
+"""The parser's cross-check: compares an IR with the class that Python would run now.
 
-It shows that the parser has read the right text, with the right value for each name.
-It does not show that the IR means the same as this text: the engines' own witnesses do.
+It shows that the parser has read the right text, with the right value for each name. It does not
+show that the IR means the same as this text: the engines' own cross-checks do.
 """
 
 from __future__ import annotations
@@ -44,16 +44,16 @@ _BUILTINS = (
 
 def compare(cls: type, base: type, reading: Reading) -> None:
     """Raise SpecError, with the place and the fix, where a class differs from its IR."""
-    witness = _Witness(cls, base, reading)
-    witness.marked_methods()
-    witness.methods()
-    witness.attributes()
-    witness.stray_functions()
+    check = _CrossCheck(cls, base, reading)
+    check.marked_methods()
+    check.methods()
+    check.attributes()
+    check.stray_functions()
     for definition in reading.definitions():
         if not is_generated(definition.function):
             refuse_stale_bytecode(definition.source.names)
             _compare_code(definition)
-            witness.names(definition)
+            check.names(definition)
     compare_types(reading.types, reading.ir.place)
 
 
@@ -64,7 +64,7 @@ def compare_instance(protocol: object, reading: Reading) -> None:
         raise reading.ir.place.error(f"{found}; set {reading.ir.name}.{name}, or write a subclass")
 
 
-class _Witness:
+class _CrossCheck:
     def __init__(self, cls: type, base: type, reading: Reading) -> None:
         self.cls, self.base, self.reading = cls, base, reading
         self.live: dict[str, list[object]] = {}
@@ -107,11 +107,11 @@ class _Witness:
                 self.live.get(name, [])[: len(read)] != read
                 or places.get(name, method.place) != method.place
             ):
-                found = f"Python runs another `{name}` than the one at line {method.place.line}"
+                found = f"Python does not run the `{name}` defined at line {method.place.line}"
                 raise self.error(name, f"{found}; define it once, in the class")
 
     def attributes(self) -> None:
-        """Nothing stands between a method and the variables, or between an engine and a method."""
+        """Nothing intercepts a method's access to variables, or an engine's call of a method."""
         for name in _HOOKS:
             if name in self.live:
                 raise self.error(name, f"`{name}` changes how Python uses the variables; remove it")
@@ -151,11 +151,11 @@ class _Witness:
                 live is ABSENT and _is_replaced_builtin(name)
             ):
                 raise definition.place.error(
-                    f"`{name}` is not Python's own here; give yours another name"
+                    f"`{name}` hides Python's built-in; give yours another name"
                 )
 
     def stray_functions(self) -> None:
-        """No marked function stands outside all classes, as after a wrong indentation."""
+        """No marked function is outside all classes, as after a wrong indentation."""
         text = find_class_text(self.cls)
         names = text.source.names if text else {}
         for name, function in list(names.items()):
@@ -193,7 +193,7 @@ def _compare_code(definition: Definition) -> None:
             f"`{name}` has a `yield`, so Python does not run it; remove the `yield`"
         )
     if not is_compiled_from(code, definition.tree, definition.text):
-        found = f"Python runs other code for `{name}` than this text"
+        found = f"the code that Python runs for `{name}` differs from this source"
         raise definition.place.error(
             f"{found}; define it once, and import the file again if it has changed"
         )

@@ -54,7 +54,7 @@ class Definition:
 
     @property
     def place(self) -> Place:
-        """Where the `def` stands."""
+        """The location of the `def`."""
         return self.source.place(self.tree)
 
     def chain(self) -> Iterator[Definition]:
@@ -90,7 +90,10 @@ class Definition:
 
 
 def unwrapped(member: object) -> object:
-    """The function within a `@property` or a `@staticmethod`. Any other member is its own."""
+    """The function within a `@property` or a `@staticmethod`.
+
+    Any other member is returned unchanged.
+    """
     if type(member) is property:
         return member.fget
     return member.__func__ if type(member) is staticmethod else member

@@ -1,7 +1,8 @@
-"""The chapters of a long shipped proof, which are parsed only if a program asks for one.
+"""Parses the intermediate classes of a long shipped proof only if a program asks for one.
 
-Each chapter extends the one before. The parser reads a class with all that it inherits, so the last
-class alone shows every error, and reading each chapter too would take several times as long.
+Each such class has `chapter=True`, and extends the one before. The parser reads a class with all
+that it inherits, so the last class alone shows every error, and reading each of the others too
+would take several times as long.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from ionian.spec.language.source import class_text
 
 @dataclass(frozen=True)
 class _Unread:
-    """Stands in for an attribute that parsing sets. Without it, that of a base would be found."""
+    """A placeholder for an attribute that parsing sets. It hides that of the base class."""
 
     chapter: type
     name: str
@@ -26,12 +27,12 @@ class _Unread:
 
 
 def read_on_request(chapter: type, read: Callable[..., None]) -> None:
-    """Keep the present text of a class, and parse it when its IR is first used."""
+    """Keep the current text of a class, and parse it when its IR is first used."""
     type.__setattr__(chapter, "syntax_tree", class_text(chapter).tree)
     for name in ("ir", "__reading__"):
         type.__setattr__(chapter, name, _Unread(chapter, name, read))
 
 
 def is_unread(cls: type) -> bool:
-    """Whether a class is a chapter that nothing has asked for."""
+    """Whether a class has `chapter=True`, and has not been parsed yet."""
     return isinstance(vars(cls).get("__reading__"), _Unread)

@@ -95,6 +95,6 @@ def is_generated(member: object) -> bool:
 
 
 def generated(function: T) -> T:
-    """Note that Ionian has written a function."""
+    """Record that Ionian has written a function."""
     vars(function)["__generated__"] = True
     return function

@@ -182,7 +182,7 @@ class Members:
         for method in self.methods.values():
             refuse_hiding(method, self._may_hide)
         for name, winner, loser in shared_helpers(self.owners, self._used):
-            # A class below both may have settled the clash.
+            # A subclass of both may have resolved the clash.
             if next(owner for owner in reversed(self.owners) if name in vars(owner)) is winner:
                 first, second = winner.__name__, loser.__name__
                 found = f"{first} and {second} each have their own `{name}`"
@@ -273,7 +273,7 @@ def _check_replacement(method: Definition) -> None:
     cells = method.function.__closure__ or ()
     if cells and cells[0].cell_contents is not method.owner:
         raise method.place.error(
-            f"`{name}` calls super(), but another class has taken it over; "
+            f"`{name}` calls super(), but was copied into another class; "
             "write it again in that class"
         )
 

@@ -34,7 +34,7 @@ class Reading:
     members: tuple[object, ...] = ()
     """The result of `members_of` at that time."""
     helpers: dict[str, Helper] = field(default_factory=dict)
-    """The methods that return a value, also those that only a proof of progress uses."""
+    """The methods that return a value, including those that only a liveness proof uses."""
     theorems: tuple[Property, ...] = ()
     """The methods marked `@liveness`."""
 
@@ -76,7 +76,7 @@ def members_of(cls: type) -> tuple[object, ...]:
 
 
 def reading_of(cls: type) -> Reading:
-    """The reading of a protocol, or of the one from which a program has derived it."""
+    """The parse record of a protocol, or of the one from which a program has derived it."""
     found: Reading = cls.__reading__  # type: ignore[attr-defined]  # every protocol has one
     return found
 
@@ -91,6 +91,6 @@ def until_read_again(cached: F) -> F:
 
 
 def clear_caches() -> None:
-    """Forget all that was computed from earlier readings."""
+    """Forget all that was computed from earlier parse records."""
     for cached in _caches:
         cached.cache_clear()

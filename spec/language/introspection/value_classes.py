@@ -73,7 +73,7 @@ def _compare_fields(record: RecordType, protocol: Place) -> None:
     if live != names:
         message = (
             f"the record `{record}` has the fields {', '.join(live)}, "
-            f"but its text has {', '.join(names)}"
+            f"but its source has {', '.join(names)}"
         )
         raise _error(cls, "", protocol, f"{message}; write each field once, directly in the class")
     if "__eq__" not in vars(cls):

@@ -2,7 +2,7 @@
 
 Expressions are trees of frozen dataclasses; each node carries its type and its place in the source.
 Parts are evaluated in the order of a node's fields, and all of them unless the node says otherwise.
-Places are for messages and comments only: an engine never decides by them. A name is a parameter, a
+Places are for messages and comments only: an engine never depends on them. A name is a parameter, a
 `let` or a bound variable; names are unique within one definition.
 
 Modules:

@@ -198,7 +198,7 @@ def emptiness(node: object) -> Emptiness | None:
 
 
 def sorts_with_quorums(protocol: ProtocolIR) -> frozenset[str]:
-    """The names of the sorts of which the protocol asks for quorums."""
+    """The names of the sorts whose quorums the protocol uses."""
     return _sorts_of(protocol, e.QuorumDomain, e.IsQuorum)
 
 

@@ -31,17 +31,17 @@ class Statement(Node):
 
 
 class Require(Statement):
-    """A guard; `rule` names the safety rule it stands for, if any."""
+    """A guard; `rule` names the safety rule that it enforces, if any."""
 
     condition: Expr
     rule: str = ""
 
 
 class Within(Statement):
-    """The step leaves the scope unless a condition holds. Only `spec/language/scope_bounds` makes this.
+    """The step leaves the scope unless a condition holds. Only `scope_bounds/` makes this.
 
     `values` are those of the store that follows; CPython evaluates them even if they do not fit.
-    With `of_history`, the step goes on instead, and is undefined if it comes to its end.
+    With `of_history`, the step continues instead, and is undefined if it completes.
     """
 
     values: tuple[Expr, ...]
@@ -160,7 +160,7 @@ class Action:
     doc: str
     place: Place = field(compare=False)
     caption: str = field(default="", compare=False)
-    """What a counterexample says of a step (`declarations/captions.py`), empty for the call itself."""
+    """How a counterexample describes a step. If empty, it shows the call itself."""
 
 
 @dataclass(frozen=True)
@@ -170,7 +170,7 @@ class Property:
     `kind` is invariant, action_property, witness, may_end, constraint or a temporal kind.
 
     `on_step` tells whether it relates a state and its successor (reads are then primed or not).
-    `topic` is not empty for a lemma: an invariant that a proof rests on.
+    `topic` is not empty for a lemma: an invariant that a proof relies on.
     """
 
     name: str
@@ -216,7 +216,7 @@ class Table:
 
 @dataclass(frozen=True)
 class QuorumKind:
-    """A kind of quorum. The one that `is_default` stands for the quorums of its sort."""
+    """A kind of quorum. The one that `is_default` defines the quorums of its sort."""
 
     cls: type
     sort: SortType
@@ -255,7 +255,7 @@ class ProtocolIR:
     Element 0 is left out, because every scope has it.
     """
     lane: tuple[str, SortType] | None = field(default=None, compare=False)
-    """The method that sums up an element of a sort, each of which is a lane of a counterexample."""
+    """The `@column` method, and the sort whose elements are the columns of a counterexample."""
     switches: tuple[tuple[str, str], ...] = field(default=(), compare=False)
     """The name and the description of each switch.
 

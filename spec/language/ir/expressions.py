@@ -27,7 +27,7 @@ class Place:
 
 NOWHERE = Place("", 0, 0)
 OPTIONAL = {"optional": True}
-"""Marks a field that a spec's digest leaves out while it is empty. Saved searches are older."""
+"""Marks a field that a spec's digest omits while it is empty, to keep older digests valid."""
 
 
 @dataclass_transform(frozen_default=True, kw_only_default=True)
@@ -381,7 +381,7 @@ class Splice(Expr):
 
 
 class Extend(Expr):
-    """`sequence.extend(window)`: append what lies beyond the last position."""
+    """`sequence.extend(window)`: append what is beyond the last position."""
 
     sequence: Expr
     window: Expr

@@ -66,7 +66,7 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
             if definitions.errors[errors:]:
                 # The refused line may be the guard that gives the parameter its values.
                 raise definitions.errors[errors]
-            found = f"the parameter `{name}: {type_}` would go through every possible {type_}"
+            found = f"the parameter `{name}: {type_}` would range over every possible {type_}"
             source.error(node, found, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
     _check_shared_maps(definitions, body)
@@ -83,11 +83,11 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
 
 
 def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:
-    """The domain of a parameter of `init` that is a map, a record or another composed value."""
+    """The domain of a parameter of `init` that is a map, a record or another compound value."""
     for part in closure([type_]):
         is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
         if is_wide_set or isinstance(part, SeqType | WindowType):
-            found = f"the parameter `{name}: {type_}` would go through every possible {part}"
+            found = f"the parameter `{name}: {type_}` would range over every possible {part}"
             source.error(node, found, "choose its parts as parameters, and build it from them")
     return ir.TypeDomain(type_)
 
@@ -97,7 +97,7 @@ def _instead_of_parameter(name: str, type_: Type, body: list[ir.Statement]) -> s
     if isinstance(type_, MapType):
         return "only `init` can choose a whole map; let an action choose one key and its value"
     if isinstance(type_, OptionType) and isinstance(type_.of, KeyType):
-        return f"write {name}: {type_.of}, and a further parameter of type bool for None"
+        return f"write {name}: {type_.of}, and another parameter of type bool for None"
     if isinstance(type_, SetType):
         return (
             "choose the senders as `q: Quorum[Node]`, and select their messages from the variable"
@@ -245,7 +245,7 @@ def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) 
 
 
 def _implied_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:
-    """The same for a guard such as `m in self.sent and ...`, or `m in some` for a part of it."""
+    """The domain from a guard such as `m in self.sent and ...`, or `m in some` for a subset."""
     locals_: dict[str, ir.Expr] = {}
     tried: list[ir.Statement] = []
     for position, statement in enumerate(body):

@@ -19,7 +19,7 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
         if isinstance(item, ir.Read):
             if protocol.variable(item.variable).channels:
                 raise item.place.error(
-                    f"`init` cannot use the channels `{item.variable}`, which are empty at first; "
+                    f"`init` cannot use the channels `{item.variable}`, which start empty; "
                     "send in an action"
                 )
             raise item.place.error(
@@ -58,9 +58,9 @@ def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
 
 
 def _named(found: str) -> str:
-    """The words that say which name reads history.
+    """The part of an error message that says which name reads history.
 
-    If the statement reads none itself, they point to the `if` around it.
+    If the statement reads none itself, it points to the `if` around it.
     """
     return f" (`{found}`)" if found else ", through the `if` around it"
 

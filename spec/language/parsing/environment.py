@@ -28,7 +28,7 @@ class Environment:
     """The local names with their types, and the Options that are known not to be None.
 
     Attributes:
-        states: The names of states: False for the present one (`self`), True for the next one
+        states: The names of states: False for the current one (`self`), True for the next one
             (`after`).
         in_action: Whether the variables may still change after an expression has read them.
         writable: Whether a statement may change variables.
@@ -58,7 +58,7 @@ class Environment:
         self.values: dict[str, ir.Expr] = {}
         """The expression that each local name was set to, by its unique form."""
         self.lengths: dict[str, ir.Expr] = {}
-        """The same for the length of a list, of which the name itself holds only the set."""
+        """For a local name that holds only the set of a list's entries: the list's length."""
         self.listed: dict[str, str] = {}
         """For a local name that was set to a `list` or a `tuple`, that word."""
         self.without_none: set[ir.Expr] = set()
@@ -72,12 +72,12 @@ class Environment:
         self.refused: dict[str, SpecError] = {}
         """Expressions that a refused line would have defined or shown not to be None, as text.
 
-        Their use is no new error.
+        Using one of them causes no further error.
         """
 
     @contextmanager
     def inner(self, known: Known = frozenset()) -> Iterator[None]:
-        """A part in which more is known; the locals and the knowledge that it adds end with it."""
+        """A nested block. The locals and the facts that it adds end with it."""
         saved = dict(self.locals), self.known, self.above_loop, self.closures
         self.known |= known
         try:
@@ -86,19 +86,19 @@ class Environment:
             self.locals, self.known, self.above_loop, self.closures = saved
 
     def within(self, method: Definition) -> Environment:
-        """The names for the body of a method that takes the place of its call."""
+        """The names for the body of an inlined method."""
         states = {method.tree.args.args[0].arg: False}
         inner = Environment(states, self.in_action, self.writable, method)
         inner.taken, inner.entries, inner.known = self.taken, self.entries, self.known
         return inner
 
     def bind(self, name: str, type_: Type) -> str:
-        """Enter a name; returns its unique form in the IR."""
+        """Bind a name; returns its unique form in the IR."""
         self.locals[name] = (self.unique(name), type_)
         return self.locals[name][0]
 
     def bind_parameter(self, name: str, type_: Type) -> list[tuple[str, Type]]:
-        """Enter a helper's parameter. Returns those of the IR: a tuple may need several."""
+        """Bind a helper's parameter. Returns those of the IR: a tuple may need several."""
         whole = ir.Name(type=type_, name=self.bind(name, type_))
         if not is_split(type_):
             return [(whole.name, type_)]
@@ -107,7 +107,7 @@ class Environment:
         return [(part.name, part.type) for part in split(value) if isinstance(part, ir.Name)]
 
     def forget_names_except(self, kept: set[str]) -> None:
-        """Free the unique forms that a trial has used."""
+        """Free the unique forms that a trial parse has used."""
         for name in self.taken - kept:
             for notes in (self.entries, self.values, self.lengths):
                 notes.pop(name, None)

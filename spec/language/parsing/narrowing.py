@@ -1,7 +1,7 @@
-"""Which Options are known to hold a value: what conditions show, and what statements take away.
+"""Type narrowing: tracks which Options are known not to be None.
 
-CPython passes None on without a word where it is stored, given to a helper, or put into a record or
-set. So the parser accepts an Option there only below a guard.
+CPython silently propagates None where it is stored, given to a helper, or put into a record or set.
+So the parser accepts an Option there only below a guard.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ def after(statements: Iterable[ir.Statement], known: Known) -> Known:
 
 
 def _stored(statement: ir.Statement) -> Known:
-    """The content of an Option that has just got one. It counts only where no Option will do."""
+    """The content of an Option that was just assigned. It is used only where no Option fits."""
     match statement:
         case ir.Store(variable=name, keys=keys, value=ir.Some() as new) if not ir.reads(*keys):
             option = ir.Read(type=new.type, variable=name, keys=keys)

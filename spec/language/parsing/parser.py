@@ -1,4 +1,4 @@
-"""A protocol class, read into its IR."""
+"""Parses a protocol class into its IR."""
 
 from __future__ import annotations
 
@@ -71,7 +71,7 @@ class Definitions:
         self.switches: set[str] = set()
         """Those constants that are switches."""
         self.refused: dict[str, SpecError] = {}
-        """The variables whose declarations are refused. Their use is no new error."""
+        """The variables whose declarations are refused. Using one causes no further error."""
         self.owners: dict[str, type] = {}
         """The class that declares each variable."""
         self.methods = members.methods
@@ -80,7 +80,7 @@ class Definitions:
         self.numbers: dict[str, object] = {}
         self.rules: dict[str, str] = {}
         self.rules_of_parts: dict[str, str] = {}
-        """Of the optional parts that the class does not take over. They come last."""
+        """The rules of the optional parts that the class does not inherit. They come last."""
         self._left_behind = rules_left_behind(members.cls)
         self.named_elements: list[ir.Const | ir.Constant] = []
         self.tables: list[ir.Table] = []
@@ -94,7 +94,7 @@ class Definitions:
         self.errors: list[SpecError] = []
         """What the language refuses.
 
-        The parser goes on after a refusal if that cannot lead to further errors.
+        The parser continues after a refusal if that cannot lead to further errors.
         """
         self._parsed: dict[Definition, ir.Helper | ir.Procedure] = {}
         self._replaced: dict[Definition, str] = {}
@@ -103,26 +103,26 @@ class Definitions:
         self._generated: dict[ir.Helper, ir.Helper] = {}
         self._actions: dict[Definition, ir.Action] = {}
         self.enabling: set[str] = set()
-        """The names of the helpers that stand for `enabled`."""
+        """The names of the helpers that implement `enabled`."""
         self.theorems: list[ir.Property] = []
         """The methods marked `@liveness`."""
 
     @contextmanager
     def noting(self) -> Iterator[None]:
-        """Note an error, and go on behind the body."""
+        """Record an error, and continue after the `with` block."""
         try:
             yield
         except SpecError as error:
             self.errors.append(error)
 
     def rule(self, source: Source, node: ast.expr) -> str:
-        """Note a rule's name; returns its form on the command line."""
+        """Record a rule's name; returns its form on the command line."""
         if not (
             isinstance(node, ast.Constant) and isinstance(node.value, str) and node.value.strip()
         ):
             source.error(
                 node,
-                "the name of a rule must be plain text in quotes",
+                "the name of a rule must be a string literal",
                 'write it out: "vote once per term"',
             )
         rule = rule_id(node.value)
@@ -196,7 +196,7 @@ class Definitions:
         return self.action(method)
 
     def enabled(self, action: ir.Action, given: int, place: ir.Place) -> ir.Helper:
-        """The helper that says whether an action is enabled, for so many given arguments."""
+        """The helper that says whether an action is enabled, for this number of arguments."""
         helper = Enabling(action, self.variables, self.generated, place).helper(given)
         self.enabling.add(helper.name)
         return helper
@@ -216,7 +216,7 @@ class Definitions:
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
             instead = "move the shared part to a method without a decorator"
             if is_shipped(method.source.file):
-                instead = f"write super().{name}(...) to use the inherited text"
+                instead = f"write super().{name}(...) to call the inherited method"
             source.error(node, f"`{name}` {kind}, so nothing can call it", instead)
         return self._helper(method, method=True)
 
@@ -293,7 +293,7 @@ class Definitions:
         if tree.returns is None:
             source.error(
                 tree,
-                f"`{tree.name}` does not say what it returns",
+                f"`{tree.name}` has no return type",
                 "add `-> bool` or another type, or `-> None` if it changes variables",
             )
         if is_procedure:
@@ -511,7 +511,7 @@ def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> lis
 
 
 def _declare(definitions: Definitions, declared: Declaration) -> None:
-    """Enter a state variable or a constant; the literal below it, if any, documents it."""
+    """Declare a state variable or a constant; the literal below it, if any, documents it."""
     source, item, name, following = (
         declared.source,
         declared.line,
@@ -554,12 +554,12 @@ def _check_init(definitions: Definitions, init: ir.Action) -> None:
 
 
 def _column_sort(source: Source, tree: ast.FunctionDef) -> SortType:
-    """The sort whose elements are the lanes: that of the only parameter."""
+    """The sort whose elements are the columns: the type of the method's only parameter."""
     types = [read_type(source, annotation_of(source, a)) for a in tree.args.args[1:]]
     if len(types) == 1 and isinstance(types[0], SortType):
         return types[0]
     source.error(
         tree,
-        f"`{tree.name}` does not sum up an element of a sort",
+        f"`{tree.name}` must take one element of a sort",
         "write `def summary(self, n: Node) -> str`",
     )

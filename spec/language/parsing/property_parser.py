@@ -142,7 +142,7 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
     if len(tree.args.args) != 1:
         source.error(
             tree,
-            f"the refinement mapping `{tree.name}` has more parameters than self",
+            f"the refinement mapping `{tree.name}` has parameters other than self",
             "remove them",
         )
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)

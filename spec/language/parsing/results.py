@@ -1,4 +1,4 @@
-"""Takes apart the results that are not one value: pairs of conditions, and abstract states.
+"""Splits the results that are not one value: pairs of conditions, and abstract states.
 
 Each part of an inherited result becomes `super().name(...)[0]` or `super().name().variable`, for
 which `parsing/statements/bodies.py` parses that part of the inherited method.
@@ -96,7 +96,8 @@ class _Unpacking(ast.NodeTransformer):
                 parts = (ast.Assign([name], _item(call, i)) for i, name in enumerate(names))
                 return [ast.copy_location(part, node) for part in parts]
             case [ast.Name(id=name)] if name_after_super(call) == self.tree.name:
-                # The call moves to the uses of the name, so its words must mean the same there.
+                # The call moves to the uses of the name, so the names in it must mean the same
+                # there.
                 used = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
                 if node in self.outermost and self.reused.isdisjoint(used):
                     self.wholes[name] = call

@@ -1,7 +1,7 @@
 """Finds the method that a call of `super()` runs, as Python does.
 
 An inherited helper becomes an ordinary helper of the IR. The body of an inherited action or
-property takes the place of the call (`parsing/statements/bodies.py`). So no engine knows of `super()`.
+property is inlined (`parsing/statements/bodies.py`). So no engine knows about `super()`.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ def inherited_method(
         found = f"`{ast.unparse(proxy)}` names another class or state"
         source.error(call, found, f"write super() or {long_form}")
     if not proxy.args and _is_in_comprehension(caller, proxy):
-        found = "Python has no plain `super()` within a comprehension"
+        found = "a plain `super()` does not work within a comprehension"
         source.error(call, found, f"write {long_form}.{name}(...)")
     bases = members.owners[: members.owners.index(caller.owner)]
     for method in members.methods[name].chain() if name in members.methods else ():

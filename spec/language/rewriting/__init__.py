@@ -1,1 +1,8 @@
-"""Rewrites the syntax trees of a spec's functions. Nothing here needs their types."""
+"""Rewrites the syntax trees of a spec's functions. Nothing here needs their types.
+
+- `statements.py`, `accumulators.py`: replace `match`, `:=` and loops that build up a result.
+  Both the parser and CPython use the new statements.
+- `desugaring.py`: removes an early `return` or `continue`, and finds the names that code uses.
+- `templates.py`: builds the new syntax.
+- `conversions.py`: recompiles a function, so that CPython converts plain values as the parser did.
+"""

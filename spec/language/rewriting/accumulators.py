@@ -4,7 +4,7 @@
         if self.up[n]:
             count += 1
 
-No pass may read a result, so the order of the passes does not matter.
+No iteration may read a result, so the order of the iterations does not matter.
 """
 
 from __future__ import annotations
@@ -20,10 +20,10 @@ Loops = list[ast.comprehension]
 
 
 class _Result(NamedTuple):
-    """What a loop builds up, the expression that goes through its passes, and the new statement."""
+    """What a loop builds up, the expression over its iterations, and the new statement."""
 
     target: ast.expr
-    passes: ast.expr
+    iterations: ast.expr
     statement: ast.stmt
 
 
@@ -46,7 +46,7 @@ def without_loop(
             return None
         results.append(result)
     changed = [result.target for result in results]
-    is_read = names_in(*changed) & (captured | names_in(*(result.passes for result in results)))
+    is_read = names_in(*changed) & (captured | names_in(*(result.iterations for result in results)))
     if not results or is_read or len(set(map(ast.unparse, changed))) < len(changed):
         return None
     return [*above, *(result.statement for result in results)]
@@ -84,7 +84,7 @@ def _as_extremum(choice: ast.If) -> ast.stmt | None:
 
 
 def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
-    """All passes of a change of a local name."""
+    """All iterations of a change of a local name."""
     match change:
         case ast.AugAssign(ast.Name() as name, ast.BitOr(), more):
             members = union_of(more, loops)
@@ -97,7 +97,7 @@ def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
         ):
             text = "{0} + sum(G)"
         case ast.Assign([ast.Name() as name], ast.Constant(bool() as value) as new):
-            # A list, because the loop does not stop at the first pass that sets the name.
+            # A list, because the loop does not stop at the first iteration that sets the name.
             text = "any(L) or {0}" if value else "all(L) and {0}"
         case ast.Assign(
             [ast.Name() as name], ast.Call(ast.Name("max" | "min" as how), [ast.Name(old), new], [])
@@ -114,7 +114,7 @@ def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
 
 
 def _filled(change: ast.stmt, loops: Loops) -> _Result | None:
-    """All passes of `x[key] = value` or `x.append(value)`, for an empty x."""
+    """All iterations of `x[key] = value` or `x.append(value)`, for an empty x."""
     whole: ast.expr
     match change:
         case ast.Assign([ast.Subscript(owner, key)], value):

@@ -88,7 +88,7 @@ def install(function: FunctionType, tree: ast.FunctionDef, edits: Edits) -> None
 def _refuse_two_meanings(known: _Compiled, site: Site, wanted: Conversion | ast.AST) -> None:
     both = known.edits.get(site, wanted), wanted
     if len({edit.name if isinstance(edit, Conversion) else ast.dump(edit) for edit in both}) > 1:
-        found = f"two specs share `{known.written.co_name}`, with other types or defaults here"
+        found = f"two specs share `{known.written.co_name}`, with different types or defaults here"
         line, column = site.start
         message = f"{found}; give each spec its own copy of the method"
         raise SpecError(message, known.written.co_filename, line, column + 1)
@@ -106,7 +106,7 @@ def _code_of(tree: ast.FunctionDef, written: CodeType) -> CodeType:
 
 
 def converted(node: N, edits: Edits) -> N:
-    """A part of a function with the edits that lie in it. The given tree does not change."""
+    """A part of a function with the edits that apply to it. The given tree does not change."""
     if not edits:
         return node
     found: N = _Editor(edits).visit(_unshared(node))

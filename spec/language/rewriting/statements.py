@@ -140,7 +140,7 @@ def _with_name_above(line: ast.stmt) -> list[ast.stmt]:
 
 
 def _as_choices(line: ast.Match) -> list[ast.stmt]:
-    """A `match` on values as a chain of `elif`. One that takes values apart stays as it is."""
+    """A `match` on values as a chain of `elif`. One that destructures values stays as it is."""
     chain: list[ast.stmt] = []
     for case in reversed(line.cases):
         test = _test_for(line.subject, case.pattern)

@@ -1,4 +1,4 @@
-"""Builds syntax from a text in which capital letters stand for parts of a spec."""
+"""Builds syntax trees from templates, in which capital letters are placeholders."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def assignment(target: ast.expr, value: ast.expr) -> ast.Assign:
 
 
 def union_of(more: ast.expr, loops: list[ast.comprehension]) -> ast.expr:
-    """The union of a set's values in all passes of some loops."""
+    """The union of a set's values in all iterations of some loops."""
     if isinstance(more, ast.Set) and len(more.elts) == 1:
         return ast.copy_location(ast.SetComp(more.elts[0], loops), more)
     # The loops are a part only so that the new name differs from theirs.

@@ -72,7 +72,7 @@ class Capping:
         return with_parts(node, self.value)
 
     def _consumer(self, e: object) -> ir.Expr | None:
-        """An expression that uses a value beyond its sort. None if it needs room."""
+        """An expression that uses a value beyond its sort. None if it needs headroom."""
         match e:
             case ir.Ordinal():
                 return self.number(e.of)
@@ -122,13 +122,13 @@ class Capping:
         return defined_if(self.fits(e), found, e.place)
 
     def _exactly(self, e: ir.Expr) -> ir.Expr:
-        """A value that is not capped, because its sorts get room."""
+        """A value that is not capped, because its sorts get headroom."""
         self.roomy = dict.fromkeys(self.exceeds(e), e.place) | self.roomy
         found: ir.Expr = self.value(e)
         return found
 
     def fits(self, e: ir.Expr) -> ir.Expr:
-        """The condition that a value lies within the scope."""
+        """The condition that a value is within the scope."""
         if not self.exceeds(e):
             return TRUE
         if parts := kept_parts(e):
@@ -205,7 +205,7 @@ def _is_written_number(e: ir.Expr) -> bool:
 
 
 def all_parts_fit(e: ir.Expr, sorts: Sorts, names: Inliner) -> ir.Expr:
-    """The condition that a value exceeds none of some sorts, which must have room."""
+    """The condition that a value exceeds none of some sorts, which must have headroom."""
 
     def fits(part: ir.Expr) -> ir.Expr:
         return all_parts_fit(part, sorts, names)

@@ -55,7 +55,7 @@ def defined_if(condition: ir.Expr, value: ir.Expr, place: ir.Place) -> ir.Expr:
 
 
 def last_of(e: ir.Expr) -> ir.Expr:
-    """The last position of a sequence or a window. An element stands for itself."""
+    """The last position of a sequence or a window. An element is returned unchanged."""
     if isinstance(e.type, SeqType | WindowType):
         return ir.Bound(type=e.type.index, sequence=e, which="last")
     return e

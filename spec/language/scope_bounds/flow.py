@@ -24,7 +24,7 @@ class Flow:
         definitions: The value of each local name within an expression.
         stored: For each variable, the sorts that its new value may exceed.
         transient: The same for the variables in which the step may replace such a value again.
-            Any other variable is read only while it fits: the step has else left the scope.
+            Any other variable is read only while it fits: otherwise the step has left the scope.
     """
 
     def __init__(self, definition: ir.Action | ir.Expr, history: frozenset[str]) -> None:
@@ -149,7 +149,7 @@ def given(change: Change) -> ir.Expr:
 def continued(body: Block, after: Block = ()) -> Iterator[tuple[ir.Statement, Block]]:
     """All inlined statements in order, each with those that run after it.
 
-    The later rounds of a loop are not among those, because they change other entries.
+    The later iterations of a loop are not among those, because they change other entries.
     """
     for position, statement in enumerate(body):
         rest = (*body[position + 1 :], *after)

@@ -1,4 +1,4 @@
-"""Computes how many further elements an engine needs for the values within a step."""
+"""Computes how many extra elements an engine needs for the values within a step."""
 
 from __future__ import annotations
 
@@ -24,12 +24,12 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values.context import Context
 
 MOST_ROOM = 4096
-"""No engine but the interpreter gives a sort more room."""
+"""No engine but the interpreter gives a sort more headroom."""
 Reasons = Mapping[SortType, ir.Place]
 
 
 def roomy_sorts(protocol: ir.ProtocolIR, sums: Sums = Sums.COUNTED) -> Reasons:
-    """The sorts that need room, each with a place that is the reason."""
+    """The sorts that need headroom, each with a place that is the reason."""
     return {sort: at for _, _, roomy in _needs(protocol, sums) for sort, at in roomy.items()}
 
 
@@ -54,7 +54,7 @@ def too_much_room(protocol: ir.ProtocolIR, context: Context) -> ir.Place | None:
 
 
 def _needs(spec: ir.ProtocolIR, sums: Sums) -> Iterator[tuple[Flow, tuple[object, ...], Reasons]]:
-    """The inlined parts of each definition, with the sorts that it needs room in."""
+    """The inlined parts of each definition, with the sorts that it needs headroom in."""
     # An abstract protocol gets its values from this one, in the same codes.
     for each in (spec, *(vars(mapping.target)["ir"] for mapping in spec.refinements)):
         for action in (each.init, *each.actions):
@@ -76,7 +76,7 @@ def _has_sums(prop: ir.Property) -> bool:
 
 
 class _Excess:
-    """Upper bounds: how far a value lies beyond its sorts, or a plain number from 0."""
+    """Upper bounds: how far a value is beyond its sorts, or a plain number from 0."""
 
     def __init__(self, flow: Flow, context: Context) -> None:
         self.flow, self.context = flow, context

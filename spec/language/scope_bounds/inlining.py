@@ -1,4 +1,4 @@
-"""Puts the body of a helper or a procedure in the place of its call."""
+"""Inlines the calls of helpers and procedures."""
 
 from __future__ import annotations
 

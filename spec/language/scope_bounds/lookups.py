@@ -1,4 +1,4 @@
-"""Finds the maps that a step reads beyond the scope only on its way out of the scope.
+"""Finds the maps that a step reads beyond the scope only if it then leaves the scope anyway.
 
 `require(not self.used[self.term + 1]); self.term += 1` is such a step. Whatever the entry would
 be, no state of the scope follows.
@@ -18,12 +18,12 @@ from ionian.spec.language.types import is_ordered
 
 
 class Undecided(Exception):
-    """Whether CPython comes to an expression depends on the order of a quantifier's elements."""
+    """Whether CPython reaches an expression depends on the order of a quantifier's elements."""
 
 
 @dataclass(frozen=True)
 class Lookup:
-    """A use of a map or a fixed table, with those keys that may lie beyond the scope.
+    """A use of a map or a fixed table, with those keys that may be beyond the scope.
 
     `variable` is empty unless the map is a variable. `is_listed` is the test of a fixed table.
     """
@@ -60,7 +60,7 @@ def lookups(flow: Flow, statement: ir.Statement) -> Iterator[Lookup]:
 
 
 def may_lack_entry(action: ir.Action) -> bool:
-    """Whether CPython may come to a key beyond the scope, even after a store has left it."""
+    """Whether CPython may reach a key beyond the scope, even after a store has left it."""
     flow = Flow(action, frozenset())
     stored = frozenset[object]().union(*flow.stored.values())
     uses = (node for node in ir.walk_all(flow.body) if isinstance(node, ir.Read | Change))
@@ -75,7 +75,7 @@ def maps_on_the_way_out(flow: Flow) -> frozenset[str]:
     current = dict(flow.definitions)
     for statement, rest in continued(flow.body):
         for lookup in lookups(flow, statement):
-            keys = (_spellings(key, current) for key in lookup.keys)
+            keys = (_equivalent_forms(key, current) for key in lookup.keys)
             leaves = all(is_stored(flow, forms, (statement, *rest)) for forms in keys)
             is_exact = leaves and _is_decided(lookup.node, statement)
             (stored if is_exact else others).add(lookup.variable)
@@ -87,7 +87,7 @@ def maps_on_the_way_out(flow: Flow) -> frozenset[str]:
     return frozenset(stored - others)
 
 
-def _spellings(key: ir.Expr, current: Mapping[str, ir.Expr]) -> list[ir.Expr]:
+def _equivalent_forms(key: ir.Expr, current: Mapping[str, ir.Expr]) -> list[ir.Expr]:
     """A key, and other ways to write it. `current` has the local names that are up to date."""
 
     def written_out(node: Any) -> Any:
@@ -104,7 +104,7 @@ def _spellings(key: ir.Expr, current: Mapping[str, ir.Expr]) -> list[ir.Expr]:
 
 
 def is_stored(flow: Flow, forms: list[ir.Expr], rest: Block) -> bool:
-    """Whether every way through some statements stores a value beyond the scope for good.
+    """Whether every path through some statements stores a value beyond the scope for good.
 
     `forms` are the ways to write that value.
     """

@@ -1,4 +1,4 @@
-"""Runs an action under CPython, and judges whether the state after it fits the scope.
+"""Runs an action under CPython, and checks whether the state after it fits the scope.
 
 Few steps make a value beyond its sort. Each such value sets `Context.exceeded`, and only then does
 anything look at the variables.
@@ -40,10 +40,10 @@ def run(
     if not context.exceeded:
         return None
     action = spec.init if name == spec.init.name else spec.action(name)
-    return _judged(explicit(spec, action), vars(frame), error)
+    return _check_bounds(explicit(spec, action), vars(frame), error)
 
 
-def _judged(
+def _check_bounds(
     action: Explicit, variables: Mapping[str, Any], error: Exception | None
 ) -> HistoryOverflow | None:
     flow, overflow = action.flow, None
@@ -55,16 +55,16 @@ def _judged(
                 raise LeavesScope(reason, place.file, place.line) from error
             overflow = overflow or _overflow(name, reason, place)
     if isinstance(error, LookupError):
-        _judge_missing_entry(action, variables, error)
+        _check_missing_entry(action, variables, error)
     if error is not None:
         raise error
     return overflow
 
 
-def _judge_missing_entry(
+def _check_missing_entry(
     action: Explicit, variables: Mapping[str, Any], error: LookupError
 ) -> None:
-    flow, names, reason = action.flow, [""], "the key lies beyond the scope"
+    flow, names, reason = action.flow, [""], "the key is beyond the scope"
     if isinstance(error, NoEntry):
         names = [name for name, value in variables.items() if value is error.map] or names
         reason = misfit(error.key)
@@ -78,7 +78,7 @@ def _judge_missing_entry(
 
 def _overflow(variable: str, reason: str, place: ir.Place) -> HistoryOverflow:
     message = (
-        f"the history `{variable}` does not fit the scope after a step that is possible: {reason}; "
+        f"the history `{variable}` does not fit the scope after an enabled step: {reason}; "
         "record a value that fits, or remove `History` from its type if it is meant as a bound"
     )
     found = HistoryOverflow(message, place.file, place.line, place.column)
@@ -87,11 +87,11 @@ def _overflow(variable: str, reason: str, place: ir.Place) -> HistoryOverflow:
 
 
 def misfit(value: Any) -> str:
-    """Why a value lies beyond the active scope. Empty if it fits."""
+    """Why a value is beyond the active scope. Empty if it fits."""
     parts: Iterable[Any] = ()
     match value:
         case Ordered() if value > value.greatest():
-            return f"{type(value).__name__} {value!r} lies beyond {value.greatest()}, the last"
+            return f"{type(value).__name__} {value!r} is beyond {value.greatest()}, the last"
         case Seq() | Window() if value.last > (most := active().sizes[value.index]):
             return f"a sequence of {value.last!r} entries is longer than the scope allows: {most}"
         case Seq() | Window() | frozenset() | set() | tuple():

@@ -1,4 +1,4 @@
-"""Rewrites an action so that only its statements `Within` stop it at the edge of the scope."""
+"""Rewrites an action so that only its `Within` statements stop it at the bounds of the scope."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from ionian.spec.language.types import BOOL, INT, SortType, Type
 
 @dataclass(frozen=True)
 class Explicit:
-    """An action with its edge written out.
+    """An action with explicit bounds checks.
 
     Attributes:
         body: The statements for an engine.
-        roomy: The sorts that need room, each with a place that is the reason.
+        roomy: The sorts that need headroom, each with a place that is the reason.
         leaving_maps: The maps whose missing entries make the step leave the scope.
     """
 

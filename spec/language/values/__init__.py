@@ -2,10 +2,11 @@
 
 All values are immutable, except that an action may assign to the entries of its own map variables.
 
-- `sorts.py`: elements. `records.py`: records.
+- `sorts.py`: elements. `records.py`: records. `tuples.py`: tuples.
 - `containers.py`: maps and sequences; `sort_key` and `show` for any value.
 - `aliases.py`: `Option`, `Set`, `Volatile` and the other names for annotations.
 - `functions.py`: `require`, `first`, `quorums` and the other functions that a spec calls.
+- `context.py`: `Scope`, and the sizes, rules and quorums with which a spec is running.
 """
 
 from ionian.spec.language.values.aliases import (

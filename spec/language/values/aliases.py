@@ -1,4 +1,4 @@
-"""The names for a spec's annotations that are no classes of their own, such as `Option[T]`."""
+"""The names for a spec's annotations that are not classes of their own, such as `Option[T]`."""
 
 from __future__ import annotations
 

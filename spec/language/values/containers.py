@@ -1,6 +1,6 @@
 """Maps and sequences, and the order and the text of any value.
 
-These stand together because each needs the other: a map shows its entries, which may be maps.
+These share a module because each needs the other: a map shows its entries, which may be maps.
 """
 
 from __future__ import annotations
@@ -25,14 +25,14 @@ _MOST_LISTED = 1 << 16
 
 
 class NoEntry(Undefined, KeyError):
-    """A map is used with a key that lies beyond the scope."""
+    """A map is used with a key that is beyond the scope."""
 
     def __init__(self, owner: object, key: object, is_stored: bool = False) -> None:
         super().__init__(key)
         self.map, self.key, self.is_stored = owner, key, is_stored
 
     def __str__(self) -> str:
-        return f"the map has no entry for {_key(self.key)}, which lies beyond the scope"
+        return f"the map has no entry for {_key(self.key)}, which is beyond the scope"
 
 
 class Changeable:
@@ -158,7 +158,7 @@ def _in_order_of_keys(data: Mapping[K, V]) -> dict[K, V]:
 
 @functools.lru_cache(maxsize=64)
 def _ascending_positions(keys: tuple[Any, ...], classes: object) -> list[int] | None:
-    """Where the least key stands, the next one, and so on. None if there is nothing to move."""
+    """The permutation that sorts the keys. None if there is nothing to move."""
     try:
         positions = sorted(range(len(keys)), key=lambda i: sort_key(keys[i]))
     except TypeError:
@@ -356,7 +356,7 @@ class Seq(_Positioned[I, T]):
         )
 
     def extend(self, window: Window[I, T]) -> Seq[I, T]:
-        """Append those entries of the window that lie beyond the last position."""
+        """Append those entries of the window beyond the last position."""
         if window.after > self.last:
             raise Undefined(f"extending {self!r} with {window!r} would leave a gap")
         return Seq(

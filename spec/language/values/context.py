@@ -60,9 +60,9 @@ class Context:
     set_class: type[frozenset[Any]] = frozenset
     """The class of quorums and subsets (`set_order.py`)."""
     quorum_sizes: Mapping[type, int] = field(default_factory=dict)
-    """The size of the quorums of each kind (`declarations/quorum_kinds.py`), and the least for its sort."""
+    """The quorum size of each kind of quorum, and the least quorum size of its sort."""
     exceeded: bool = field(default=False, compare=False)
-    """Whether the present step has made a value beyond its sort (`scope_bounds/running.py`)."""
+    """Whether the current step has made a value beyond its sort (`scope_bounds/running.py`)."""
 
 
 _active: list[Context] = []

@@ -28,7 +28,7 @@ def previous_in_ring(element: R) -> R:
 
 
 def require(condition: bool, *, rule: str = "") -> None:
-    """Guard: without it the action is not enabled. A named rule's guard can be switched off."""
+    """A guard: the action is enabled only if it holds. A named rule's guard can be removed."""
     if not condition and (not rule or in_force(rule)):
         raise ForbiddenByRule if rule else NotEnabled
 
@@ -42,7 +42,7 @@ def in_force(rule: str) -> bool:
 def rule_id(name: str) -> str:
     """A rule's name as the command line writes it.
 
-    The words are in lower case and joined by hyphens. Other signs are dropped.
+    The words are in lower case and joined by hyphens. Other characters are dropped.
     """
     return "-".join("".join(c for c in name.lower() if c.isalnum() or c in " -").split())
 

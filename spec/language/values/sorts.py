@@ -42,7 +42,7 @@ class Sort(metaclass=_SortMeta):
 
     __slots__ = ("number",)
     beyond: ClassVar[int] = 0
-    """So many elements it has more than the scope says."""
+    """How many more elements the sort has than its size in the scope."""
     number: int
 
     def __new__(cls, number: int) -> Self:
@@ -106,7 +106,7 @@ class Ordered(int, metaclass=_SortMeta):
         raise Undefined(
             f"{name} 0 has no element before it"
             if self == 0
-            else f"{name} {int(self)} {moved} lies before 0"
+            else f"{name} {int(self)} {moved} is below 0"
         )
 
     def __repr__(self) -> str:
@@ -116,7 +116,7 @@ class Ordered(int, metaclass=_SortMeta):
 class Position(Ordered):
     """The ordered sort of positions in sequences.
 
-    Entries stand at 1..N. Position 0 is before the first, and N+1 is after the last.
+    Entries are at 1..N. Position 0 is before the first, and N+1 is after the last.
 
     N, the scope's size, is the length of the longest sequence.
     """
@@ -129,7 +129,7 @@ class ChannelSlot(Position):
 
 
 class Undefined(Exception):
-    """An expression has no value, which is a mistake in the spec.
+    """An expression has no value, which is a bug in the spec.
 
     Examples are a read past the end of a sequence, and a field of None.
     """

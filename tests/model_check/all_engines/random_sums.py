@@ -27,7 +27,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.spec.language import NotEnabled, SpecError, State
 from ionian.spec.language.errors import HistoryOverflow, LeavesScope
-from ionian.spec.language.execution.states import Overgrown
+from ionian.spec.language.execution.states import OverflowedState
 from ionian.spec.language.scope_bounds.running import UNDEFINED
 from tests.spec_files import load
 
@@ -167,7 +167,7 @@ def as_plain_python(protocol, state, step):
     except UNDEFINED:
         return SpecError, LeavesScope
     large = set(ill_typed(protocol, protocol.state_of(**vars(frame))))
-    return (LeavesScope if large - {"seen", "trail"} else Overgrown if large else State,)
+    return (LeavesScope if large - {"seen", "trail"} else OverflowedState if large else State,)
 
 
 def compare_interpreter(protocol, state, met):

@@ -93,7 +93,7 @@ def test_the_witness_alone_catches_stale_bytecode(head, file, old, new, tmp_path
         monkeypatch.setitem(sys.modules, name, None)  # so that the test's module goes with it
         del sys.modules[name]
     with pytest.raises(
-        SpecError, match=rf"{file}:1:1: Python runs an older text of this file; delete .*\.pyc"
+        SpecError, match=rf"{file}:1:1: Python runs an older version of this file; delete .*\.pyc"
     ) as caught:
         importlib.import_module("counter").Counter()
     Path(caught.value.message.partition("delete ")[2]).unlink()

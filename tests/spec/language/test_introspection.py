@@ -12,7 +12,7 @@ from ionian import Scope, SpecError, check, simulate
 from ionian.model_check.bounded.bmc import bmc
 from ionian.spec.language import ir, source
 from ionian.spec.language.introspection import functions, members
-from ionian.spec.language.introspection import parse_record as reading
+from ionian.spec.language.introspection import parse_record
 from ionian.spec.language.parsing import parser
 
 LOCK = """
@@ -173,7 +173,7 @@ SOUND = {
     "private helpers are apart": lock(
         below="class Other(Lock):\n    def __taken(self) -> int: return 2\nLock = Other"
     ),
-    "mended below": lock(above="SEATS = 2", below="SEATS = 1"),
+    "fixed below": lock(above="SEATS = 2", below="SEATS = 1"),
     "deleted": lock(inside=f"@action\ndef steal{GRAB}", below="del Lock.steal"),
     "decorator that returns its function": lock(f"@typing.final\n{NO_ROOM}"),
     "unused attribute": lock(inside="describe = lambda self: 'lock'"),
@@ -221,7 +221,7 @@ REFUSED = {
     "is not compared by its fields": with_value(
         "@dataclasses.dataclass(frozen=True, eq=False)\nclass R:  # here\n    b: bool", "R(True)"
     ),
-    "another class called R": lock(
+    "a different class named R": lock(
         "@record\nclass R:\n    b: bool\nS = R\n@record\nclass R:\n    b: bool",
         "@invariant\ndef same(self) -> bool: return R(True) == S(True)  # here",
     ),
@@ -281,7 +281,7 @@ def least(self) -> bool:
 def test_a_replaced_builtin_is_refused(load_spec, monkeypatch):
     cls = load_spec(lock()).Lock
     monkeypatch.setattr(builtins, "sum", lambda numbers: 0)
-    with pytest.raises(SpecError, match="`sum` is not Python's own"):
+    with pytest.raises(SpecError, match="`sum` hides Python's built-in"):
         cls()
     monkeypatch.undo()
     assert cls().initial_states()
@@ -311,7 +311,7 @@ def without_the_last_action(cls, definitions, parse=parser._protocol):
     return dataclasses.replace(found, actions=found.actions[:-1])
 
 
-READ_ONCE = (reading.Reading, "is_outdated", lambda self, cls: False)
+READ_ONCE = (parse_record.Reading, "is_outdated", lambda self, cls: False)
 UNDONE = {
     "no decorator": (members, "inherited_mark", lambda above: None),
     "invariant without decorator": (members, "inherited_mark", lambda above: None),
@@ -330,14 +330,14 @@ UNDONE = {
 
 
 @pytest.mark.parametrize("name", UNDONE)
-def test_the_witness_alone_catches_a_parser_that_reads_another_program(
+def test_the_cross_check_alone_catches_a_parser_that_reads_another_program(
     name, load_spec, monkeypatch
 ):
     monkeypatch.setattr(*UNDONE[name])
     cls = load_spec(BROKEN[name]).Lock
     with pytest.raises(SpecError) as caught:
         cls()
-    assert caught.traceback[-1].path.name == "witness.py"
+    assert caught.traceback[-1].path.name == "cross_check.py"
 
 
 FOLLOWED = {

@@ -196,7 +196,7 @@ def test_a_scope_without_an_element_that_the_spec_names(
     countdown = load_spec(COUNTDOWN).Countdown
     assert [state.left for state in countdown(Scope(left=4)).initial_states()] == [3]
     with pytest.raises(
-        ScopeError, match=r"\.py:15:21: Left\(3\) lies outside the scope; write left=4 or more"
+        ScopeError, match=r"\.py:15:21: Left\(3\) is outside the scope; write left=4 or more"
     ):
         countdown(Scope(left=3))
 
@@ -295,8 +295,7 @@ def test_a_step_out_of_the_scope_is_not_enabled_and_one_without_a_value_is_an_er
     with pytest.raises(NotEnabled, match=r"^up\(\) is not enabled$"):
         counter.step(highest, Step("up", ()))
     assert counter.step(highest, Step("down", ())).count == 1
-    # Below zero there is no element: a mistake of the spec, which `require(self.count > 0)` would
-    # mend.
+    # Below zero there is no element: a bug in the spec, which `require(self.count > 0)` would fix.
     with pytest.raises(Undefined, match="^Count 0 has no element before it$"):
         counter.step(lowest, Step("down", ()))
 

@@ -85,7 +85,7 @@ def test_the_scope_gives_the_elements() -> None:
 def test_neighbours() -> None:
     assert type(Term(0) + 1) is Term
     assert Term(1) - 1 == Term(0)
-    assert (Term(2) + 1, misfit(Term(2) + 1)) == (Term(3), "Term 3 lies beyond 2, the last")
+    assert (Term(2) + 1, misfit(Term(2) + 1)) == (Term(3), "Term 3 is beyond 2, the last")
     with pytest.raises(Undefined, match="^Term 0 has no element before it$"):
         Term(0) - 1
 
@@ -97,7 +97,7 @@ def test_sums_of_an_element_and_a_number() -> None:
         int
     ] * 4
     assert Term(1) + Term(2) - 1 == Term(2)
-    with pytest.raises(Undefined, match="^Term 1 - 2 lies before 0$"):
+    with pytest.raises(Undefined, match="^Term 1 - 2 is below 0$"):
         Term(1) - Term(2)
     assert [len(Node), len(Term), len(Index)] == [3, 3, LENGTH + 2]
 

@@ -108,7 +108,7 @@ def test_every_witness_is_reached(explore: Explore, protocol: Protocol) -> None:
 ONE_VOTER = Scope(acceptor=1, ballot=2, slot=1, value=1, leases=1)
 
 
-def test_with_leases_a_successor_reads_alone(explore: Explore) -> None:
+def test_with_leases_a_successor_reads_locally(explore: Explore) -> None:
     protocol = MultiPaxos(ONE_VOTER)
     found = explore(protocol)
     assert (len(found.states), found.violated) == (374, "")
@@ -120,6 +120,6 @@ def test_with_leases_a_successor_reads_alone(explore: Explore) -> None:
 @pytest.mark.parametrize(
     "rule", sorted(dict(MultiPaxos.ir.rules).keys() - dict(MultiPaxos().ir.rules).keys())
 )
-def test_the_rung_of_leases_shows_each_of_their_rules(rule: str) -> None:
+def test_the_scope_with_leases_shows_each_of_their_rules(rule: str) -> None:
     rung = ScopeList.of(MultiPaxos).showing([rule])
     assert check(MultiPaxos(rung.scope, without=(rule,)), symmetry=True).verdict == "violated"

@@ -59,7 +59,7 @@ class Play:
         self.take("write_log", n, self.state.log[n].last, self.state.snapshot_index[n])
         self.take("finish_write", n)
 
-    def stand(self, n, term):
+    def campaign(self, n, term):
         """Become candidate in a term, in memory."""
         while self.state.current_term[n] < term:
             self.take("timeout", n)
@@ -73,7 +73,7 @@ class Play:
 
     def elect(self, n, voter, term):
         """A whole election, with all writes."""
-        self.stand(n, term)
+        self.campaign(n, term)
         self.write(n)
         self.ask(n, voter)
         self.write(voter)
@@ -136,7 +136,7 @@ def without(rule, violated):
 @without("a vote waits for the write", "election_safety")
 def early_vote(r):
     """B forgets its vote, and votes again."""
-    r.stand(A, 1)
+    r.campaign(A, 1)
     r.write(A)
     r.ask(A, B)
     r.win(A, B)
@@ -147,7 +147,7 @@ def early_vote(r):
 @without("a write ends with the hard state on disk", "election_safety")
 def vote_is_not_written(r):
     """B votes twice, because its write leaves the vote out."""
-    r.stand(A, 1)
+    r.campaign(A, 1)
     r.write(A)
     r.ask(A, B)
     r.take("begin_write", B)
@@ -199,15 +199,15 @@ def unwritten_copy(r):
 
 @without("a request for votes waits for the write", "leader_completeness")
 def early_request(r):
-    """C gets a vote for a log that it then loses. It stands in the same term again."""
+    """C gets a vote for a log that it then loses. It campaigns in the same term again."""
     r.replicate(A, B, 1, A, B)
     r.commit(A, B)
     r.send(A, C)
-    r.stand(C, 2)
+    r.campaign(C, 2)
     r.ask(C, B)
     r.write(B)
     r.take("restart", C)
-    r.stand(C, 2)
+    r.campaign(C, 2)
     r.write(C)
     r.win(C, B)
 
@@ -217,7 +217,7 @@ def term_is_led_twice(r):
     """A is a quorum by itself here. It makes two entries with the same term and index."""
     for value in Value(0), Value(1):
         r.take("restart", A)
-        r.stand(A, 1)
+        r.campaign(A, 1)
         r.take("become_leader", A)
         r.take("client_request", A, value)
         r.send(A, B)
@@ -240,7 +240,7 @@ def log_before_term(r):
 
 @without("a snapshot is of entries handed out", "state_machine_safety")
 def early_snapshot(r):
-    """A takes an entry for committed, because its snapshot has it."""
+    """A treats an entry as committed, because its snapshot has it."""
     r.replicate(A, B, 1, A)
     r.take("write_log", A, ONE, ONE)
     r.take("restart", A)

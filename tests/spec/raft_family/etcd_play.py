@@ -134,8 +134,8 @@ class Play:
 
     # --- elections
 
-    def stand(self, n: int) -> None:
-        """Server n stands for election, votes for itself, and asks others."""
+    def campaign(self, n: int) -> None:
+        """Server n starts an election, votes for itself, and asks others."""
         self.take("campaign", n)
         self.ask(n)
 
@@ -167,7 +167,7 @@ class Play:
 
     def lead(self, n: int, *voters: int) -> None:
         """Server n is elected by others, and opens its term."""
-        self.stand(n)
+        self.campaign(n)
         for p in voters:
             self.vote(p, n)
         self.take("become_leader", n)
@@ -182,7 +182,7 @@ class Play:
         removed: tuple[int, ...] = (),
         joint: bool = False,
     ) -> None:
-        """Leader n proposes a change of the members."""
+        """Leader n proposes a membership change."""
         self.take("propose_change", n, *map(self.group, (voters, learners, removed)), joint)
 
     def group(self, numbers: tuple[int, ...]) -> frozenset[Node]:
@@ -232,11 +232,11 @@ class Play:
         self.receive(Kind.APPEND_REPLY, p, n)
         self.recount(n)
 
-    # --- what came of it
+    # --- results
 
     @property
     def state(self) -> State:
-        """The present state."""
+        """The current state."""
         return self.run.state
 
     def violated(self) -> set[str]:
@@ -279,7 +279,7 @@ BOUNDS = (
 
 
 def short_plays() -> list[Play]:
-    """Behaviours in a scope that fits the native engine: a voter hands over by a joint
+    """Behaviours in a scope that fits the native engine: a voter is replaced through a joint
     configuration; a learner gets a snapshot.
     """
     return [handed_over(joint=True), snapshot(STAGED)]
@@ -303,7 +303,7 @@ def follow(play: Play) -> None:
 
 
 def handed_over(joint: bool, *without: str) -> Play:
-    """Voter 1 has handed over to learner 2, and both have applied it."""
+    """Learner 2 has replaced voter 1, and both have applied the change."""
     play = Play(1, learners=(2,), scope=STAGED, without=without)
     hand_over(play, joint)
     play.take("apply_change", 1)
@@ -331,7 +331,7 @@ def snapshot_under_way(scope: Scope = DEEP) -> Play:
 
 
 def restore(play: Play) -> None:
-    """Learner 2 takes the latest snapshot over, and leader 1 hears of it."""
+    """Learner 2 installs the latest snapshot, and leader 1 hears of it."""
     play.receive(Kind.SNAPSHOT, 1, 2)
     play.catch_up(2)
     play.take("restore", 2, play.config_at(2, 0))

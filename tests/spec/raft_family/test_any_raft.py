@@ -117,7 +117,7 @@ def _elect(run: Run, leader: Node, voter: Node, term: int, last: int, last_term:
     assert run.take("become_leader", leader)
 
 
-def test_a_node_may_delete_an_entry_that_the_leader_has_not() -> None:
+def test_a_node_may_delete_an_entry_that_the_leader_lacks() -> None:
     """A leads term 1 and appends an entry that nobody else gets. B leads term 2 and has another
     entry there.
     """

@@ -1,4 +1,4 @@
-"""Every quorum can elect a node while the members change, and only by these rules."""
+"""Every quorum can elect a node during a membership change, but only with these rules."""
 
 import pytest
 
@@ -9,7 +9,7 @@ from ionian.spec.raft_family.candidates import Candidates, is_named
 
 
 class OnlyOpenChanges(Candidates):
-    """The tempting mend: next voters stand, but not once their change is called off."""
+    """The tempting fix: next voters may campaign, but not once their change is cancelled."""
 
     def may_stand(self, n: Node) -> bool:
         was_voter = n in self.last_committed().old_voters and self.is_current(n)

@@ -95,7 +95,7 @@ committed.
 
 
 def test_a_leader_keeps_the_entry_by_which_it_committed_an_earlier_one():
-    """Deeper than the searches below come: it takes two positions and four terms."""
+    """The searches do not reach this depth: it takes two positions and four terms."""
     scope = Scope(node=3, term=4, index=2, value=1)
     (start,) = DeployedRaft(scope).initial_states()
     _, committed = follow(

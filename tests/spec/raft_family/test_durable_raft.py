@@ -162,7 +162,7 @@ def test_a_crash_brings_back_the_configuration_of_the_disk():
     assert play.violated == set()
 
 
-def test_a_joint_change_completes_and_the_new_voter_goes_on_alone():
+def test_a_joint_change_completes_and_the_new_voter_continues_alone():
     play = Play(DurableRaft, members=True)
     play.take("bootstrap", Set({A}))
     play.take("timeout", A)
@@ -185,8 +185,8 @@ def test_a_joint_change_completes_and_the_new_voter_goes_on_alone():
 
 
 @pytest.mark.parametrize("candidate", [A, C], ids=["removed", "learner"])
-def test_a_node_without_a_vote_may_stand_but_does_not_count_itself(candidate):
-    """`spec/raft_family/candidates.py` shows that progress needs such candidates."""
+def test_a_node_without_a_vote_may_campaign_but_does_not_count_itself(candidate):
+    """`spec/raft_family/candidates.py` shows that liveness needs such candidates."""
     play = Play(DurableRaft, members=True)
     play.take("bootstrap", Set({A, B}))
     play.replicate(A, B, 1, A, B)

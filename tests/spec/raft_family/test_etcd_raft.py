@@ -1,7 +1,7 @@
 """`etcd_raft/`: what must be possible is possible, its spaces are what TLC counts, and what
 its majorities mean.
 
-What each rule prevents stands in `test_etcd_raft_rules.py`.
+`test_etcd_raft_rules.py` shows what each rule prevents.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def test_a_majority_of_a_set_is_more_than_half_of_it() -> None:
 
 @pytest.mark.slow
 def test_a_server_by_itself() -> None:
-    """The whole space of one server; TLC's counts of larger ones stand in
+    """The whole space of one server; TLC's counts of larger ones are in
     `tests/model_check/tlc_counts.json`.
     """
     result = check(EtcdRaft(Scope(node=1, term=1, index=1, slot=1)), engine="interpreter")
@@ -65,8 +65,8 @@ def test_two_voters_one_term_and_one_entry() -> None:
 
 @pytest.mark.long
 def test_two_servers_close_to_the_beginning() -> None:
-    """Any voters and learners, founded or not: all behaviours of 17 steps within bounds, up to a
-    joint configuration.
+    """Any voters and learners, bootstrapped or not: all behaviours of 17 steps within bounds, up to
+    a joint configuration.
     """
     result = check(EtcdRaft(STAGED), symmetry=True, constraints=BOUNDS, max_depth=17)
     assert (result.verdict, result.distinct_states) == ("holds", 5_075_553)
@@ -116,7 +116,7 @@ def _() -> Play:
 def _() -> Play:
     """Server 2 has the term on its disk, but not yet its vote."""
     play = Play(1, 2, 3)
-    play.stand(1)
+    play.campaign(1)
     play.hear(2, 1)
     play.write(2)
     play.be_asked(2, 1)
@@ -158,17 +158,17 @@ def about_to_leave() -> Play:
     """
     play = Play(1, 2)
     play.lead(1, 2)
-    settle(play)
+    commit_all(play)
     play.change(1, learners=(2,), joint=True)
-    settle(play)
+    commit_all(play)
     play.take("apply_change", 1)
     play.recount(1)
     play.take("propose_leave", 1)
-    settle(play)
+    commit_all(play)
     return play
 
 
-def settle(play: Play) -> None:
+def commit_all(play: Play) -> None:
     """All that leader 1 has is on both disks, committed, and with the application."""
     play.keep(1)
     play.copy(1, 2)
@@ -179,9 +179,9 @@ def settle(play: Play) -> None:
 def _() -> Play:
     play = Play(1, learners=(2,))
     play.lead(1)
-    settle(play)
+    commit_all(play)
     play.change(1, voters=(2,))
-    settle(play)
+    commit_all(play)
     play.take("apply_change", 1)
     return play
 
@@ -210,7 +210,7 @@ def test_the_end_of_a_joint_configuration_is_not_rejected_by_an_empty_change() -
     play.take("apply_change", 1)
 
 
-def test_founders_begin_with_the_same_entry() -> None:
+def test_initial_members_begin_with_the_same_entry() -> None:
     """They apply it again or skip it, and cannot reject it."""
     play = Play(1, 2, founded=True)
     for n in (1, 2):
@@ -220,6 +220,6 @@ def test_founders_begin_with_the_same_entry() -> None:
     play.take("apply_change", 1)
     play.take("skip_founding_change", 2)
     play.lead(1, 2)
-    settle(play)
+    commit_all(play)
     assert play.state.committed.last == 2
     assert play.violated() == set()

@@ -1,7 +1,7 @@
 """What each rule of `EtcdRaft` prevents: a behaviour that goes wrong without it, and is refused at
 one step with it.
 
-These behaviours are too deep for a search from the beginning. CPython takes each step, and judges
+These behaviours are too deep for a search from the beginning. CPython takes each step, and checks
 the properties.
 """
 
@@ -86,9 +86,9 @@ def test_a_search_from_there_finds_nothing_with_all_rules():
 
 @prevents("vote once per term", "election_safety", 1, 2, 3)
 def _(play: Play) -> None:
-    """Servers 1 and 3 both stand in term 1, and server 2 votes for both."""
-    play.stand(1)
-    play.stand(3)
+    """Servers 1 and 3 both campaign in term 1, and server 2 votes for both."""
+    play.campaign(1)
+    play.campaign(3)
     play.vote(2, 1)
     play.take("become_leader", 1)
     play.vote(2, 3)
@@ -97,9 +97,9 @@ def _(play: Play) -> None:
 
 @prevents("leader needs a majority of votes", "election_safety", 1, 2)
 def _(play: Play) -> None:
-    """Both stand in term 1, neither votes for the other, and both lead."""
-    play.stand(1)
-    play.stand(2)
+    """Both campaign in term 1, neither votes for the other, and both lead."""
+    play.campaign(1)
+    play.campaign(2)
     for n, p in ((1, 2), (2, 1)):
         play.be_asked(p, n)
         play.write(p)
@@ -115,7 +115,7 @@ def _(play: Play) -> None:
     play.keep(1)
     play.copy(1, 2)
     play.hear(3, 1)
-    play.stand(3)
+    play.campaign(3)
     play.vote(2, 3)
     play.breach("become_leader", 3)
 
@@ -123,13 +123,13 @@ def _(play: Play) -> None:
 @prevents("promises wait for the disk", "election_safety", 1, 2, 3)
 def _(play: Play) -> None:
     """Server 2 votes, crashes before the vote is on its disk, and votes again in this term."""
-    play.stand(1)
+    play.campaign(1)
     play.be_asked(2, 1)
     play.take("ready", 2)
     play.breach("receive", 1, play.latest(Kind.VOTE_REPLY, 2, 1))
     play.take("become_leader", 1)
     play.crash(2)
-    play.stand(3)
+    play.campaign(3)
     play.vote(2, 3)
     play.take("become_leader", 3)
 
@@ -137,11 +137,11 @@ def _(play: Play) -> None:
 @prevents("promises survive a restart", "election_safety", 1, 2, 3)
 def _(play: Play) -> None:
     """Server 2 votes, crashes, has forgotten its vote, and votes again in this term."""
-    play.stand(1)
+    play.campaign(1)
     play.vote(2, 1)
     play.take("become_leader", 1)
     play.crash(2)
-    play.stand(3)
+    play.campaign(3)
     play.vote(2, 3)
     play.breach("become_leader", 3)
 
@@ -170,8 +170,7 @@ def _(play: Play) -> None:
     play.hear(1, 3)
     play.lead(1, 2)
     play.keep(1)
-    # The call does not follow on what server 2 holds, so that leader 1 goes back to the entry of
-    # term 1.
+    # The request does not match the log of server 2, so leader 1 goes back to the entry of term 1.
     play.copy(1, 2, last=1)
     play.send(1, 2, last=1)
     play.write(2)
@@ -183,7 +182,7 @@ def _(play: Play) -> None:
 
 @prevents("ignore stale-term messages", "leader_completeness", 1, 2, 3)
 def _(play: Play) -> None:
-    """An entry of term 2 is committed by servers 2 and 3; a late call of term 1 takes it away from
+    """An entry of term 2 is committed by servers 2 and 3; a late request of term 1 removes it from
     server 3, which then votes for server 1.
     """
     play.lead(1, 2)
@@ -201,8 +200,8 @@ def _(play: Play) -> None:
 
 @prevents("AppendEntries consistency check", "log_matching", 1, 2, 3)
 def _(play: Play) -> None:
-    """Server 3 holds an entry of term 2 where leader 1 has one of term 1, and takes over what
-    follows it.
+    """Server 3 holds an entry of term 2 where leader 1 has one of term 1, and accepts the entries
+    after it.
     """
     play.lead(1, 2)
     play.write(1)
@@ -216,7 +215,7 @@ def _(play: Play) -> None:
 
 @prevents("clamp the leader's commit index", "state_machine_safety", 1, 2, 3)
 def _(play: Play) -> None:
-    """Server 3 holds an entry of term 1 when it hears, in a call that covers no entry, that the
+    """Server 3 holds an entry of term 1 when it hears, in a request that covers no entry, that the
     first entry is committed.
     """
     play.lead(3, 2)
@@ -282,7 +281,7 @@ def _(play: Play) -> None:
     hand_over(play, joint=False)
     play.breach("apply_change", 1)
     follow(play)
-    play.stand(2)
+    play.campaign(2)
     play.take("become_leader", 2)
     come_back(play)
 
@@ -293,7 +292,7 @@ def _(play: Play) -> None:
     hand_over(play, joint=True)
     play.take("apply_change", 1)
     follow(play)
-    play.stand(2)
+    play.campaign(2)
     play.breach("become_leader", 2)
     come_back(play)
 
@@ -310,7 +309,7 @@ def _(play: Play) -> None:
     play.send(1, 2)
     play.write(2)
     play.breach("apply_change", 2)
-    play.stand(2)
+    play.campaign(2)
     play.take("become_leader", 2)
     come_back(play)
 

@@ -2,8 +2,8 @@
 
 Examples are `self.term[n] + 2`, `a | b`, `len(votes)` and `sum(...)`.
 
-An element plus a number is an element, which may lie beyond the scope (`scope_bounds/`). A number plus an
-element is a number.
+An element plus a number is an element, which may be beyond the scope (`scope_bounds/`).
+A number plus an element is a number.
 """
 
 from __future__ import annotations
@@ -105,7 +105,7 @@ class Arithmetic(Binders):
         )
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
-        """One sequence after another."""
+        """The concatenation of two sequences."""
         if isinstance(node.right, ast.List | ast.Tuple):
             return self.appended(left, node.right)
         right = self.parse(node.right, type_)
@@ -126,7 +126,7 @@ class Arithmetic(Binders):
 
     @staticmethod
     def _shifted(of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
-        """The element that is a number away from another one."""
+        """The element at a given distance from another one."""
         if isinstance(by, ir.Const) and by.value == 1:
             return ir.Neighbour(type=of.type, of=of, by=1 if operator == "+" else -1)
         return ir.Shift(type=of.type, of=of, operator=operator, by=by)
@@ -141,8 +141,7 @@ class Arithmetic(Binders):
             self.source.error(
                 node.right,
                 f"the divisor `{text}` may be 0",
-                "divide by a positive number that is written out, by a constant of the module, "
-                "or by len(Node)",
+                "divide by a positive literal, by a constant of the module, or by len(Node)",
             )
 
     def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
@@ -154,7 +153,7 @@ class Arithmetic(Binders):
         if not is_ordered(of.type):
             self.source.error(
                 argument,
-                f"values of type {of.type} form no ring",
+                f"values of type {of.type} do not form a ring",
                 "a ring needs an ordered sort: `class Node(Ordered)`",
             )
         moved = ir.Arithmetic(
@@ -187,7 +186,7 @@ class Arithmetic(Binders):
                 self.source.error(
                     argument,
                     f"`len` cannot count `{sort}`",
-                    "write the len of a set, a sequence or a sort",
+                    "use len on a set, a sequence or a sort",
                 )
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
@@ -211,7 +210,7 @@ class Arithmetic(Binders):
             self.source.error(
                 argument,
                 f"`{ast.unparse(argument)}` has type {of.type}, so it has no length",
-                "write the len of a set, a sequence or a sort",
+                "use len on a set, a sequence or a sort",
             )
         return self.size_of(of, self.source.place(node))
 

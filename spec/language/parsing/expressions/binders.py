@@ -10,7 +10,7 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type, type_of_class
 from ionian.spec.language.parsing.expressions.comparisons import Comparisons
 from ionian.spec.language.parsing.expressions.ranges import range_binder
-from ionian.spec.language.parsing.idioms.pairs import passes_of
+from ionian.spec.language.parsing.idioms.pairs import iterations_of
 from ionian.spec.language.parsing.narrowing import shown
 from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.types import (
@@ -99,7 +99,7 @@ class Binders(Comparisons):
     # --- binders
 
     def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
-        """Bind the variables of `for ... in ... if ...` in the environment's innermost part."""
+        """Bind the variables of `for ... in ... if ...` in the environment's innermost block."""
         found: list[ir.Binder] = []
         for generator in generators:
             *outer, last = self._targets(generator)
@@ -116,11 +116,11 @@ class Binders(Comparisons):
             case ast.Call(function, [inner], []) if self._only_lists(function, inner):
                 self.replace(generator.iter, inner)
                 return self._targets(ast.comprehension(generator.target, inner, [], 0))
-            case ast.Call() as call if passes := passes_of(self, call):
+            case ast.Call() as call if iterations := iterations_of(self, call):
                 if not isinstance(generator.target, ast.Tuple):
                     self.source.error(generator.target, "each value needs a name", "write a, b")
-                self._bind_parts(generator.target, tuple_of(passes.values))
-                return passes.binders
+                self._bind_parts(generator.target, tuple_of(iterations.values))
+                return iterations.binders
         if isinstance(generator.target, ast.Tuple) and (
             pairs := self.fixed.collection(generator.iter)
         ):
@@ -151,7 +151,7 @@ class Binders(Comparisons):
 
     @staticmethod
     def visited(node: ast.expr, domain: ir.Domain, bound: ir.Name) -> ir.Expr:
-        """The value of a pass. In a sequence, the bound variable is its position."""
+        """The value of an iteration. In a sequence, the bound variable is its position."""
         if not isinstance(domain, ir.IndexDomain) or _asks_for_indices(node):
             return bound
         assert isinstance(domain.sequence.type, (SeqType, WindowType))
@@ -206,8 +206,8 @@ class Binders(Comparisons):
             if isinstance(type_, RecordType):
                 self.source.error(
                     node,
-                    f"`for ... in {type_}` would go through all possible records",
-                    "go through a set of them: `for m in self.sent`",
+                    f"`for ... in {type_}` would iterate over all possible records",
+                    "iterate over a set of them: `for m in self.sent`",
                 )
             return ir.SortDomain(type_), type_
         if isinstance(node, ast.Call) and (called := self._called_domain(node)):
@@ -215,25 +215,25 @@ class Binders(Comparisons):
         if isinstance(node, ast.Subscript) and self._global(node.value) is frozenset:
             self.source.error(
                 node,
-                f"`for` cannot go through the type `{ast.unparse(node)}`",
+                f"`for` cannot iterate over the type `{ast.unparse(node)}`",
                 f"write subsets({ast.unparse(node.slice)})",
             )
         if isinstance(node, ast.Tuple | ast.List) and node.elts:
             instead = f"write {ast.unparse(ast.Set(node.elts))}, which has each value once"
-            self.source.error(node, f"`for` cannot go through `{ast.unparse(node)}`", instead)
+            self.source.error(node, f"`for` cannot iterate over `{ast.unparse(node)}`", instead)
         members = self.value(node)
         if members.type == SetType(NoneType()):
             self.source.error(node, f"`{ast.unparse(node)}` is always empty", "remove the `for`")
         if isinstance(members.type, MapType):
             instead = f"write {members.type.keys[0]} for its keys, or {ast.unparse(node)}.values()"
-            self.source.error(node, "`for` cannot go through a map", instead)
+            self.source.error(node, "`for` cannot iterate over a map", instead)
         if isinstance(members.type, SetType):
             return ir.SetDomain(members), members.type.of
         if isinstance(members.type, (SeqType, WindowType)):
             return ir.IndexDomain(members), members.type.index
         self.source.error(
             node,
-            f"`for` cannot go through `{ast.unparse(node)}` of type {members.type}",
+            f"`for` cannot iterate over `{ast.unparse(node)}` of type {members.type}",
             "use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
         )
 

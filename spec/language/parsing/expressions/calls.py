@@ -100,7 +100,7 @@ class ExpressionParser(Extrema):
     def _refuse_function(self, node: ast.Call) -> NoReturn:
         given = ", ".join(map(ast.unparse, node.args))
         same = f"write set({given})"
-        by_position = "go through the positions, which count from 1: for i in log.indices()"
+        by_position = "iterate over the positions, which count from 1: for i in log.indices()"
         fixes = {
             "dict": "write {k: value for k in Node}",
             "list": same if given else "write []",
@@ -192,12 +192,12 @@ class ExpressionParser(Extrema):
     def _refuse_fixed_order(
         self, generator: ast.GeneratorExp | ast.ListComp, reason: str, kind: type
     ) -> None:
-        """Refuse to go through a fixed value where the order matters. Python's is not ascending."""
+        """Refuse an order-dependent loop over a fixed value. Python's order is not ascending."""
         for loop in generator.generators:
             if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
                 found = f"the result depends on the order of `{fixed.name}`, because {reason}"
                 test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
-                self.source.error(loop.iter, found, f"go through the sort, with `if {test}`")
+                self.source.error(loop.iter, found, f"iterate over the sort, with `if {test}`")
 
     def _enabled(self, node: ast.Call) -> ir.Expr:
         match node:
@@ -216,7 +216,9 @@ class ExpressionParser(Extrema):
             )
         if len(given) > len(action.parameters):
             found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
-            self.source.error(node, f"{found}, got {count(len(given), 'argument')}", "remove some")
+            self.source.error(
+                node, f"{found}, got {count(len(given), 'argument')}", "remove the extra ones"
+            )
         helper = self.definitions.enabled(action, len(given), self.source.place(node))
         typed = zip(given, helper.parameters, strict=True)
         arguments = tuple(self.kept(argument, type_) for argument, (_, type_) in typed)
@@ -230,7 +232,7 @@ class ExpressionParser(Extrema):
                 isinstance(generator.elt, ast.Name)
                 and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
             )
-            self._refuse_fixed_order(generator, "`first` takes a list as it is", list)
+            self._refuse_fixed_order(generator, "`first` does not sort a list", list)
         has_order = is_ordered(binder.type) or isinstance(binder.type, EnumType)
         if more or not same or not has_order or binder.name in self.env.entries:
             found = "`first` finds the least element of an ordered sort or an enumeration"
@@ -359,8 +361,8 @@ class ExpressionParser(Extrema):
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
                 self.source.error(
                     node,
-                    "this empty sequence does not say what it holds",
-                    "assign it to a variable or a record's field, whose type says it",
+                    "the entry type of this empty sequence is unknown",
+                    "assign it to a variable or a record's field, whose type is declared",
                 )
         if (
             func.attr in ("send", "receive")
@@ -392,7 +394,7 @@ class ExpressionParser(Extrema):
             key = ast.unparse(node.args[0]) if node.args else "key"
             instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
             if func.attr in ("keys", "values", "items"):
-                instead = f"go through the keys: for k in {sequence.type.keys[0]}"
+                instead = f"iterate over the keys: for k in {sequence.type.keys[0]}"
         self.source.error(
             node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
         )
@@ -416,7 +418,7 @@ class ExpressionParser(Extrema):
         return self._helper(ast.copy_location(ast.Call(node, [], []), node), helper, primed, record)
 
     def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
-        """Refuse a call on channels, and say which ones there are."""
+        """Refuse a call on channels, and say which methods they have."""
         assert isinstance(type_, MapType)
         name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
         instead = (
@@ -517,7 +519,7 @@ class ExpressionParser(Extrema):
     def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
         """Refuse a call unless it has one argument for each parameter, by position."""
         if len(node.args) != len(parameters) or node.keywords:
-            given = "arguments with names" if node.keywords else self._given(node)
+            given = "keyword arguments" if node.keywords else self._given(node)
             form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
             self.source.error(
                 node,

@@ -136,7 +136,7 @@ class Comparisons(Names):
             found = f"values of type {a.type} have no order"
             self.source.error(node, found, self.instead_of_order(a.type))
         if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
-            # The number may lie beyond the scope.
+            # The number may be beyond the scope.
             return replace(test, left=self._plain(a), right=self._plain(b))
         return test
 
@@ -149,12 +149,12 @@ class Comparisons(Names):
             fields = [f"x.{name}" for name, of in type_.fields if is_ordered(of)]
             if fields:
                 return f"compare their fields: ({', '.join(fields)})"
-        return "only numbers, elements of an Ordered sort and tuples of these have one"
+        return "only numbers, elements of an Ordered sort and tuples of these are ordered"
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
         """Both sides of a comparison.
 
-        Only here may a number stand for an element of an ordered sort.
+        Only here may a number represent an element of an ordered sort.
         """
         if self.written_number(left) is not None and self.written_number(right) is None:
             b, a = self._compared(right, left)
@@ -184,7 +184,7 @@ class Comparisons(Names):
             self.source.error(
                 node,
                 f"the tuples have {len(left)} and {len(right)} values",
-                "compare tuples of one length: (a, b) < (c, d)",
+                "compare tuples of equal length: (a, b) < (c, d)",
             )
         found: ir.Expr = ir.Const(
             type=BOOL,
@@ -250,7 +250,7 @@ class Comparisons(Names):
         )
 
     def _is_element(self, node: ast.expr, type_: Type) -> bool:
-        """False for what Python can look for among values of a type, but may not be one of them."""
+        """False for a value that Python can test for membership, but that may have another type."""
         if self._untyped(node) or not isinstance(type_, SortType | EnumType | TupleType):
             return True
         # This is only a trial, so it must not use up names.

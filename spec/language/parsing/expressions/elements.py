@@ -1,7 +1,7 @@
 """Rewrites a plain number as an element of an ordered sort: `len(log) + 1` is `log.last + 1`.
 
-`Term(0) + number` would always do. But a proof knows only orders, so a form without numbers is
-preferred.
+`Term(0) + number` would always work. But the prover models only the order of a sort, so a form
+without numbers is preferred.
 """
 
 from __future__ import annotations
@@ -15,14 +15,14 @@ MOST_STEPS = 4
 
 
 def as_element(number: ir.Expr, sort: Type) -> ir.Expr:
-    """The element with a number. It is undefined below 0, and may lie beyond the scope."""
+    """The element with a number. It is undefined below 0, and may be beyond the scope."""
     zero = ir.Const(type=sort, value=0, place=number.place)
     counted = ir.Shift(type=sort, of=zero, operator="+", by=number, place=number.place)
     return without_counting(number, sort) or counted
 
 
 def without_counting(number: ir.Expr, sort: Type) -> ir.Expr | None:
-    """The same by the order of the sort alone. None if the number has no such form."""
+    """The element with a number, from the sort's order alone. None if there is no such form."""
     match number:
         case ir.Const(value=int(value)) if 0 <= value <= MOST_STEPS:
             return moved(replace(number, type=sort, value=0), value)

@@ -1,8 +1,8 @@
 """Turns `enabled(self.act, a)` into the conjunction of the action's guards.
 
-CPython runs the action on a copy of the state (`execution/action_arguments.py`). All other engines get an ordinary
-helper, so they know nothing of `enabled`. The two agree if each guard can be decided in the state
-before the step. So two kinds of guards are refused:
+CPython runs the action on a copy of the state (`execution/action_arguments.py`). All other engines
+get an ordinary helper, so they know nothing of `enabled`. The two agree if each guard can be
+decided in the state before the step. So two kinds of guards are refused:
 
 - one that reads a variable which the action has changed before;
 - one that comes after a sum, if the action may use a map at a key beyond the scope. CPython would
@@ -98,7 +98,7 @@ class Enabling:
             case ir.If():
                 return self._branches(statement, before)
             case ir.ForEach(binder=binder, body=body):
-                # A guard of one pass comes after the sums of the passes before it.
+                # A guard of one iteration comes after the sums of earlier iterations.
                 before.sum = before.sum or next(iter(ir.leaving_scope(statement)), None)
                 each = self._block(body, before)
                 return ir.Quantifier(type=BOOL, operator="all", binders=(binder,), body=each)
@@ -152,7 +152,7 @@ class Enabling:
             self._refuse(f"{found}; put the guards before the changes")
 
     def _refuse(self, reason: str) -> NoReturn:
-        raise self.asked.error(f"`enabled` cannot ask about `{self.action.name}`: {reason}")
+        raise self.asked.error(f"`enabled` cannot be used for `{self.action.name}`: {reason}")
 
 
 def _in_domain(binder: ir.Binder, taken: set[str]) -> ir.Expr:

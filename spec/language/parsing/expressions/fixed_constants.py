@@ -117,7 +117,7 @@ class Constants:
         is_even = len(set(map(len, rows))) == 1
         keys = [self._common_type(fixed, c) for c in zip(*rows, strict=True)] if is_even else []
         if not keys or not all(isinstance(key, KeyType) for key in keys):
-            self._refuse(fixed, "has keys that no map can have", "write them as elements: Node(0)")
+            self._refuse(fixed, "has keys that a map cannot use", "write them as elements: Node(0)")
         checked = tuple(key for key in keys if isinstance(key, KeyType))
         return MapType(checked, self._common_type(fixed, rows.values()))
 

@@ -1,8 +1,8 @@
 """Parses the uses of fixed values: `ROOT`, `(m, n) in EDGES`, `NEIGHBOURS[n]`, `for a, b in EDGES`.
 
 Python has computed such a value in the file or the class. The parser reads the object, and writes
-its content into the IR (`../../declarations/tables.py`). So no engine knows of fixed values, and a digest of the IR
-changes with them.
+its content into the IR (`declarations/tables.py`). So no engine knows about fixed values,
+and a digest of the IR changes with them.
 """
 
 from __future__ import annotations
@@ -54,7 +54,7 @@ class FixedValues(Constants):
     def __init__(self, parser: Operators, named: Callable[[ast.expr], Any]) -> None:
         super().__init__(parser)
         self.named = named
-        """Gives the object that a name of the file or the class stands for."""
+        """Gives the object that a name of the file or the class denotes."""
 
     def find(self, node: ast.expr) -> Fixed | None:
         """The fixed value that an expression names. None for any other expression."""
@@ -76,7 +76,7 @@ class FixedValues(Constants):
         return None
 
     def collection(self, node: ast.expr) -> Fixed | None:
-        """The same where members are wanted. The result of `.get` is parsed like any other set."""
+        """The fixed collection that an expression names. `.get` is parsed like any other set."""
         found = self.find(node)
         return found if found and found.default is None else None
 
@@ -122,7 +122,7 @@ class FixedValues(Constants):
     # --- uses
 
     def value(self, fixed: Fixed, expected: Type | None) -> ir.Expr:
-        """A fixed value in the place of any other value."""
+        """A fixed value in place of any other value."""
         text = ast.unparse(fixed.node)
         lengths = {len(value) if type(value) is tuple else 0 for _, value in fixed.rows}
         is_tuple = len(lengths) == 1 and 0 < max(lengths) <= len(FIELDS)
@@ -199,7 +199,7 @@ class FixedValues(Constants):
         return ir.SetDomain(members), members.type.of
 
     def binders(self, fixed: Fixed, target: ast.Tuple) -> list[ir.Binder]:
-        """`for a, b in EDGES` goes through both sorts, and skips the pairs that are no members."""
+        """`for a, b in EDGES` iterates over both sorts, and skips the pairs not in EDGES."""
         self._check_members(fixed)
         rows = [self._parts(fixed, row, target) for _, members in fixed.rows for row in members]
         instead = _over_sort(fixed, *map(ast.unparse, target.elts))
@@ -235,7 +235,7 @@ class FixedValues(Constants):
         if not fixed.keys:
             return self._constant(fixed, values[0], type_)
         if type_ in (NoneType(), EMPTY):
-            self._refuse(fixed, "has no entry that shows a type", "write the value itself")
+            self._refuse(fixed, "has no entry to infer a type from", "write the value itself")
         rows = [
             (keys, Row(self._tests(fixed, names, keys), self._constant(fixed, value, type_)))
             for (keys, _), value in zip(fixed.rows, values, strict=True)
@@ -249,7 +249,7 @@ class FixedValues(Constants):
         )
 
     def _result_type(self, fixed: Fixed, values: list[Any], expected: Type | None) -> Type:
-        """The type of the entries and the default. The place decides for None and `Set()`."""
+        """The type of the entries and the default. The context decides for None and `Set()`."""
         found = self._common_type(fixed, values)
         if fixed.default is not None:
             default = self.parser.parse(fixed.default).type
@@ -304,14 +304,14 @@ class FixedValues(Constants):
         )
 
     def _like(self, fixed: Fixed, value: Any, type_: Type) -> ir.Expr:
-        """A value that is only compared. Here a plain number may stand for an element."""
+        """A value that is only compared. Here a plain number may represent an element."""
         place = self.source.place(fixed.node)
         if isinstance(type_, OptionType) and value is not None:
             return ir.Some(type=type_, value=self._like(fixed, value, type_.of), place=place)
         if type(value) is int and value >= 0 and is_ordered(type_):
             return ir.Const(type=type_, value=value, place=place)
         if type(value) is int and isinstance(type_, SortType) and not type_.ordered:
-            found = f"numbers the elements of {type_}, which are interchangeable"
+            found = f"uses numbers for the elements of {type_}, which are interchangeable"
             self._refuse(fixed, found, NAMED_ELEMENTS.format(type_))
         if isinstance(value, set | frozenset) and isinstance(type_, SetType):
             sort = type_.of.cls if isinstance(type_.of, SortType) and type_.of.ordered else int
@@ -333,11 +333,11 @@ def _parameters(arguments: Sequence[ir.Expr], stem: str) -> list[ir.Name]:
 
 
 def _is_listed(type_: Type) -> bool:
-    """Whether a `for` can go through a type."""
+    """Whether a `for` can iterate over a type."""
     return isinstance(type_, SortType | EnumType) or type_ == BOOL
 
 
 def _over_sort(fixed: Fixed, *names: str) -> str:
     loops = " ".join(f"for {name} in Node" for name in names)
     tested = names[0] if len(names) == 1 else f"({', '.join(names)})"
-    return f"go through the sort: {loops} if {tested} in {ast.unparse(fixed.node)}"
+    return f"iterate over the sort: {loops} if {tested} in {ast.unparse(fixed.node)}"

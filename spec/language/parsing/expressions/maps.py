@@ -35,7 +35,7 @@ class Maps(Arithmetic):
         if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
             self.source.error(
                 node,
-                "`Map` needs a `for` over each key's sort inside",
+                "`Map` needs a comprehension over each key's sort",
                 f"write {map_form(expected)}",
             )
         comprehension = node.args[0]
@@ -92,7 +92,7 @@ class Maps(Arithmetic):
                 self.source.error(value, "a map cannot use `**`", "write each key with its value")
             keys = self._literal_keys(key, wanted)
             if keys in entries:
-                self.source.error(key, f"the key `{ast.unparse(key)}` is there twice", "remove one")
+                self.source.error(key, f"the key `{ast.unparse(key)}` appears twice", "remove one")
             entries[keys] = self.kept(value, wanted.value if wanted else None)
             types = tuple(part.type for part in keys if isinstance(part.type, KeyType))
             wanted = wanted or MapType(types, entries[keys].type)

@@ -1,8 +1,8 @@
-"""The base of the parser of expressions: their types and conversions, `and`, `or` and `if`.
+"""The base class of the expression parser: types, conversions, `and`, `or` and `if`.
 
 Each syntax form has one method, here or in a subclass: `sequences.py`, `names.py`,
-`comparisons.py`, `binders.py`, `arithmetic.py`, `maps.py`, `extrema.py` and `calls.py` each
-extend the one before. A form without a method is refused, with a hint what to write instead.
+`comparisons.py`, `binders.py`, `arithmetic.py`, `maps.py`, `extrema.py` and `calls.py` each extend
+the one before. A form without a method is refused, with a hint on what to write instead.
 """
 
 from __future__ import annotations
@@ -99,7 +99,7 @@ class Operators:
         return simpler or node
 
     def replace(self, node: ast.expr, simpler: ast.expr) -> None:
-        """Let CPython run one expression in the place of another."""
+        """Let CPython run one expression in place of another."""
         self.source.edits[Site.of(node, REPLACED)] = simpler
 
     def type_of(self, node: ast.expr, unwraps: bool = True) -> Type:
@@ -238,7 +238,7 @@ class Operators:
         if str(found.type) in (str(expected), str(wanted)):
             self.source.error(
                 node,
-                f"`{text}` has another class called {found.type} than the one needed here",
+                f"`{text}` has a different class named {found.type} than the one needed here",
                 "define it once, and import it",
             )
         if expected == BOOL and isinstance(found.type, SetType | SeqType | WindowType):
@@ -349,7 +349,7 @@ class Operators:
     def note_choice(self, node: ast.expr, site: Site, type_: Type) -> None:
         """A line below an `if` may be read once for each branch, but CPython converts it once."""
         if self.source.choices.setdefault(site, type_ == INT) != (type_ == INT):
-            found = "this is a plain number after one branch above, and an element after another"
+            found = "this is a plain number in one branch above, and an element in another"
             self.source.error(node, found, "write an element in each branch, such as Term(0)")
 
     def _alike(
@@ -414,7 +414,7 @@ class Operators:
     def _side(self, node: ast.expr, expected: Type | None, shown_here: Known) -> ir.Expr:
         """Parse one of two expressions, with the facts that its own condition adds.
 
-        If the condition shows that an Option holds a value, the Option stands for that value.
+        If the condition shows that an Option holds a value, the Option is unwrapped.
         """
         with self.env.inner(shown_here):
             found = self.parse(node, expected)
@@ -429,14 +429,14 @@ class Operators:
         return isinstance(node, ast.Constant) and node.value is None
 
     def written_number(self, node: ast.expr) -> int | None:
-        """The plain number that stands at a place: a literal, or a constant of the module."""
+        """The plain number that an expression is: a literal, or a constant of the module."""
         if isinstance(node, Parsed) and isinstance(node.expr, ir.Const) and node.expr.type == INT:
             return node.expr.value
         value = node.value if isinstance(node, ast.Constant) else self._global(node)
         return value if type(value) is int else None
 
     def signed_number(self, node: ast.expr) -> int | None:
-        """The same, or such a number after a minus sign."""
+        """A literal or a constant of the module, with or without a minus sign."""
         if isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.USub):
             number = self.written_number(node.operand)
             return None if number is None else -number
@@ -492,7 +492,7 @@ class Operators:
         return result
 
     def key_binders(self, type_: MapType) -> tuple[ir.Binder, ...]:
-        """New names that go through the keys of a map."""
+        """New names that iterate over the keys of a map."""
         return tuple(ir.Binder(self.env.unique("key"), of, ir.SortDomain(of)) for of in type_.keys)
 
     def parse_empty(self, node: ast.expr, expected: Type | None) -> ir.Expr | None:
@@ -539,7 +539,7 @@ def in_sum(node: ast.expr) -> str:
 
 
 def _is_always_true(type_: Type) -> bool:
-    """Whether Python takes all values of a type as true. It does not for the term 0."""
+    """Whether Python treats all values of a type as true. It does not for the term 0."""
     if not isinstance(type_, SortType | RecordType):
         return False
     return isinstance(type_, TupleType) or {"__bool__", "__len__"}.isdisjoint(dir(type_.cls))

@@ -23,7 +23,7 @@ def range_binder(parser: Operators, name: str, call: ast.Call) -> ir.Binder:
     sort = sort_of_number(stop, parser.env)
     if starts[1:] or sort is None or not all(map(ir.never_negative, starts)):
         found = "`range` needs bounds that are elements of an ordered sort, and takes no step"
-        source.error(call, found, "go through the sort: `for i in Index if i <= last`")
+        source.error(call, found, "iterate over the sort: `for i in Index if i <= last`")
     if sort.position and not (starts and parser.written_number(call.args[0]) != 0):
         found = f"`{ast.unparse(call)}` begins at 0, but positions count from 1"
         source.error(call, found, f"write range(1, {ast.unparse(call.args[-1])} + 1)")

@@ -98,7 +98,7 @@ class Sequences(Operators):
     def _refuse_slice(self, node: ast.Subscript, bounds: ast.Slice, sequence: ir.Expr) -> NoReturn:
         text, found = ast.unparse(node.value), f"`{ast.unparse(node)}`"
         if bounds.step or not isinstance(sequence.type, SeqType):
-            instead = f"go through its positions: for i in {text}.indices()"
+            instead = f"iterate over its positions: for i in {text}.indices()"
             self.source.error(node, f"{found} is not allowed in a spec", instead)
         first, last = "1", f"{text}.last"
         if bounds.lower:
@@ -107,7 +107,7 @@ class Sequences(Operators):
             back = self._from_end(bounds.upper)
             last = f"{last} - {back}" if back else ast.unparse(bounds.upper)
         form = "tail" if first == "2" and not bounds.upper else f"part({first}, {last})"
-        found += " could mean two things, because positions count from 1"
+        found += " is ambiguous, because positions count from 1"
         self.source.error(node, found, f"write {text}.{form} for what it means in a list")
 
     def _position_after(self, skipped: ast.expr, last: str) -> str:

@@ -1,7 +1,6 @@
-"""Rewrites Python's idioms into simpler Python, which the parser reads and CPython then runs.
+"""Parses the Python idioms whose meaning depends on types. `../../rewriting/` has the others.
 
-- `../../rewriting/templates.py`: builds the new syntax.
-- `../../rewriting/statements.py`, `../../rewriting/accumulators.py`: the rewrites that need no types, done before parsing.
-- `calls.py`, `operands.py`, `changes.py`: those that the parser asks for, once it knows the types.
-- `pairs.py`, `closures.py`: idioms that go directly into the IR, so CPython runs them as written.
+- `calls.py`, `operands.py`, `changes.py`: rewrite an idiom as simpler Python, which the parser
+  reads and CPython then runs.
+- `pairs.py`, `closures.py`: translate an idiom directly into the IR, so CPython runs it as written.
 """

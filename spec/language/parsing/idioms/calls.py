@@ -1,4 +1,4 @@
-"""The calls that stand for another expression: `x.copy()`, `list(x)`, `filter(f, x)`, and so on."""
+"""Rewrites calls such as `x.copy()`, `list(x)` and `filter(f, x)` as simpler expressions."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def _copy(parser: Operators, call: ast.Call, given: ast.expr) -> ast.expr | None
 
 
 def _over_both_orders(parser: Operators, call: ast.Call, each: ast.GeneratorExp) -> ast.expr | None:
-    """`all(... for a, b in combinations(s, 2))`, if a and b can change places."""
+    """`all(... for a, b in combinations(s, 2))`, if a and b can be swapped."""
     match each.generators:
         case [
             ast.comprehension(
@@ -122,7 +122,7 @@ def _over_both_orders(parser: Operators, call: ast.Call, each: ast.GeneratorExp)
 
 
 def _form(node: object, renamed: dict[str, str]) -> str:
-    """A text that is the same whichever way round commuting operands stand."""
+    """A canonical string, which ignores the order of the operands of commutative operators."""
     match node:
         case ast.Name(id=name):
             return renamed.get(name, name)

@@ -1,4 +1,4 @@
-"""The changes in place that stand for assignments: `x[a][b] = v`, `x.clear()`, `x.pop()`."""
+"""Rewrites in-place changes as assignments: `x[a][b] = v`, `x.clear()`, `x.pop()`."""
 
 from __future__ import annotations
 

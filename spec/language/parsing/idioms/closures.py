@@ -1,4 +1,4 @@
-"""Parses a `lambda` or a `def` within a method. Each call stands for the function's body."""
+"""Parses a `lambda` or a `def` within a method. Each call is inlined."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 
 def define(parser: BodyParser, line: ast.stmt) -> bool:
-    """Note the function that a statement defines. False if it defines none that can be read."""
+    """Record the function that a statement defines. False if it defines none that can be read."""
     function: ast.FunctionDef | ast.Lambda
     match line:
         case ast.FunctionDef(name=name, decorator_list=[]) as function:
@@ -49,7 +49,7 @@ def called(parser: BodyParser, call: ast.Call, closure: Closure) -> ir.Expr:
     is_rebound = any(env.locals.get(name) != closure.locals.get(name) for name in free)
     is_hiding = env.locals.keys() & set(stored_names(function))
     if is_rebound or is_hiding or closure.types != types:
-        found = f"the names or types in `{ast.unparse(call.func)}` differ from place to place"
+        found = f"the names or types in `{ast.unparse(call.func)}` differ between its uses"
         parser.source.error(call, found, "write it as a method of the protocol")
     with env.inner():
         env.closures = {name: other for name, other in env.closures.items() if other is not closure}
@@ -62,6 +62,6 @@ def called(parser: BodyParser, call: ast.Call, closure: Closure) -> ir.Expr:
             return ir.below(lets, parser.kept(function.body))
         type_ = read_value_type(parser.source, function.returns) if function.returns else None
         if type_ is None and sum(isinstance(n, ast.Return) for n in ast.walk(function)) > 1:
-            found = f"`{function.name}` does not say what it returns"
+            found = f"`{function.name}` has no return type"
             parser.source.error(function, found, "add `-> bool` or another type")
         return ir.below(lets, parser.value_body(function.body, type_, function))

@@ -1,4 +1,4 @@
-"""The operators that stand for another expression: `{*a, b}`, `x or 0`, `a > b / 2`."""
+"""Rewrites operators such as `{*a, b}`, `x or 0` and `a > b / 2` as simpler expressions."""
 
 from __future__ import annotations
 

@@ -14,15 +14,15 @@ if TYPE_CHECKING:
     from ionian.spec.language.parsing.expressions.binders import Binders
 
 
-class Passes(NamedTuple):
+class Iterations(NamedTuple):
     """Some bound variables, and the values that a `for` gives to its names."""
 
     binders: list[ir.Binder]
     values: list[ir.Expr]
 
 
-def passes_of(parser: Binders, call: ast.Call) -> Passes | None:
-    """The passes of a `for` through a call of one of these functions. None for any other."""
+def iterations_of(parser: Binders, call: ast.Call) -> Iterations | None:
+    """The iterations of a `for` over a call of one of these functions. None for any other."""
     function = parser.called(call.func)
     options = {keyword.arg: ast.unparse(keyword.value) for keyword in call.keywords}
     others = [*map(ast.unparse, call.args[1:]), *options.values()]
@@ -33,7 +33,7 @@ def passes_of(parser: Binders, call: ast.Call) -> Passes | None:
     if function is enumerate and others == ["1"]:
         (binder,), (entry,) = _each(parser, call.args[:1])
         if isinstance(entry, ir.At) and isinstance(entry.sequence.type, SeqType):
-            return Passes([binder], [ir.Ordinal(type=INT, of=entry.position), entry])
+            return Iterations([binder], [ir.Ordinal(type=INT, of=entry.position), entry])
     if function is itertools.product and options in ({}, {"repeat": "2"}):
         return _each(parser, call.args * (2 if options else 1))
     if function in (itertools.permutations, itertools.combinations) and others == ["2"]:
@@ -42,12 +42,12 @@ def passes_of(parser: Binders, call: ast.Call) -> Passes | None:
         operator = "!=" if function is itertools.permutations else "<"
         if operator == "!=" or isinstance(first.domain, ir.IndexDomain):
             test = ir.Compare(type=BOOL, operator=operator, left=a, right=b)
-            return Passes([first, replace(second, filters=(test,))], values)
+            return Iterations([first, replace(second, filters=(test,))], values)
     return None
 
 
-def _each(parser: Binders, collections: list[ast.expr]) -> Passes:
-    found = Passes([], [])
+def _each(parser: Binders, collections: list[ast.expr]) -> Iterations:
+    found = Iterations([], [])
     for node in collections:
         if parser.fixed.find(node):
             text = ast.unparse(node)
@@ -61,7 +61,7 @@ def _each(parser: Binders, collections: list[ast.expr]) -> Passes:
     return found
 
 
-def _side_by_side(parser: Binders, left: ast.expr, right: ast.expr) -> Passes | None:
+def _side_by_side(parser: Binders, left: ast.expr, right: ast.expr) -> Iterations | None:
     (binder, other), (a, b) = _each(parser, [left, right])
     if not (isinstance(a, ir.At) and isinstance(b, ir.At) and binder.type == other.type):
         return None
@@ -71,4 +71,4 @@ def _side_by_side(parser: Binders, left: ast.expr, right: ast.expr) -> Passes | 
     is_there = ir.Compare(type=BOOL, operator="<=", left=a.position, right=last)
     domain = ir.IndexDomain(parser.after_evaluating([b.sequence], a.sequence))
     binder = replace(binder, domain=domain, filters=(is_there,))
-    return Passes([binder], [a, replace(b, position=a.position)])
+    return Iterations([binder], [a, replace(b, position=a.position)])

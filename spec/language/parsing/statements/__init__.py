@@ -1,1 +1,7 @@
-"""Parses the bodies of methods. Start at `bodies.py`."""
+"""Parses the bodies of methods. Start at `bodies.py`.
+
+- `bodies.py`: blocks, guards and calls, including `send` and `receive`.
+- `local_names.py`, `assignments.py`: assignments to local names, and to variables.
+- `loops.py`, `loop_splitting.py`: `for`.
+- `helper_bodies.py`: turns a helper or a property into one expression.
+"""

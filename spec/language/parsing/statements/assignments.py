@@ -41,7 +41,7 @@ class _Method(NamedTuple):
 
 
 ONE_PER_STEP = (
-    "a sequence would record the order of the passes: append one entry in each step, with its "
+    "a sequence would record the order of the iterations: append one entry in each step, with its "
     "element as a parameter of the action, or keep a set instead"
 )
 
@@ -110,12 +110,12 @@ class Stores(LocalNames):
         if isinstance(target, ast.Attribute | ast.Subscript):
             owner, type_ = ast.unparse(target.value), self.value(target.value).type
             if not self._is_variable(target.value):
-                return "values do not change: build a new one, and assign it to the variable"
+                return "values are immutable: build a new one, and assign it to the variable"
             if isinstance(type_, TupleType):
-                return f"a tuple does not change: write {owner} = (...)"
+                return f"a tuple is immutable: write {owner} = (...)"
             if isinstance(type_, RecordType):
                 fields = ", ".join(f"{name}=..." for name, _ in type_.fields)
-                return f"a record does not change: write {owner} = {type_}({fields})"
+                return f"a record is immutable: write {owner} = {type_}({fields})"
             if isinstance(type_, SeqType):
                 return "a sequence changes only at its ends: use Map[Index, T] to set any entry"
         return "assign to a variable (self.x), to an entry of a map (self.x[k]) or to a new name"

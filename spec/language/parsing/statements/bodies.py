@@ -68,7 +68,7 @@ class BodyParser(Stores):
 
     @contextmanager
     def _noting(self, node: ast.AST) -> Iterator[None]:
-        """Note an error in a line, and go on behind it.
+        """Record an error in a line, and continue with the next line.
 
         What fails only because of this line is not reported.
         """
@@ -242,7 +242,7 @@ class BodyParser(Stores):
         self.source.error(call, found, "use it in a guard or an assignment, or remove the call")
 
     def inherited_statements(self, call: ast.Call) -> list[ir.Statement]:
-        """The statements for which `super().name(...)` stands on a line of its own."""
+        """The statements that replace a `super().name(...)` on a line of its own."""
         method = inherited_method(self.definitions.members, self.source, self.env.method, call)
         if not method.kind:
             return [self._perform(call, self.definitions.inherited(method))]
@@ -271,7 +271,7 @@ class BodyParser(Stores):
         return self._inherited_condition(method, node, method.tree.body)
 
     def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
-        """The IR of an expression, which may be a part of an inherited result (`parsing/results.py`)."""
+        """The IR of an expression, which may be part of an inherited result (`../results.py`)."""
         call = node.value if isinstance(node, ast.Subscript | ast.Attribute) else None
         if not (isinstance(call, ast.Call) and name_after_super(call)):
             return super().parse(node, expected)

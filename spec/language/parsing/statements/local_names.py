@@ -232,7 +232,7 @@ class LocalNames(ExpressionParser):
     def refuse_change_of_alias(self, change: ast.AST, name: str) -> None:
         """Refuse a change in place of a local name, if it would also change a variable."""
         if origin := self.env.origins.get(name):
-            instead = f"remove that name, and write {origin} wherever it stands"
+            instead = f"remove that name, and write {origin} in its place"
             self.source.error(change, f"`{name}` is another name for `{origin}`", instead)
         if name in self.env.origins:
             instead = "change the variable itself, as in self.x[n].add(a), or change a .copy()"

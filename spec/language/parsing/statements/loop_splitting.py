@@ -1,11 +1,11 @@
-"""Takes a loop apart into one statement for each of its changes.
+"""Splits a loop into one statement for each of its changes.
 
     for m in self.requests:                  self.replies |= {
         if m.to == n:                            Reply(m.sender) for m in self.requests if m.to == n
             self.replies |= {Reply(m.sender)}    }
 
-This is right if no pass reads what a pass changes, and if the changes of a variable commute: they
-all add members, all remove members, or all store the same value.
+This is correct if no iteration reads what any iteration changes, and if the changes of a variable
+commute: they all add members, all remove members, or all store the same value.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ _TRUE = ir.Const(type=BOOL, value=True)
 
 
 @dataclass(frozen=True)
-class _Passes:
-    """The passes of a loop that reach a statement."""
+class _Iterations:
+    """The iterations of a loop that reach a statement."""
 
     binders: tuple[ir.Binder, ...]
 
-    def where(self, condition: ir.Expr) -> _Passes:
+    def where(self, condition: ir.Expr) -> _Iterations:
         *outer, last = self.binders
-        return _Passes((*outer, replace(last, filters=(*last.filters, condition))))
+        return _Iterations((*outer, replace(last, filters=(*last.filters, condition))))
 
     def differ_in(self, value: ir.Expr) -> bool:
         names = {binder.name for binder in self.binders}
@@ -41,61 +41,63 @@ def gathered(
     binders: tuple[ir.Binder, ...], body: Block, inliner: Inliner, place: ir.Place
 ) -> list[ir.Statement] | None:
     """The statements that do what a loop does. None if its order may matter."""
-    steps = list(_steps(body, _Passes(binders), inliner))
-    changes = [(s, passes) for s, passes in steps if isinstance(s, Change)]
+    steps = list(_steps(body, _Iterations(binders), inliner))
+    changes = [(s, iterations) for s, iterations in steps if isinstance(s, Change)]
     changed = {change.variable for change, _ in changes}
     effects = {(s.variable, s.value if isinstance(s, ir.Store) else type(s)) for s, _ in changes}
-    read = (part for s, passes in steps for part in (s, *passes.binders[len(binders) :]))
+    read = (part for s, iterations in steps for part in (s, *iterations.binders[len(binders) :]))
     if len(effects) > len(changed) or changed & ir.reads(*read):
         return None
-    if any(isinstance(s, ir.Store) and passes.differ_in(s.value) for s, passes in changes):
+    if any(isinstance(s, ir.Store) and iterations.differ_in(s.value) for s, iterations in changes):
         return None
-    # Python evaluates the set before the first pass, so a change of that set must come last.
+    # Python evaluates the set before the first iteration, so a change of that set must come last.
     visited = ir.reads(*binders)
     changes.sort(key=lambda pair: pair[0].variable in visited)
-    late = [(s, passes) for s, passes in changes if s.variable in visited]
-    if late[1:] or any(passes.differ_in(key) for s, passes in late for key in s.keys):
+    late = [(s, iterations) for s, iterations in changes if s.variable in visited]
+    if late[1:] or any(iterations.differ_in(key) for s, iterations in late for key in s.keys):
         return None
-    guards = [(s, passes) for s, passes in steps if isinstance(s, ir.Require)]
+    guards = [(s, iterations) for s, iterations in steps if isinstance(s, ir.Require)]
     if guards and any(ir.may_lack_value(s) for s, _ in steps if s is not guards[0][0]):
         return None  # the order would decide whether a guard or an error ends the step
-    found = [_guard(s, passes, place) for s, passes in guards]
-    for s, passes in steps:
+    found = [_guard(s, iterations, place) for s, iterations in guards]
+    for s, iterations in steps:
         if isinstance(s, ir.Let) and (ir.may_lack_value(s) or ir.may_leave_scope(s)):
-            found.append(_evaluated(s, passes, inliner, place))
-    return found + [_at_once(s, passes, inliner, place) for s, passes in changes]
+            found.append(_evaluated(s, iterations, inliner, place))
+    return found + [_at_once(s, iterations, inliner, place) for s, iterations in changes]
 
 
 def _steps(
-    body: Block, passes: _Passes, inliner: Inliner
-) -> Iterator[tuple[ir.Statement, _Passes]]:
+    body: Block, iterations: _Iterations, inliner: Inliner
+) -> Iterator[tuple[ir.Statement, _Iterations]]:
     """The simple statements of a body, in which no local name is used any more."""
     while body:
         statement, body = body[0], body[1:]
         match statement:
             case ir.If(condition=test):
-                yield ir.Let(name=inliner.fresh("tested"), value=test), passes
-                yield from _steps(statement.then, passes.where(test), inliner)
-                others = passes.where(ir.Not(type=BOOL, operand=test))
+                yield ir.Let(name=inliner.fresh("tested"), value=test), iterations
+                yield from _steps(statement.then, iterations.where(test), inliner)
+                others = iterations.where(ir.Not(type=BOOL, operand=test))
                 yield from _steps(statement.otherwise, others, inliner)
             case ir.ForEach(binder=binder):
-                yield from _steps(statement.body, _Passes((*passes.binders, binder)), inliner)
+                yield from _steps(
+                    statement.body, _Iterations((*iterations.binders, binder)), inliner
+                )
             case ir.Store(value=ir.SetOperation(operator="|" | "-") as new) if new.left == ir.Read(
                 type=new.type, variable=statement.variable, keys=statement.keys
             ):
-                yield _member_by_member(statement, new, passes, inliner)
+                yield _member_by_member(statement, new, iterations, inliner)
             case ir.Perform():
-                yield from _steps(inliner.perform(statement), passes, inliner)
+                yield from _steps(inliner.perform(statement), iterations, inliner)
             case ir.Let():
-                yield statement, passes
+                yield statement, iterations
                 body = _substituted(body, statement)
             case _:
-                yield statement, passes
+                yield statement, iterations
 
 
 def _member_by_member(
-    store: ir.Store, new: ir.SetOperation, passes: _Passes, inliner: Inliner
-) -> tuple[ir.Statement, _Passes]:
+    store: ir.Store, new: ir.SetOperation, iterations: _Iterations, inliner: Inliner
+) -> tuple[ir.Statement, _Iterations]:
     """`x |= s` as a further loop that adds each member of s."""
     assert isinstance(new.type, SetType)
     each = ir.Name(type=new.type.of, name=inliner.fresh("each"))
@@ -105,7 +107,7 @@ def _member_by_member(
         members = new.right
     kind = ir.Insert if new.operator == "|" else ir.Remove
     change = kind(variable=store.variable, keys=store.keys, element=members.element)
-    return change, _Passes((*passes.binders, *members.binders))
+    return change, _Iterations((*iterations.binders, *members.binders))
 
 
 def _substituted(node: Any, local: ir.Let) -> Any:
@@ -114,38 +116,46 @@ def _substituted(node: Any, local: ir.Let) -> Any:
     return with_parts(node, lambda part: _substituted(part, local))
 
 
-def _guard(guard: ir.Require, passes: _Passes, place: ir.Place) -> ir.Statement:
-    each = ir.Quantifier(type=BOOL, operator="all", binders=passes.binders, body=guard.condition)
+def _guard(guard: ir.Require, iterations: _Iterations, place: ir.Place) -> ir.Statement:
+    each = ir.Quantifier(
+        type=BOOL, operator="all", binders=iterations.binders, body=guard.condition
+    )
     return replace(guard, condition=replace(each, place=guard.place), place=place)
 
 
-def _evaluated(local: ir.Let, passes: _Passes, inliner: Inliner, place: ir.Place) -> ir.Statement:
-    """A statement that is undefined if a value is in some pass, even one that changes nothing."""
+def _evaluated(
+    local: ir.Let, iterations: _Iterations, inliner: Inliner, place: ir.Place
+) -> ir.Statement:
+    """A statement that is undefined if a value is undefined in any iteration, even a no-op."""
     body = ir.below([local], _TRUE)
-    each = ir.Quantifier(type=BOOL, operator="all", binders=passes.binders, body=body, place=place)
+    each = ir.Quantifier(
+        type=BOOL, operator="all", binders=iterations.binders, body=body, place=place
+    )
     return ir.Let(name=inliner.fresh("evaluated"), value=each, place=place)
 
 
-def _at_once(change: Change, passes: _Passes, inliner: Inliner, place: ir.Place) -> ir.Statement:
-    """One statement for a change in all passes."""
+def _at_once(
+    change: Change, iterations: _Iterations, inliner: Inliner, place: ir.Place
+) -> ir.Statement:
+    """One statement for a change in all iterations."""
     for position, key in enumerate(change.keys):
-        if passes.differ_in(key):
+        if iterations.differ_in(key):
             each = ir.Name(type=key.type, name=inliner.fresh("key"))
             same = ir.Compare(type=BOOL, operator="==", left=key, right=each, place=place)
             keys = (*change.keys[:position], each, *change.keys[position + 1 :])
-            inner = _at_once(replace(change, keys=keys), passes.where(same), inliner, place)
+            inner = _at_once(replace(change, keys=keys), iterations.where(same), inliner, place)
             binder = ir.Binder(each.name, key.type, ir.SortDomain(key.type))
             return ir.ForEach(binder=binder, body=(inner,), place=place)
     if isinstance(change, ir.Store):
-        return _if_reached(replace(change, place=place), passes)
+        return _if_reached(replace(change, place=place), iterations)
     type_, operator = SetType(change.element.type), "|" if isinstance(change, ir.Insert) else "-"
     old = ir.Read(type=type_, variable=change.variable, keys=change.keys, place=place)
-    members = ir.SetComprehension(type=type_, element=change.element, binders=passes.binders)
+    members = ir.SetComprehension(type=type_, element=change.element, binders=iterations.binders)
     new = ir.SetOperation(type=type_, operator=operator, left=old, right=members, place=place)
     store = ir.Store(variable=change.variable, keys=change.keys, value=new, place=place)
-    return _if_reached(store, passes) if change.keys else store
+    return _if_reached(store, iterations) if change.keys else store
 
 
-def _if_reached(store: ir.Store, passes: _Passes) -> ir.Statement:
-    some = ir.Quantifier(type=BOOL, operator="any", binders=passes.binders, body=_TRUE)
+def _if_reached(store: ir.Store, iterations: _Iterations) -> ir.Statement:
+    some = ir.Quantifier(type=BOOL, operator="any", binders=iterations.binders, body=_TRUE)
     return ir.If(condition=some, then=(store,), otherwise=(), place=store.place)

@@ -1,7 +1,8 @@
 """Parses the `for` statements of actions. Their order must not matter.
 
-Engines know one loop: it goes through a sort, and each pass changes its own entries. A loop over a
-set of elements becomes such a loop with an `if` inside. Any other is taken apart (`loop_splitting.py`).
+Engines support one kind of loop: it iterates over a sort, and each iteration changes its own
+entries. A loop over a set of elements becomes such a loop with an `if` inside. Any other loop is
+split (`loop_splitting.py`).
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
     for name in stored_names(node):
         if name != "_" and name in env.locals:
             each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
-            instead = f"compute it at once: {name} = sum({each}), or the same with max, any or set"
+            instead = f"compute it directly: {name} = sum({each}), or the same with max, any or set"
             if isinstance(env.locals[name][1], SeqType):
                 instead = ONE_PER_STEP
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
@@ -100,7 +101,7 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
 
 
 def _read_after_change(loop: ast.For) -> set[str]:
-    """The names that a pass may read after it has changed a set or a list in place."""
+    """The names that an iteration may read after it has changed a set or a list in place."""
     found: set[str] = set()
     for node in ast.walk(loop):
         for block in (getattr(node, "body", []), getattr(node, "orelse", [])):
@@ -125,7 +126,7 @@ def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
     before = []
     is_plain = isinstance(binder.domain, ir.SetDomain) and not ir.may_lack_value(members)
     if not is_plain or ir.reads(members) & ir.written(loop):
-        # Python evaluates the set once, before the first pass.
+        # Python evaluates the set once, before the first iteration.
         before.append(ir.Let(name=parser.env.unique("members"), value=members, place=place))
         members = ir.Name(type=members.type, name=before[0].name, place=place)
     test = ir.Member(type=BOOL, element=element, set=members, place=place)
@@ -137,7 +138,7 @@ def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
 def _error_of_order(
     parser: BodyParser, node: ast.For, binder: ir.Binder, body: tuple[ir.Statement, ...]
 ) -> SpecError | None:
-    """The error for a loop in which one pass may see or undo what another does."""
+    """The error for a loop in which one iteration may see or undo what another does."""
     name, place = stored_names(node.target)[0], parser.source.place(node)
     for item, own in accesses(body, frozenset({binder.name})):
         if isinstance(item, ir.Store) and not own:
@@ -152,7 +153,7 @@ def _error_of_order(
                 instead = "give the variable two keys: Map[tuple[K, L], T]"
             if isinstance(item.value, ir.Append | ir.Concat):
                 instead = ONE_PER_STEP
-            found = f"every pass of this `for` sets the same `{item.variable}`"
+            found = f"every iteration of this `for` sets the same `{item.variable}`"
             return place.error(f"{found}; {instead}")
     met = order_dependent(binder.name, body)
     if met is None:
@@ -176,4 +177,4 @@ def refuse_members_beyond_scope(action: ir.Action, loops: set[ir.Place]) -> None
         is_made = isinstance(node, ir.Member | ir.Compare) and node.place in loops
         if is_made and isinstance(node, ir.Expr) and any(map(flow.exceeds, ir.children(node))):
             found = "this `for` uses a sum as its element or as a key, which may exceed the scope"
-            raise node.place.error(f"{found}; go through the sort, with an `if` inside the `for`")
+            raise node.place.error(f"{found}; iterate over the sort, with an `if` inside the `for`")

@@ -108,7 +108,7 @@ def test_duplicates_do_not_hide_a_deadlock(load_spec):
             "reordering in `net` needs room for two messages in a channel; "
             "write channel_slot=2 or more",
         ),
-        ({"k": 4}, r"Number\(4\) lies outside the scope; write number=4 or more"),
+        ({"k": 4}, r"Number\(4\) is outside the scope; write number=4 or more"),
         ({"k": -1}, "at least 0, got -1"),
         ({"node": 0}, "at least 1, got 0"),
     ],

@@ -1,4 +1,4 @@
-"""An optional part leaves no trace while it is off, and a subclass has it only on request."""
+"""An optional part has no effect while it is off, and a subclass has it only on request."""
 
 import pytest
 
@@ -50,7 +50,7 @@ def test_a_subclass_lacks_it_and_says_so(subclass):
         mine(SMALL.replace(leases=1))
 
 
-def test_a_subclass_takes_it_over(subclass):
+def test_a_subclass_inherits_it_on_request(subclass):
     mine = subclass("optional_parts = MultiPaxos.optional_parts")
     assert mine.ir.actions == MultiPaxos.ir.actions
 

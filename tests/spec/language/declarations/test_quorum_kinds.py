@@ -58,7 +58,7 @@ MEETING = "((Reading, Writing),)"
         ("()", {}, (1, 1)),
     ],
 )
-def test_a_size_that_is_not_given_is_the_least_that_meets(meeting, given, sizes, load_spec):
+def test_a_size_that_is_not_given_is_the_least_that_intersects(meeting, given, sizes, load_spec):
     spec = load_spec(SPEC.replace(MEETING, meeting))
     found = spec.Store(Scope(node=5, **given)).context.quorum_sizes
     assert (found[spec.Reading], found[spec.Writing]) == sizes

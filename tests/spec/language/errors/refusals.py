@@ -1,6 +1,6 @@
 """What the tests of refusals share: a protocol to add a case to, and the check of the place.
 
-In each case `«` stands where the message must point; a case without one points to the top of the
+In each case `«` marks where the message must point; a case without one points to the top of the
 file. A case has its text, its message, and then how a reader follows the advice (`check_case`).
 """
 

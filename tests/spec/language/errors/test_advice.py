@@ -166,19 +166,19 @@ CASES = [
             init="self.x = {«a: {b: True for b in Node}»(a, b): True for b in Node» for a in Node}",
         ),
     ),
-    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».remove(n)")),
-    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».add(n)")),
-    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes» -= {n}")),
+    ("write self.votes in its place", doing("«s = self.votes; s»self.votes».remove(n)")),
+    ("write self.votes in its place", doing("«s = self.votes; s»self.votes».add(n)")),
+    ("write self.votes in its place", doing("«s = self.votes; s»self.votes» -= {n}")),
     (
-        "write self.votes wherever it stands",
+        "write self.votes in its place",
         doing("«s = {n}; self.votes = s; s»self.votes».add(n)"),
     ),
     (
-        "write self.log wherever it stands",
+        "write self.log in its place",
         doing("«s = self.log; s»self.log».append(Message(n, 0))"),
     ),
-    ("write self.log wherever it stands", doing("«s = self.log; s»self.log».pop()")),
-    ("write self.votes wherever it stands", doing("«s = self.votes; s»self.votes».clear()")),
+    ("write self.log in its place", doing("«s = self.log; s»self.log».pop()")),
+    ("write self.votes in its place", doing("«s = self.votes; s»self.votes».clear()")),
     (
         "or change a .copy()",
         doing(
@@ -199,7 +199,7 @@ CASES = [
     ),
     ("call .copy() where", doing("s = self.votes«».copy()»; self.votes.clear()")),
     ("write s = s - {n}", doing("s = {n}; «s.remove(n)»s = s - {n}»")),
-    ("compute it at once", in_action("x = 0\n«for k in Node: x += x»x = sum(1 for k in Node)»")),
+    ("compute it directly", in_action("x = 0\n«for k in Node: x += x»x = sum(1 for k in Node)»")),
     ("write is_majority({n}, self.votes)", doing("x = «is_quorum»is_majority»({n}, self.votes)")),
     ("write set(self.log)", doing("self.sent = «self.log»set(self.log)»")),
     ("write set(Node)", doing("x = «list»set»(Node)")),
@@ -228,7 +228,7 @@ CASES = [
         in_action("«match self.log.head:\n case Message(k, t)»if self.log»: pass"),
     ),
     (
-        "does not say what it returns",
+        "has no return type",
         in_action("def f(k)«» -> bool»:\n if self.flag: return True\n return False\nx = f(n)"),
     ),
     (
@@ -316,7 +316,7 @@ CASES = [
             subclass="def calm(self, after: Example) -> bool: return super().calm(«1»after»)",
         ),
     ),
-    ("more parameters than self; remove them", spec(MAPPING.replace("self", "self«, n: Node»»"))),
+    ("parameters other than self; remove them", spec(MAPPING.replace("self", "self«, n: Node»»"))),
     (
         "compare plain numbers such as int(x) + 1",
         spec(MAPPING.replace("True", "any(«(t + 1) in {t}»int(t) + 1 == int(t)» for t in Term)")),

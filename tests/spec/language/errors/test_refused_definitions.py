@@ -106,7 +106,7 @@ MEMBERS = [
     ),
     (
         "x: Set[«Set[Message]]",
-        "`Set[Message]` is inside another type; write Map[tuple[Node, Term], bool], which says of each Message whether it is a member",
+        "`Set[Message]` is inside another type; write Map[tuple[Node, Term], bool], which says whether each Message is a member",
         {
             "    x: Set[Set[Message]]\n": "    x: Set[Map[tuple[Node, Term], bool]]\n",
             "self.flag = False": "self.flag = False; self.x = set()",
@@ -180,7 +180,7 @@ MEMBERS = [
     ),
     (
         "boxes: Map[Node, Set[Message]]\n\n@action\ndef other(self, m: «Message) -> None:\n    require(m in self.boxes[m.sender])",
-        "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
+        "the parameter `m: Message` would range over every possible Message; start the action with require(m in self.x), where x is a set of them",
         RECEIPT,
     ),
     (
@@ -206,12 +206,12 @@ MEMBERS = [
     ),
     (
         "@action\ndef other(self, m: «Message) -> None:\n    self.flag = True",
-        "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
+        "the parameter `m: Message` would range over every possible Message; start the action with require(m in self.x), where x is a set of them",
         RECEIPT,
     ),
     (
         "@action\ndef other(self, m: «Message) -> None:\n    require(m in self.sent - self.sent)",
-        "the parameter `m: Message` would go through every possible Message; start the action with require(m in self.x), where x is a set of them",
+        "the parameter `m: Message` would range over every possible Message; start the action with require(m in self.x), where x is a set of them",
         RECEIPT,
     ),
     (
@@ -286,7 +286,7 @@ MEMBERS = [
     ),
     (
         "«def helper(self):\n    return True",
-        "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables",
+        "`helper` has no return type; add `-> bool` or another type, or `-> None` if it changes variables",
         HELPER,
     ),
     (
@@ -369,17 +369,17 @@ MEMBERS = [
     ),
     (
         "@action\ndef other(self, k: «Option[Node]) -> None: pass",
-        "the parameter `k: Option[Node]` would go through every possible Option[Node]; write k: Node, and a further parameter of type bool for None",
+        "the parameter `k: Option[Node]` would range over every possible Option[Node]; write k: Node, and another parameter of type bool for None",
         {"k: Option[Node]": "k: Node, is_none: bool"},
     ),
     (
         "@action\ndef other(self, p: «tuple[Node, Term]) -> None: pass",
-        "the parameter `p: tuple[Node, Term]` would go through every possible tuple[Node, Term]; take each value as a parameter, or start with require(p in self.x) for a set x",
+        "the parameter `p: tuple[Node, Term]` would range over every possible tuple[Node, Term]; take each value as a parameter, or start with require(p in self.x) for a set x",
         {"p: tuple[Node, Term]": "k: Node, t: Term"},
     ),
     (
         "@action\ndef other(self, some: «Set[Message]) -> None: pass",
-        "the parameter `some: Set[Message]` would go through every possible Set[Message]; choose the senders as `q: Quorum[Node]`, and select their messages from the variable",
+        "the parameter `some: Set[Message]` would range over every possible Set[Message]; choose the senders as `q: Quorum[Node]`, and select their messages from the variable",
         "@action\ndef other(self, q: Quorum[Node], best: Message) -> None:\n    some = {m for m in self.sent if m.sender in q}\n    require(best in some)",
     ),
     (
@@ -447,7 +447,7 @@ MEMBERS = [
     ),
     (
         '@column\n«def summary(self) -> str:\n    return ""',
-        "`summary` does not sum up an element of a sort; write `def summary(self, n: Node) -> str`",
+        "`summary` must take one element of a sort; write `def summary(self, n: Node) -> str`",
         {"summary(self)": "summary(self, n: Node)"},
     ),
 ]
@@ -491,7 +491,7 @@ EXTENSIONS = [
     ),
     (
         "def every(self) -> bool:\n    return all(«super().has(n) for n in Node)",
-        "Python has no plain `super()` within a comprehension; write super(Extended, self).has(...)",
+        "a plain `super()` does not work within a comprehension; write super(Extended, self).has(...)",
         {
             "super().has": "super(Extended, self).has",
             "class Extended": "    def has(self, n: Node) -> bool: return True\nclass Extended",

@@ -32,7 +32,7 @@ FIXED = [
     (
         "[True, False]",
         "require(«S[n])",
-        "`S` numbers the elements of Node, which are interchangeable; to name them, declare `class Node(Ordered)` or an enumeration",
+        "`S` uses numbers for the elements of Node, which are interchangeable; to name them, declare `class Node(Ordered)` or an enumeration",
         ORDERED,
     ),
     (
@@ -56,7 +56,7 @@ FIXED = [
     (
         "{(0, 1)}",
         "require(all(a < b for a, b in «S))",
-        "`S` holds values of type int for `a`; go through the sort: for a in Node for b in Node if (a, b) in S",
+        "`S` holds values of type int for `a`; iterate over the sort: for a in Node for b in Node if (a, b) in S",
         "require(all(a < b for a in Term for b in Term if (a, b) in S))",
     ),
     (
@@ -80,7 +80,7 @@ FIXED = [
     (
         "set()",
         "require(all(e == e for e in «S))",
-        "`S` is empty, so its members have no type; go through the sort: for x in Node if x in S",
+        "`S` is empty, so its members have no type; iterate over the sort: for x in Node if x in S",
         "require(all(x == x for x in Node if x in S))",
     ),
     (
@@ -98,7 +98,7 @@ FIXED = [
     (
         "[Term(1), Term(0)]",
         "require(first(t for t in «S) == 0)",
-        "the result depends on the order of `S`, because `first` takes a list as it is; go through the sort, with `if t in S`",
+        "the result depends on the order of `S`, because `first` does not sort a list; iterate over the sort, with `if t in S`",
         "require(first(t for t in Term if t in S) == 0)",
     ),
     (
@@ -141,7 +141,7 @@ FIXED = [
     (
         "{0: True}",
         "x = Map(«S)",
-        "`S` has keys that no map can have; write them as elements: Node(0)",
+        "`S` has keys that a map cannot use; write them as elements: Node(0)",
         {"{0:": "{Term(0):"},
     ),
     (
@@ -165,7 +165,7 @@ OTHERS = """
         require(not self.flag)
 """
 LATE = "\n    @action\n    def late(self, n: Node) -> None:\n"
-CANNOT = "`enabled` cannot ask about `late`: "
+CANNOT = "`enabled` cannot be used for `late`: "
 
 STATEMENTS = [
     (
@@ -181,7 +181,7 @@ STATEMENTS = [
     ),
     (
         "x = Map({Role.IDLE: True, «Role.IDLE: False})",
-        "the key `Role.IDLE` is there twice; remove one",
+        "the key `Role.IDLE` appears twice; remove one",
         {"IDLE: False": "BUSY: False"},
     ),
     (
@@ -207,7 +207,7 @@ STATEMENTS = [
     ),
     (
         "require(«enabled(self.other, n, n))",
-        "`other` has 1 parameter, got 2 arguments; remove some",
+        "`other` has 1 parameter, got 2 arguments; remove the extra ones",
         "require(enabled(self.other, n))",
     ),
     (
@@ -280,13 +280,13 @@ def test_init_cannot_ask_what_is_enabled(load_spec):
             "init(self",
             "s: «Map[Node, Seq[Index, Node]]",
             "pass",
-            "would go through every possible Seq[Index, Node]; choose its parts as parameters, and build it from them",
+            "would range over every possible Seq[Index, Node]; choose its parts as parameters, and build it from them",
         ),
         (
             "init(self",
             "s: «Set[Message]",
             "pass",
-            "would go through every possible Set[Message]; choose its parts",
+            "would range over every possible Set[Message]; choose its parts",
         ),
         (
             "act(self",

@@ -108,7 +108,7 @@ FUNCTIONS = [
     ),
     (
         "«def helper(n: Node):\n    return True",
-        "`helper` does not say what it returns; add `-> bool` or another type, or `-> None` if it changes variables",
+        "`helper` has no return type; add `-> bool` or another type, or `-> None` if it changes variables",
         FUNCTION,
     ),
     (
@@ -168,7 +168,7 @@ def test_the_example_itself_is_accepted(load_spec: Callable[[str], ModuleType]) 
     assert [a.name for a in module.Example.ir.actions] == ["act"]
 
 
-def test_all_errors_are_told_at_once(load_spec: Callable[[str], ModuleType]) -> None:
+def test_all_errors_are_reported_at_once(load_spec: Callable[[str], ModuleType]) -> None:
     """In the order of their places; a line that depends on a refused one is not read."""
     lines = ["self.flag = 3", "self.votes = n", "x = self.nope", "self.flag = x"]
     good = "\n\n    @invariant\n    def good(self) -> bool:\n        return self.flag == 1\n"

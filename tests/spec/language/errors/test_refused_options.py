@@ -13,7 +13,8 @@ from tests.spec.language.errors.refusals import DECLARATIONS, EXAMPLE, refusal
 LEADER = "`self.leader` may be None, but a value of type Node is needed here; first check that `self.leader is not None`"
 LOCAL = "`x` may be None, but a value of type Node is needed here; first check that `x is not None`"
 
-# None where CPython would pass it on, in the body of an action of `Example`; the guards that there are do not hold it off.
+# Actions of `Example` in which CPython would propagate None, because their guards do not exclude
+# it.
 UNGUARDED = [
     ("self.term[«self.leader] = Term(0)", LEADER),
     ("self.flag = self.term[«self.leader] == 0", LEADER),
@@ -53,7 +54,7 @@ UNGUARDED = [
     ("self.votes = Set({«self.leader for k in Node if self.leader is None})", LEADER),
 ]
 
-# The same guards where they do.
+# The same guards, in places where they do exclude None.
 GUARDED = [
     "require(self.leader is not None)\nself.term[self.leader] = Term(0)\nself.votes |= {self.leader}",
     "require(self.flag and not (self.leader is None))\nself.sent |= {Message(self.leader, Term(0))}",

@@ -7,27 +7,27 @@ from tests.spec.language.errors.refusals import NO_ADVICE, check_case, in_action
 CASES = [
     (
         "self.log = «self.log[:self.log.last]",
-        "`self.log[:self.log.last]` could mean two things, because positions count from 1; write self.log.part(1, self.log.last) for what it means in a list",
+        "`self.log[:self.log.last]` is ambiguous, because positions count from 1; write self.log.part(1, self.log.last) for what it means in a list",
     ),
     (
         "self.log = «self.log[len(self.votes):]",
-        "`self.log[len(self.votes):]` could mean two things, because positions count from 1; write self.log.part(len(self.votes) + 1, self.log.last) for what it means in a list",
+        "`self.log[len(self.votes):]` is ambiguous, because positions count from 1; write self.log.part(len(self.votes) + 1, self.log.last) for what it means in a list",
     ),
     (
         "self.log = «self.log[1:-1]",
-        "`self.log[1:-1]` could mean two things, because positions count from 1; write self.log.part(2, self.log.last - 1) for what it means in a list",
+        "`self.log[1:-1]` is ambiguous, because positions count from 1; write self.log.part(2, self.log.last - 1) for what it means in a list",
     ),
     (
         "self.log = «self.log[-3:-1]",
-        "`self.log[-3:-1]` could mean two things, because positions count from 1; write self.log.part(self.log.last - 2, self.log.last - 1) for what it means in a list",
+        "`self.log[-3:-1]` is ambiguous, because positions count from 1; write self.log.part(self.log.last - 2, self.log.last - 1) for what it means in a list",
     ),
     (
         "self.log = «self.log[:0]",
-        "`self.log[:0]` could mean two things, because positions count from 1; write self.log.part(1, 0) for what it means in a list",
+        "`self.log[:0]` is ambiguous, because positions count from 1; write self.log.part(1, 0) for what it means in a list",
     ),
     (
         "x = «self.log[::-1]",
-        "`self.log[::-1]` is not allowed in a spec; go through its positions: for i in self.log.indices()",
+        "`self.log[::-1]` is not allowed in a spec; iterate over its positions: for i in self.log.indices()",
         "x = {self.log[i] for i in self.log.indices()}",
     ),
     (
@@ -79,7 +79,7 @@ CASES = [
     ),
     (
         "x = «self.flag < True",
-        "values of type bool have no order; only numbers, elements of an Ordered sort and tuples of these have one",
+        "values of type bool have no order; only numbers, elements of an Ordered sort and tuples of these are ordered",
         NO_ADVICE,
     ),
     ("x = «()", "a tuple has 1 to 8 values, got 0; use a @record", "x = Message(n, 0)"),
@@ -221,7 +221,7 @@ CASES = [
     ),
     (
         "«for k in self.votes: self.leader = k",
-        "every pass of this `for` sets the same `leader`; move the line out of the `for`, or set only the entry of `k`: self.x[k] = ...",
+        "every iteration of this `for` sets the same `leader`; move the line out of the `for`, or set only the entry of `k`: self.x[k] = ...",
         "self.leader = n",
     ),
     (
@@ -236,17 +236,17 @@ CASES = [
     ),
     (
         "«for t in {self.term[n] + 1}: self.sent |= {Message(n, t)}",
-        "this `for` uses a sum as its element or as a key, which may exceed the scope; go through the sort, with an `if` inside the `for`",
+        "this `for` uses a sum as its element or as a key, which may exceed the scope; iterate over the sort, with an `if` inside the `for`",
         "for t in Term:\n    if t == self.term[n] + 1: self.sent |= {Message(n, t)}",
     ),
     (
         "for k in «(n, n): pass",
-        "`for` cannot go through `(n, n)`; write {n, n}, which has each value once",
+        "`for` cannot iterate over `(n, n)`; write {n, n}, which has each value once",
         "for k in {n, n}: pass",
     ),
     (
         "for k in «self.term: pass",
-        "`for` cannot go through a map; write Node for its keys, or self.term.values()",
+        "`for` cannot iterate over a map; write Node for its keys, or self.term.values()",
         "for t in self.term.values(): pass",
     ),
     ("for k in «set(): pass", "`set()` is always empty; remove the `for`", "pass"),
@@ -292,7 +292,7 @@ CASES = [
     ),
     (
         "x = «Seq.empty(Index)",
-        "this empty sequence does not say what it holds; assign it to a variable or a record's field, whose type says it",
+        "the entry type of this empty sequence is unknown; assign it to a variable or a record's field, whose type is declared",
         "self.log = Seq.empty(Index)",
     ),
     (

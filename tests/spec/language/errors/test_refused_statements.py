@@ -16,12 +16,12 @@ ORDERED = {"Node(Sort)": "Node(Ordered)"}
 STATEMENTS = [
     (
         "self.leader = next_in_ring(«n)",
-        "values of type Node form no ring; a ring needs an ordered sort: `class Node(Ordered)`",
+        "values of type Node do not form a ring; a ring needs an ordered sort: `class Node(Ordered)`",
         ORDERED,
     ),
     (
         "require(«(1, 2) < (1, 2, 3))",
-        "the tuples have 2 and 3 values; compare tuples of one length: (a, b) < (c, d)",
+        "the tuples have 2 and 3 values; compare tuples of equal length: (a, b) < (c, d)",
         "require((1, 2) < (1, 3))",
     ),
     (
@@ -97,12 +97,12 @@ STATEMENTS = [
     ),
     (
         "for k in «range(3): pass",
-        "`range` needs bounds that are elements of an ordered sort, and takes no step; go through the sort: `for i in Index if i <= last`",
+        "`range` needs bounds that are elements of an ordered sort, and takes no step; iterate over the sort: `for i in Index if i <= last`",
         "x = {i for i in Index if i <= 2}",
     ),
     (
         "for k in «Message: pass",
-        "`for ... in Message` would go through all possible records; go through a set of them: `for m in self.sent`",
+        "`for ... in Message` would iterate over all possible records; iterate over a set of them: `for m in self.sent`",
         "for m in self.sent: pass",
     ),
     (
@@ -200,7 +200,7 @@ STATEMENTS = [
     ),
     (
         "x = 1 % «len(self.votes)",
-        "the divisor `len(self.votes)` may be 0; divide by a positive number that is written out, by a constant of the module, or by len(Node)",
+        "the divisor `len(self.votes)` may be 0; divide by a positive literal, by a constant of the module, or by len(Node)",
         "x = 1 % len(Node)",
     ),
     (
@@ -219,7 +219,7 @@ STATEMENTS = [
     ),
     (
         "self.term = «Map({})",
-        "`Map` needs a `for` over each key's sort inside; write Map({k: value for k in Node})",
+        "`Map` needs a comprehension over each key's sort; write Map({k: value for k in Node})",
         "self.term = Map({k: 0 for k in Node})",
     ),
     (
@@ -284,12 +284,12 @@ STATEMENTS = [
     ),
     (
         "self.flag = len(«n) == 1",
-        "`n` has type Node, so it has no length; write the len of a set, a sequence or a sort",
+        "`n` has type Node, so it has no length; use len on a set, a sequence or a sort",
         "self.flag = len(self.log) == 1",
     ),
     (
         "self.flag = len(«Message) == 1",
-        "`len` cannot count `Message`; write the len of a set, a sequence or a sort",
+        "`len` cannot count `Message`; use len on a set, a sequence or a sort",
         "self.flag = len(Node) == 1",
     ),
     (
@@ -319,7 +319,7 @@ STATEMENTS = [
     ),
     (
         "«self.log.head.term = Term(0)",
-        "an action cannot assign to `self.log.head.term`; values do not change: build a new one, and assign it to the variable",
+        "an action cannot assign to `self.log.head.term`; values are immutable: build a new one, and assign it to the variable",
         "self.log = [Message(n, 0)] + self.log.tail",
     ),
     (
@@ -336,15 +336,15 @@ STATEMENTS = [
     ),
     (
         "self.log = «self.log[1:]",
-        "`self.log[1:]` could mean two things, because positions count from 1; write self.log.tail for what it means in a list",
+        "`self.log[1:]` is ambiguous, because positions count from 1; write self.log.tail for what it means in a list",
     ),
     (
         "self.log = «self.log[:2]",
-        "`self.log[:2]` could mean two things, because positions count from 1; write self.log.part(1, 2) for what it means in a list",
+        "`self.log[:2]` is ambiguous, because positions count from 1; write self.log.part(1, 2) for what it means in a list",
     ),
     (
         "self.flag = any(n in s for s in «Set[Node])",
-        "`for` cannot go through the type `Set[Node]`; write subsets(Node)",
+        "`for` cannot iterate over the type `Set[Node]`; write subsets(Node)",
     ),
     (
         "self.flag = any(n in s for s in «subsets(Role))",
@@ -378,7 +378,7 @@ STATEMENTS = [
     ),
     (
         "self.flag = in_force(«n)",
-        'the name of a rule must be plain text in quotes; write it out: "vote once per term"',
+        'the name of a rule must be a string literal; write it out: "vote once per term"',
         'self.flag = in_force("vote once per term")',
     ),
     (
@@ -443,7 +443,7 @@ STATEMENTS = [
     ),
     (
         "self.flag = any(m == n for m in «self.flag)",
-        "`for` cannot go through `self.flag` of type bool; use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
+        "`for` cannot iterate over `self.flag` of type bool; use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
         "self.flag = any(m == n for m in self.votes)",
     ),
     (
@@ -488,7 +488,7 @@ STATEMENTS = [
     ),
     (
         "require(self.flag, rule=«n)",
-        'the name of a rule must be plain text in quotes; write it out: "vote once per term"',
+        'the name of a rule must be a string literal; write it out: "vote once per term"',
         'require(self.flag, rule="vote once per term")',
     ),
     (

@@ -8,7 +8,7 @@ state holds values, and not shared objects.
 import re
 from textwrap import indent
 
-# A word in capitals stands for one of its forms. K and A are the names that a form binds to a node
+# A word in capitals expands to one of its forms. K and A are the names that a form binds to a node
 # and a term. They are valid between « and ».
 LEAVES = {
     "NODE": ["n"],

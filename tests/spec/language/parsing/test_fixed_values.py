@@ -100,7 +100,7 @@ def test_symmetry_permutes_only_what_no_table_names(load_spec, engine):
     ("nodes", "message"),
     [
         (5, "this map has no entry for Node(4); add one, or choose a smaller scope than node=5"),
-        (3, "Node(3) lies outside the scope; write node=4 or more"),
+        (3, "Node(3) is outside the scope; write node=4 or more"),
     ],
 )
 def test_the_scope_must_fit_a_literal_map(load_spec, nodes, message):
@@ -128,7 +128,7 @@ def test_a_change_in_place_reaches_every_engine_and_the_digest(load_spec):
 
 @pytest.mark.slow
 def test_the_digest_is_the_same_in_every_process(load_spec):
-    """A saved search rests on it, and Python orders a set of enumerations by random hashes."""
+    """A saved search depends on it, and Python orders a set of enumerations by random hashes."""
     spec = load_spec(FLOOD)
     program = (
         "import sys, pathlib;"
