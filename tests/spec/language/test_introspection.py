@@ -11,8 +11,7 @@ import pytest
 from ionian import Scope, SpecError, check, simulate
 from ionian.model_check.bounded.bmc import bmc
 from ionian.spec.language import ir, source
-from ionian.spec.language.introspection import functions, members
-from ionian.spec.language.introspection import parse_record
+from ionian.spec.language.introspection import functions, members, parse_record
 from ionian.spec.language.parsing import parser
 
 LOCK = """

@@ -121,5 +121,5 @@ def test_with_leases_a_successor_reads_locally(explore: Explore) -> None:
     "rule", sorted(dict(MultiPaxos.ir.rules).keys() - dict(MultiPaxos().ir.rules).keys())
 )
 def test_the_scope_with_leases_shows_each_of_their_rules(rule: str) -> None:
-    rung = ScopeList.of(MultiPaxos).showing([rule])
-    assert check(MultiPaxos(rung.scope, without=(rule,)), symmetry=True).verdict == "violated"
+    entry = ScopeList.of(MultiPaxos).showing([rule])
+    assert check(MultiPaxos(entry.scope, without=(rule,)), symmetry=True).verdict == "violated"
