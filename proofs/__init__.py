@@ -1,18 +1,18 @@
 """Why Raft, Paxos and their code are safe for clusters of any size.
 
-`README.md` leads to every proof. `trusted-base.md` says what one has to believe.
+`README.md` links to every proof. `trusted-base.md` lists what the proofs trust.
 
 - `raft/`, `paxos/`: each has its argument in `README.md`, and its lemmas beside it.
 - `code/`: the invariants of `impl/raft` and `impl/paxos`, and what is claimed of each call.
-- `_records/`: what programs have found, for other programs.
+- `_records/`: generated files: proof hints, counterexamples to induction, and stored runs.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves
-them. The safety properties follow. How the solver is used stands in `model_check/prove`.
+them. The safety properties follow. `model_check/prove` explains how the solver is used.
 
-A proof's ledger records which lemmas each obligation uses. `ionian prove` uses it only to decide
-what to try first: every obligation is discharged again in every run.
-`python -m ionian.generate.proof_hints raft` writes it anew, with as few lemmas as possible. It also
-writes, for each lemma that is needed, a step that goes wrong without it.
+Proof hints record which lemmas each obligation uses. They only decide what `ionian prove` tries
+first: every run discharges every obligation again. `python -m ionian.generate.proof_hints raft`
+regenerates them, with as few lemmas as possible. For each lemma that is needed, it also stores a
+counterexample to induction that only this lemma excludes.
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
-"""Writes the files of this folder anew: `python -m ionian.generate.liveness_hints SPEC`.
+"""Regenerates the hints of a liveness proof: `python -m ionian.generate.liveness_hints SPEC`.
 
-The two ledgers keep a small support for each query of a claim, and of a lemma that a claim needs.
-With `--cvc5`, the second solver answers these queries, for the table in `proofs/trusted-base.md`.
+One file lists the lemmas that each query of a claim uses. The other does so for the obligations of
+those lemmas. With `--cvc5`, the second solver answers these queries, for the table in
+`proofs/trusted-base.md`.
 """
 
 from __future__ import annotations
@@ -30,11 +31,11 @@ from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.language import Protocol
 
 _SECONDS, _CVC5_SECONDS = 5.0, 1.0
-"""How long Z3, and each strategy of cvc5, may think about one query."""
+"""The time limit for one query: for Z3, and for each strategy of cvc5."""
 
 
 def record_claims(claims: ClaimProver) -> None:
-    """Write the ledger of the claims. A support that is new is made as small as possible."""
+    """Write the hints of the claims. A support that is new is made as small as possible."""
     spec, prover, hints = claims.spec, claims.prover, dict[str, tuple[Support, ...]]()
     for theorem in selected(spec):
         queries = Queries(claims.encoding)
@@ -52,7 +53,7 @@ def record_claims(claims: ClaimProver) -> None:
 
 
 def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
-    """The obligations of the lemmas that the ledger of the claims names, and of what they need."""
+    """The obligations of the lemmas that the hints of the claims name, and of what they need."""
     supports = [
         support for each in proof_hints.read_liveness_hints(spec).values() for support in each
     ]
@@ -67,7 +68,7 @@ def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
 
 
 def record_lemmas(spec: type[Protocol]) -> None:
-    """Write the ledger of the lemmas, without what the class inherits."""
+    """Write the hints of the lemmas, without what the class inherits."""
     prover, hints, kept = Prover(spec, frozenset(), Limits()), read_hints(spec), []
     for found in worth_keeping(spec, list(_proof_of_lemmas(spec))):
         hint, support = hints.get(found.obligation), found.support
@@ -100,7 +101,7 @@ def second_opinions(spec: type[Protocol]) -> Iterator[str]:
 @click.argument("specs", nargs=-1)
 @click.option("--cvc5", "asks_cvc5", is_flag=True, help="Ask cvc5 about the shipped proofs.")
 def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
-    """Write the ledgers of some proofs of progress."""
+    """Write the proof hints of some liveness proofs."""
     if not specs and not asks_cvc5:
         raise click.UsageError("name a proof, or write --cvc5")
     if asks_cvc5:

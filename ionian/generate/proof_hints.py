@@ -1,9 +1,10 @@
-"""Writes a proof's ledger and its wrong steps anew: `python -m ionian.generate.proof_hints raft`.
+"""Regenerates a proof's hints and counterexamples: `python -m ionian.generate.proof_hints raft`.
 
-The ledger keeps a small support for each path of each obligation. A support of the present ledger
-stays if it still works quickly with every seed; otherwise a new one is searched. Then each lemma of
-a support gets a step that goes wrong without it, or is left out (`model_check/prove/lemma_dependencies/minimal.py`).
-Steps that CPython still confirms are kept, so a run goes on where the last one ran out of time.
+The hints have a small *support* for each path of each obligation: the lemmas that its query
+assumes. An existing support is kept if it still works quickly with every seed. Each lemma of a
+support then gets a counterexample to induction that shows why it is needed, or is left out
+(`model_check/prove/lemma_dependencies/minimal.py`). Counterexamples that CPython still confirms are
+kept, so a run resumes where the last one ran out of time.
 """
 
 from __future__ import annotations
@@ -43,12 +44,13 @@ from ionian.proofs import find_proof
 from ionian.spec.language import IonianError, Protocol
 
 QUICK, PATIENCE = 1.0, 2.0
-"""A support in the ledger is kept where it takes at most so many seconds (of the processor). Each
-attempt to leave a lemma out of a new one may take some seconds' steps of the solver, so the machine
-may be busy.
+"""An existing support is kept if it takes at most QUICK processor seconds.
+
+Each attempt to leave a lemma out of a new one may take PATIENCE seconds. These are counted in the
+solver's steps, so the machine's load does not matter.
 """
 SEEDS = 3
-"""A support becomes smaller only if it then serves with so many seeds."""
+"""A support becomes smaller only if it then works with this many seeds."""
 
 
 class Search:
@@ -106,7 +108,7 @@ class Search:
         return best
 
     def discharge(self, obligation: Obligation, hint: Discharge | None) -> Discharge:
-        """An obligation's entry in the ledger."""
+        """The hint for an obligation."""
         supports: list[Support] = []
         seconds = 0.0
         queries = self.prover.encoding.queries(obligation)
@@ -125,9 +127,9 @@ class Search:
 
 
 def worth_keeping(protocol: type[Protocol], outcomes: list[Discharge]) -> list[Discharge]:
-    """The outcomes for a ledger.
+    """The outcomes to store as hints.
 
-    A proof that extends another keeps only the hints that it needs, and does not inherit.
+    A proof that extends another keeps only the hints that it needs and does not inherit.
     """
     inherited = {obligation: hint.support for obligation, hint in inherited_hints(protocol).items()}
     needless = untouched(protocol) if inherited else frozenset()
@@ -162,7 +164,7 @@ def all_links(needs: Needs) -> list[Link]:
 
 
 def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[str]:
-    """Find wrong steps, in the cheapest cluster first.
+    """Find counterexamples to induction, in the cheapest cluster first.
 
     Yields the name of each part that is done.
     """
@@ -204,20 +206,20 @@ def steps_to_keep(needs: Needs) -> list[StoredCti]:
     type=click.IntRange(min=1),
     default=1,
     show_default=True,
-    help="A support must serve with seeds 0, 1, ...",
+    help="The number of solver seeds with which each hint must work.",
 )
 @click.option(
     "--seconds",
     type=click.IntRange(min=0),
     default=600,
     show_default=True,
-    help="Processor time for steps and smaller supports.",
+    help="Processor time for finding counterexamples and removing unneeded lemmas.",
 )
-@click.option("--only-steps", is_flag=True, help="Leave the ledger as it is.")
+@click.option("--only-steps", is_flag=True, help="Write only the counterexamples, not the hints.")
 def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
-    """Find the supports of SPEC's obligations, and the steps that need them.
+    """Record which lemmas each obligation of SPEC needs, and counterexamples that show why.
 
-    The command writes both files.
+    For lock.py, the files are lock.hints.json and lock.steps.json.
     """
     try:
         protocol = find_proof(spec)

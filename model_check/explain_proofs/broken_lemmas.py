@@ -1,8 +1,8 @@
 """The order in which lemmas turn false along a run, until a property does.
 
-CPython evaluates the lemmas after each step. The causes of a fall come from the proof's ledger:
-they are the lemmas that the proof assumes for this step, and that were false already. Without a
-ledger, only the order is known.
+CPython evaluates the lemmas after each step. The *causes* of a broken lemma come from the proof
+hints: they are the lemmas that the proof assumes for this step, and that were false already.
+Without hints, only the order is known.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ class BrokenLemma:
 
 @dataclass(frozen=True)
 class BrokenLemmas:
-    """The falls along a run. A cause comes before its effect."""
+    """The lemmas that break along a run. A cause comes before its effect."""
 
     proof: Protocol
     run: Trace
@@ -46,15 +46,15 @@ class BrokenLemmas:
     """False if the proof could not take the step after the end of `run`."""
 
     def fall_of(self, lemma: str) -> BrokenLemma | None:
-        """The fall of a lemma, if it has one."""
+        """When and why a lemma breaks. None if it holds throughout the run."""
         return next((fall for fall in self.falls if fall.lemma == lemma), None)
 
     def effects_of(self, lemma: str) -> list[BrokenLemma]:
-        """The falls that a lemma has caused."""
+        """The broken lemmas that have this lemma among their causes."""
         return [fall for fall in self.falls if lemma in fall.causes]
 
     def chain(self) -> list[str]:
-        """The longest line of causes that ends with the violated property."""
+        """The longest chain of causes that ends with the violated property."""
         chains: dict[str, list[str]] = {}
         for fall in self.falls:
             longest = max((chains[cause] for cause in fall.causes), key=len, default=[])
@@ -62,23 +62,23 @@ class BrokenLemmas:
         return chains.get(self.run.violates, [])
 
     def first(self) -> BrokenLemma:
-        """A fall of the earliest step; if possible, one that leads to the property."""
+        """The first broken lemma. Within a step, one that leads to the property is preferred."""
         leading = self.chain()[:-1]
         return min(self.falls, key=lambda fall: (fall.step, fall.lemma not in leading))
 
     def by_step(self) -> dict[int, list[str]]:
-        """The names that fall in each step. The violated property is the last of its step."""
+        """The names that break in each step. The violated property is the last of its step."""
         found: dict[int, list[str]] = {}
         for fall in sorted(self.falls, key=lambda f: (f.step, f.lemma == self.run.violates)):
             found.setdefault(fall.step, []).append(fall.lemma)
         return found
 
     def to_json(self) -> list[dict[str, Any]]:
-        """The falls as JSON values."""
+        """The broken lemmas as JSON values."""
         return [{"step": f.step, "lemma": f.lemma, "causes": list(f.causes)} for f in self.falls]
 
     def run_as_json(self) -> dict[str, Any]:
-        """The run and its falls as JSON values."""
+        """The run and its broken lemmas as JSON values."""
         return {
             **self.run.origin.to_json(),
             "violates": self.run.violates,
@@ -90,7 +90,7 @@ class BrokenLemmas:
 def find_broken_lemmas(
     proof: type[Protocol], run: Trace, ledger: ProofHints
 ) -> BrokenLemmas | None:
-    """The falls along a run of a proof, or of the spec that it extends.
+    """The lemmas that break along a run of a proof, or of the spec that it extends.
 
     None if the proof has no initial state that fits the run.
     """
@@ -161,7 +161,7 @@ def first_false(run: Trace, name: str) -> int | None:
 
 
 def most_informative(runs: Iterable[Trace], name: str, ledger: ProofHints) -> BrokenLemmas | None:
-    """Of a proof's runs that break a lemma: the first in which this has an effect, or the first."""
+    """The first run in which a broken lemma causes another failure, or else the first run."""
     first = None
     for run in runs:
         assert run.origin.protocol is not None, "CPython has taken the run"

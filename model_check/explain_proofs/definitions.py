@@ -1,4 +1,4 @@
-"""A helper, a variable, an action or a type: what it says, its text, and what uses it."""
+"""A helper, a variable, an action or a type: what it says, its source, and what uses it."""
 
 from __future__ import annotations
 
@@ -99,7 +99,7 @@ def defined_type(proof: type[Protocol], name: str) -> Defined:
 def _place_of(cls: type) -> str:
     try:
         return shown_place(inspect.getfile(cls), inspect.getsourcelines(cls)[1])
-    except (OSError, TypeError):  # a call has made the class
+    except (OSError, TypeError):  # the class was created dynamically
         return "a type"
 
 
@@ -126,6 +126,6 @@ def _lines_of(statement: ast.stmt) -> range:
 
 
 def helpers_in(stated: ir.Property | ir.Refinement) -> list[str]:
-    """The helpers that a lemma calls itself."""
+    """The helpers that a lemma calls directly."""
     nodes = ir.walk(stated, into_helpers=False)
     return sorted({node.helper.name for node in nodes if isinstance(node, ir.Call)})

@@ -1,4 +1,4 @@
-"""The cards of properties as Markdown, for a page that lies beside those of lemmas and rules."""
+"""The summaries of properties as Markdown, for a page next to those of lemmas and rules."""
 
 from __future__ import annotations
 

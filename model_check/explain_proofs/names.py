@@ -1,4 +1,4 @@
-"""What a name stands for in a proof. Capitals, spaces, hyphens and underscores do not matter."""
+"""Resolves a name in a proof. Case, spaces, hyphens and underscores do not matter."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Meaning:
 
 
 class Names:
-    """The names of a proof. `synonyms` leads from the paper's words to some of them."""
+    """The names of a proof. `synonyms` maps the paper's terms to some of them."""
 
     def __init__(
         self,
@@ -48,7 +48,7 @@ class Names:
         self._synonyms = synonyms
 
     def spelled(self, text: str) -> list[Meaning]:
-        """What has this very name, in any spelling or in the paper's words."""
+        """Everything with this whole name, or for which the paper uses this term."""
         text = present_name(text, [meaning.name for meaning in self.all])
         if exact := [meaning for meaning in self.all if meaning.name == text]:
             return exact[:1]
@@ -78,7 +78,7 @@ class Names:
         return max(SequenceMatcher(a=_key(text), b=_key(m.name)).ratio() for m in self.all)
 
     def provable(self, text: str) -> str:
-        """The name of the lemma or property that a text spells. Any other text stays as it is."""
+        """The exact name of the lemma or property that a string means, or else the string."""
         found = [m.name for m in self.spelled(text) if m.kind in ("property", "lemma")]
         return found[0] if len(found) == 1 else text
 
@@ -112,7 +112,7 @@ class Names:
 
     def _unknown(self, text: str) -> SpecError:
         meant = {_key(words): names[0] for words, names in self._synonyms.items()}
-        # The reader sees only the name behind a synonym, so a faint likeness would mislead.
+        # The reader sees only the name behind a synonym, so a weak match would mislead.
         meant = {key: meant[key] for key in get_close_matches(_key(text), meant, cutoff=0.8)}
         meant |= {_key(meaning.name): meaning.name for meaning in self.all}
         nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]

@@ -19,14 +19,14 @@ class Claim:
     rules: tuple[str, ...] = ()
     """Without each of these rules, a step breaks one of `lemmas` or `helped_by`."""
     detail: str = ""
-    """More of the reason, where there is room for it."""
+    """A longer explanation, for reports that have room for it."""
     helped_by: tuple[str, ...] = ()
     """The lemmas that state the detail."""
 
 
 @dataclass(frozen=True)
 class Phase:
-    """Some steps of a run, and what happens in them. A step's unique beginning is enough."""
+    """Some steps of a run, and what happens in them. A unique prefix of a step is enough."""
 
     says: str
     steps: tuple[str, ...]
@@ -41,26 +41,26 @@ class Scenario:
     without: str = ""
     """The removed rule."""
     mistake: str = ""
-    """If no removed rule breaks the property: a wrong variant of the spec, as `module:Class`."""
+    """If no removed rule breaks the property: a mutant of the spec, as `module:Class`."""
     title: str = ""
     """The run's name in the paper."""
     moral: str = ""
     explains_rule: bool = False
-    """Whether the rule's card shows this run instead of the shortest one."""
+    """Whether the rule's summary shows this run instead of the shortest one."""
 
     @property
     def steps(self) -> list[str]:
-        """The steps of all moments."""
+        """The steps of all phases."""
         return [step for moment in self.moments for step in moment.steps]
 
 
 @dataclass(frozen=True)
 class CodeNote:
-    """How the code keeps a property that needs no rule."""
+    """How the code ensures a property that needs no rule."""
 
     says: str
     near: str
-    """The rule whose mark is at that place. Marks move with the code, and line numbers do not."""
+    """The rule whose `# Rule:` comment is there. Unlike a line number, it moves with the code."""
 
 
 @dataclass(frozen=True)
@@ -76,7 +76,7 @@ class Property:
     argument: tuple[Claim, ...]
     stories: tuple[Scenario, ...]
     builds_on: tuple[str, ...] = ()
-    """The properties whose arguments, and so whose rules, this one takes for granted."""
+    """The properties whose arguments, and so whose rules, this one builds on."""
     in_code: CodeNote | None = None
 
     @property

@@ -1,4 +1,4 @@
-"""A property's record, with its places in the files and its runs as CPython takes them."""
+"""A property's argument, with its source locations and its runs as CPython replays them."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ionian.spec.language.values import show
 
 @dataclass(frozen=True)
 class Places:
-    """Where the spec and the code keep a rule."""
+    """Where the spec and the code enforce a rule."""
 
     spec: list[ir.Place]
     code: list[ir.Place]
@@ -30,7 +30,7 @@ class Places:
 
 @dataclass(frozen=True)
 class PhaseEnd:
-    """The end of a story's moment."""
+    """The state at the end of a scenario's phase."""
 
     step: int
     cells: tuple[str, ...]
@@ -41,7 +41,7 @@ class PhaseEnd:
 
 @dataclass(frozen=True)
 class ScenarioRun:
-    """A story whose run breaks its property."""
+    """A scenario whose run breaks its property."""
 
     story: Scenario
     heading: str
@@ -67,11 +67,11 @@ class PropertyCard:
         return next(p.place for p in self.proof.ir.properties if p.name == self.record.name)
 
     def runs(self) -> Iterator[ScenarioRun]:
-        """The stories that still break the property. Each is replayed when it is asked for."""
+        """The scenarios that still break the property. Each is replayed when it is asked for."""
         return filter(None, map(self.run, self.record.stories))
 
     def run(self, story: Scenario) -> ScenarioRun | None:
-        """The run of a story. None if the spec has changed, and the property survives it."""
+        """The run of a scenario. None if the spec has changed, and the property survives it."""
         run = run_of(self.proof, story)
         if run is None or run.origin.protocol is None:
             return None
@@ -107,7 +107,7 @@ class PropertyCard:
             yield PhaseEnd(step, cells, moment.says, ", ".join(fallen))
 
     def to_json(self) -> dict[str, Any]:
-        """The card as JSON values."""
+        """The summary as JSON values."""
         record = self.record
         return {
             "spec": self.spec,

@@ -1,4 +1,4 @@
-"""Takes steps that are stored as text. A stored run counts only while the spec allows it."""
+"""Replays steps that are stored as strings. A stored run is valid only while the spec allows it."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ionian.spec.language import Protocol, SpecError, State, Step
 
 
 def take(protocol: Protocol, texts: Iterable[str]) -> Trace:
-    """The run from the initial state, as far as each text begins exactly one enabled step."""
+    """The run from the initial state, while each string is a prefix of exactly one enabled step."""
     initial = protocol.initial_states()[0]
     steps: list[tuple[Step, State]] = []
     for text in texts:
@@ -40,7 +40,10 @@ def after(protocol: Protocol, state: State, step: Step) -> State | None:
 
 
 def run_of(spec: type[Protocol], story: Scenario) -> Trace | None:
-    """The run of a story in a spec or its proof. None if the spec has changed, and refuses it."""
+    """The run of a scenario in a spec or its proof.
+
+    None if the spec has changed, and refuses it.
+    """
     if story.mistake:
         protocol = pkgutil.resolve_name(story.mistake)(story.scope)
     else:

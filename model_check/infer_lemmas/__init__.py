@@ -10,16 +10,16 @@ The search works in a few small scopes, where every question has a quick answer:
 3. The simplest clause that is true in the samples and false in that state becomes a candidate.
 4. When no counterexample is left, lemmas are removed as long as the others can replace them.
 
-If the clauses of one level cannot give a proof, the next level has richer ones. The ideas come
-from IC3, endive (Schultz et al., 2022), DuoAI (Yao et al., 2022) and IC3PO (Goel and Sakallah,
-2021). No shape of clause knows a protocol.
+If the clauses of one level cannot give a proof, the next level has richer ones. The ideas come from
+IC3, endive (Schultz et al., 2022), DuoAI (Yao et al., 2022) and IC3PO (Goel and Sakallah, 2021). No
+shape of clause is specific to a protocol.
 
-The ordinary prover then judges the very text that the user sees. So a fault of the search can
-cost a proof, but cannot make one. Seeds and orders are fixed, and only a time limit looks at
-the clock.
+The ordinary prover then checks the exact source that the user sees. So a bug in the search can lose
+a proof, but cannot produce a false one. Seeds and orders are fixed, and only the time limit depends
+on the clock.
 
 - `inference.py`: `infer` and its result.
-- `confirming.py`: the prover's part.
+- `confirming.py`: checks the lemmas with the prover.
 - `refuting.py`: a short run, if the spec is wrong.
 - `lemmas.py`: the text to paste.
 - `candidates/`: the first stage.

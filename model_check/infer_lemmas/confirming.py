@@ -1,4 +1,4 @@
-"""Lets the ordinary prover judge a draft. Nothing that the search has found is trusted."""
+"""Lets the ordinary prover check a draft. Nothing that the search has found is trusted."""
 
 from __future__ import annotations
 
@@ -44,7 +44,7 @@ def proof_of(draft: Draft, limits: Limits) -> Proof:
 
 
 def confirm(draft: Draft, limits: Limits, tick: Callable[[], None]) -> tuple[Draft, Proof]:
-    """The draft and its proof. If the solver is undecided, other orders of sorts get a try."""
+    """The draft and its proof. If the solver is undecided, other orders of sorts are tried."""
     proof = proof_of(draft, limits)
     if not proof.open or proof.open[0].result != "unknown":
         return draft, proof

@@ -37,7 +37,7 @@ MAX_SECONDS = 360.0
 _FOR_SEARCH = 5 / 6
 """The search for lemmas gets this share of the time. The rest is for the last proof."""
 _LEAST_FOR_A_PART = 2.0
-"""A search that gives up gets at least so many seconds, to prove what it has found."""
+"""A search that gives up gets at least this many seconds, to prove what it has found."""
 _TIME_IS_UP = "the time is up; allow more with --max-time"
 _REJECTED = "the prover cannot repeat the proof with only the needed candidates"
 _TOO_LARGE = "a set has too many possible members; offer lemmas with --candidates FILE"
@@ -50,7 +50,7 @@ class Inference(BaseResult):
     """The result of a search for lemmas.
 
     Attributes:
-        draft: The lemmas. If the search gave up: those that are proved all the same.
+        draft: The lemmas. If the search gave up: those that are proved nevertheless.
         proof: The prover's result for the spec with these lemmas, if it has no open obligation.
         open: Without such a proof, the properties and mappings that are not proved.
         stopped: Without such a proof, why the search gave up.
@@ -77,7 +77,7 @@ class Inference(BaseResult):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """Those of the proof. A search without one claims nothing."""
+        """The caveats of the proof. A search that found no proof claims nothing."""
         return () if self.proof is None else self.proof.caveats
 
 
@@ -192,7 +192,7 @@ class _Search:
                 larger = []
             if level == _LEVEL_OF_DOUBT and (violation := self._violation()):
                 return Inference(Draft(self.spec), cross_check=violation)
-        raise _GiveUpError(self._undecided or "no clause of the search's shapes completes it")
+        raise _GiveUpError(self._undecided or "no clause within the search space completes the proof")
 
     def partial(self, reason: str) -> Inference:
         """A violation if CPython finds one. Else the lemmas and properties that can be proved."""

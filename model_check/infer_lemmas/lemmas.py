@@ -55,7 +55,7 @@ class Draft:
     functions: tuple[str, ...] = ()
     """The names that they take from `ionian`."""
     order: tuple[type, ...] = ()
-    """An order of sorts, if the proof needs another one than the default."""
+    """An order of sorts, if the proof needs one other than the default."""
     kept: tuple[str, ...] = ()
     """If `spec` is a class of the user's guesses: those that the proof needs."""
     dropped: frozenset[str] = frozenset()
@@ -69,7 +69,7 @@ class Draft:
         return "\n".join([*order, *(lemma.method for lemma in self.lemmas)])
 
     def load(self) -> type[Protocol]:
-        """The spec with this very text, and without the dropped guesses."""
+        """The spec with exactly this source, and without the dropped guesses."""
         loaded = self._with_body()
         return _without(loaded, self.dropped) if self.dropped else loaded
 
@@ -119,7 +119,7 @@ def draft_of_lemmas(spec: type[Protocol], lemmas: Sequence[Lemma]) -> Draft:
 
 
 def draft_of_source(spec: type[Protocol], texts: Mapping[str, ir.Expr]) -> Draft:
-    """The same for texts without a name. Each is named after its expression."""
+    """A draft of unnamed lemmas, given as source. Each is named after its expression."""
     taken = _names_in(spec)
     lemmas = []
     for text, expr in texts.items():
@@ -182,7 +182,7 @@ def _name(exprs: Sequence[ir.Expr], taken: set[str]) -> str:
 
 
 def _breaks(text: str, depth: int, words: str = "for|if|or|and") -> list[int]:
-    """The places of some keywords within so many brackets."""
+    """The positions of some keywords at a given depth of brackets."""
     depths = list(itertools.accumulate((c in "([{") - (c in ")]}") for c in text))
     return [m.start() for m in re.finditer(f" ({words}) ", text) if depths[m.start()] == depth]
 

@@ -1,4 +1,4 @@
-"""Proves the properties that a search would rather not evaluate.
+"""Proves properties from the other invariants, so that a search need not evaluate them.
 
 `explore/prepare/decided_properties.py` chooses them.
 Each invariant is either proved here or checked by the search. So each may be assumed before a step.
@@ -37,7 +37,7 @@ def proved_beside(
     """The names of the wanted properties that no step from a state with the invariants violates."""
     whole = replace(protocol.ir, refinements=(), counting_facts=())
     if protocol.quorum_systems or unmet(protocol):
-        return ()  # the solver assumes that quorums meet
+        return ()  # the solver assumes that quorums intersect
     if any(action.name == IMPLICATION for action in whole.actions):
         return ()
     given = {claim.name: claim for claim in (*wanted, *invariants)}

@@ -82,7 +82,7 @@ def prove(
 
     `load` returns the protocol. It is called in this process and in the workers, so it must be
     picklable. `progress` receives each outcome, and the number of obligations known so far. Ctrl-C
-    ends the run in good order. The result then has the obligations discharged so far.
+    ends the run cleanly. The result then has the obligations discharged so far.
     """
     began = time.perf_counter()
     load = partial(provable_part, load)
@@ -152,7 +152,7 @@ def _next_level(
 ) -> list[Obligation]:
     """The obligations of the lemmas that were assumed so far and are not yet proved themselves.
 
-    None if an obligation is open: that settles the verdict.
+    None if an obligation is open: that decides the verdict.
     """
     if any(o not in found or not found[o].discharged for o in wanted):
         return []
@@ -167,7 +167,7 @@ def _next_level(
 def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list[Obligation]:
     """The obligations that the actions and the proved lemmas have a value.
 
-    One comes again if it must now cover more lemmas.
+    An obligation is repeated if it must now cover more lemmas.
     """
     names = frozenset(o.lemma for o in proved) - {DEFINED}
     on_steps = names.intersection(p.name for p in protocol.ir.of_kind("action_property"))

@@ -1,4 +1,4 @@
-"""Where the ledger and the other records of a proof lie."""
+"""Locates the generated files of a proof: its hints and its stored counterexamples."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.source import class_text
 
 RECORDS = folder_of("proofs").resolve() / "_records"
-"""The ledgers of the shipped proofs lie here, out of the reader's way."""
+"""The folder with the generated files of the shipped proofs."""
 
 
 def record_of(protocol: type[Protocol], ending: str) -> Path:
-    """A file that belongs to a proof. A user's lies beside it: `lock.ledger.json` for `lock.py`."""
+    """A file of a proof. A user's is next to the source: `lock.hints.json` for `lock.py`."""
     file = Path(class_text(protocol).source.file if is_unread(protocol) else protocol.ir.place.file)
     if not file.resolve().is_relative_to(RECORDS.parent):
         return file.with_suffix(ending)

@@ -74,7 +74,7 @@ class Proof(BaseResult):
 
     @property
     def objection(self) -> str:
-        """Why the discharged obligations are not a proof. Empty if the gate has no objection."""
+        """Why the discharged obligations are not a proof. Empty if they are one."""
         grounds = self._grounds()
         return "" if grounds is None else objection(grounds)
 

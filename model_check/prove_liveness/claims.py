@@ -14,7 +14,7 @@ TRUE = ir.Const(type=BOOL, value=True)
 
 @dataclass(frozen=True)
 class Disabled:
-    """That none of some steps is possible. `fixed` names the values of some parameters."""
+    """The fact that some steps are all disabled. `fixed` names the values of some parameters."""
 
     steps: Steps
     fixed: Mapping[str, str]
@@ -22,13 +22,13 @@ class Disabled:
 
 @dataclass(frozen=True)
 class Claim:
-    """That some facts are never true together, whatever the values of the `parameters`.
+    """The claim that some facts are never true together, for any values of the `parameters`.
 
     Attributes:
         subject: The stage or the theorem that needs it.
         denies: What would be wrong if they were, in words. It is also the claim's name.
         fix: What the author of the proof can do then.
-        action: If not empty, the facts speak of a step of this action.
+        action: If not empty, the facts describe a step of this action.
         watched: If given, the facts contradict each other unless the step writes one of these.
         disabled: Further facts.
         undefined: A further fact: this expression has no value.

@@ -113,7 +113,7 @@ class _Search:
                 yield -self._possible(each.steps, action, fixed, names)
 
     def _possible(self, steps: Steps, action: ir.Action, chosen: Names, names: Names) -> Literal:
-        """That some values of the other parameters give one of these steps."""
+        """The condition that some values of the other parameters give one of these steps."""
         executor, both = self._with(chosen), self.circuit.both
         for binder in action.parameters:
             if binder.name not in chosen:

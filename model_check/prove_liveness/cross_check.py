@@ -1,4 +1,4 @@
-"""The second witness of a proof of progress: CPython plays random fair runs in small scopes.
+"""The cross-check of a liveness proof: CPython samples random fair runs in small scopes.
 
 A random walk leads to a state in which the start is true and the goal is false. Then come rounds.
 In each round, every fair step has its turn, and some other steps happen. If a round ends in the
@@ -30,11 +30,11 @@ from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.errors import HistoryOverflow
 
 RUNS = 40
-"""The most runs of a theorem before PROVED. A theorem with a rare start gets fewer."""
+"""The maximum number of runs of a theorem before PROVED. A theorem with a rare start gets fewer."""
 _USUAL_WALKS, _WALKS_FOR_A_RUN = 1.5, 12
 """The walks for each wanted run. There are more of them while no run has reached the goal."""
 _WALK, _ROUNDS, _INSTANCES = 50, 50, 150
-"""The most steps of a walk, rounds of a run, and choices of parameters to try in a state."""
+"""Limits on the steps of a walk, the rounds of a run, and the parameters tried in a state."""
 _OF_LOCAL, _OF_RECEIVING = (0.1, 0.3, 1), (0.2, 1, 1, 1, 1, 1)
 
 
@@ -42,7 +42,7 @@ _OF_LOCAL, _OF_RECEIVING = (0.1, 0.3, 1), (0.2, 1, 1, 1, 1, 1)
 class FairRuns:
     """How many runs began at a reachable start, and how many reached the goal.
 
-    The others ended at the edge of the scope or after the last round, or are the `lasso`.
+    The others ended at the bounds of the scope or after the last round, or are the `lasso`.
     """
 
     started: int = 0
@@ -63,9 +63,10 @@ def sample_fair_runs(
     *,
     for_proof: bool = False,
 ) -> FairRuns:
-    """Play until so many runs have reached the goal, or one refutes the theorem.
+    """Sample until enough runs have reached the goal, or one refutes the theorem.
 
-    With `for_proof`, the first run that counts must not owe its start to the edge of the scope.
+    With `for_proof`, the first run that counts must have a start that does not depend on the bounds
+    of the scope.
     """
     try:
         return _play(scopes, theorem, runs, seed, for_proof)
@@ -113,7 +114,7 @@ class _Run:
 
 
 class _Sampler:
-    """Plays one theorem in one scope."""
+    """Samples runs of one theorem in one scope."""
 
     def __init__(self, protocol: Protocol, theorem: Theorem, dice: random.Random) -> None:
         self.protocol, self.theorem, self.dice = protocol, theorem, dice
@@ -123,7 +124,7 @@ class _Sampler:
         self.weights: dict[str, float] = {}
 
     def starts(self) -> Iterator[tuple[Instance, _Run]]:
-        """Some starts that lie on one walk."""
+        """Some starts along one walk."""
         if not self.initial:
             return
         # With equal weights, crashes and timeouts would undo all work. So each walk has its own.
@@ -145,7 +146,7 @@ class _Sampler:
                     return
 
     def finish(self, instance: Instance, run: _Run) -> Lasso | bool:
-        """Play rounds. Returns a refutation, or else whether the goal was reached."""
+        """Run rounds. Returns a refutation, or else whether the goal was reached."""
         start, seen, loops = len(run.steps), dict[State, int](), 0
         for _ in range(_ROUNDS):
             seen[run.state] = len(run.steps)

@@ -1,15 +1,15 @@
 """The encoding for claims. It differs from that for lemmas in three ways, all for Z3's sake.
 
-**Every map is a function.** Progress is about what exists: a term, a best log, a possible step.
-With relations, Z3 would have to be told that each value exists, and would then get lost.
+**Every map is a function.** Liveness is about what exists: a term, a best log, a possible step.
+With relations, Z3 would have to be told that each value exists, and would then diverge.
 
-**Each call of a helper has a predicate**, beside its formula. A claim often has one helper both
-true and false, as before and after a step. Z3 may never match the two formulas. With
-`P(x) and formula` for true, and `not P(x) and negation` for false, it sees the clash at once.
-This adds no knowledge: in each real state, P can stand for the helper's truth.
+**Each call of a helper has a predicate**, in addition to its formula. A claim often has one helper
+both true and false, as before and after a step. Z3 may never match the two formulas. With
+`P(x) and formula` for true, and `not P(x) and negation` for false, it sees the clash at once. This
+adds no knowledge: in each real state, P can be interpreted as the helper's truth.
 
 **A `min` or `max` that depends on no bound variable is a constant**, even below a quantifier. Only
-so does Z3 learn that it exists: that some waiter is the oldest, or some log the best.
+then does Z3 learn that it exists: that some waiter is the oldest, or some log the best.
 """
 
 from __future__ import annotations

@@ -49,10 +49,10 @@ _OUTSIDE = -1
 
 @dataclass
 class Checked(BaseResult):
-    """The result of `check_progress`.
+    """The result of `check_theorems`.
 
     In a complete search, `FairRuns.started` counts pairs of a state and a choice of the parameters.
-    `FairRuns.reached` leaves out those from which a run may end at the edge of the scope.
+    `FairRuns.reached` leaves out those from which a run may end at the bounds of the scope.
     """
 
     protocol: Protocol
@@ -103,7 +103,7 @@ class Checked(BaseResult):
             yield Caveat("skipped", what, (), "lower it, or raise --max-states", "not_green")
         else:
             cut = [name for name, each in self.found.items() if each.reached < each.started]
-            what = "no run refutes a theorem, but some end at the edge of the scope"
+            what = "no run refutes a theorem, but some end at the bounds of the scope"
             yield from naming("skipped", what, cut, "", "not_green")
         idle = [name for name, each in self.found.items() if not each.started]
         yield from naming("never_reached", "never started in this scope", idle)
@@ -138,7 +138,7 @@ def check_theorems(
         edges = itertools.chain.from_iterable(graph.edges)
         result.left_scope = {edge.step.action for edge in edges if edge.target == _OUTSIDE}
         for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
-            show(f"looking at the fair runs of {theorem.name}")
+            show(f"checking the fair runs of {theorem.name}")
             if result.is_complete:
                 found = _all_runs(graph, theorem)
                 result.found[theorem.name] = found.with_trace(partial(with_all_history, [protocol]))
@@ -267,7 +267,7 @@ class _Search:
         raise EngineError(f"internal error: a lasso does not refute `{name}`; please report it")
 
     def _loop(self, entry: int, component: set[int]) -> list[_Edge]:
-        """Add a round trip for each duty that the loop still neglects."""
+        """Add a round trip for each fairness condition that the loop still violates."""
         inside, loop = self.waiting.subgraph(component), list[_Edge]()
         while True:
             possible = [self._possible(state) for state in (entry, *(e.target for e in loop))]

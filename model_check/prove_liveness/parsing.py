@@ -34,7 +34,7 @@ Binders = tuple[ir.Binder, ...]
 
 
 def theorems_of(spec: type[Protocol]) -> dict[str, Theorem]:
-    """All theorems of a class, by name. Raises SpecError for a mistake in one."""
+    """All theorems of a class, by name. Raises SpecError for an invalid one."""
     refresh(spec)
     reader = _Reader(spec)
     return {name: reader.theorem(name) for name in reader.stated}
@@ -51,7 +51,7 @@ def selected(spec: type[Protocol], names: Sequence[str] = ()) -> list[Theorem]:
     known = theorems_of(spec)
     if not known:
         raise spec.ir.place.error(
-            f"{spec.ir.name} has no theorem of progress; "
+            f"{spec.ir.name} has no liveness theorem; "
             "add a method with @leads_to or @liveness (docs/how-to/prove-liveness.md)"
         )
     for name in names:
@@ -221,7 +221,7 @@ class _Reader:
                 f"`{name}` is not fair in `{theorem.name}`, so it may never happen; "
                 f"add it to `weakly_fair`, or name one of the fair steps: {fair}"
             )
-        # If an action stands in several entries, take the one that promises most about it.
+        # If an action appears in several entries, take the one that promises most about it.
         return max(found, key=lambda h: (-len(h.fair.parts), len(h.named.each), h.fair.strong))
 
     def _rank_part(self, part: object, place: ir.Place, known: Binders) -> RankPart:
@@ -262,7 +262,7 @@ def _applied(helper: ir.Helper, known: Binders, step: Binders = ()) -> Applied:
         fitting += [each for each in hidden if types[each] == type_ and each not in arguments]
         if not fitting or types[fitting[0]] != type_:
             offered = ", ".join(dict.fromkeys(f"{b.name}: {b.type}" for b in (*known, *step)))
-            found = f"nothing gives `{name}: {type_}` of `{helper.name}` a value"
+            found = f"the parameter `{name}: {type_}` of `{helper.name}` gets no value"
             raise helper.place.error(f"{found}; it may take {offered or 'no parameter'}")
         arguments.append(fitting[0])
     return Applied(helper, tuple(arguments))

@@ -1,4 +1,4 @@
-"""Runs a proof of progress: CPython's fair runs, the claims of the rule, and then the lemmas."""
+"""Runs a liveness proof: CPython's fair runs, the claims of the rule, and then the lemmas."""
 
 from __future__ import annotations
 
@@ -47,12 +47,12 @@ from ionian.model_check.shared.words.wording import listed
 from ionian.spec.language import Protocol, ir
 
 _SCOPES = 3
-"""CPython plays in the default scope, and with two and three elements in each sort."""
+"""CPython samples runs in the default scope, and with two and three elements in each sort."""
 
 
 @dataclass
 class LivenessProof(BaseResult):
-    """The result of `prove_progress`. `lemmas` is None if none was needed, or a claim is open."""
+    """The result of `prove_liveness`. `lemmas` is None if none was needed, or a claim is open."""
 
     protocol: type[Protocol]
     theorems: tuple[Theorem, ...]
@@ -81,7 +81,7 @@ class LivenessProof(BaseResult):
 
     @property
     def needed(self) -> set[str]:
-        """What the prover of safety must show: the lemmas that the claims have used."""
+        """What the safety prover must show: the lemmas that the claims have used."""
         used = {name for each in self.outcomes for support in each.support for name in support}
         stated = {obligation.lemma for obligation in obligations_of(self.protocol)}
         # With any lemma, that prover shows that the actions have a value. Else it must be asked.
@@ -106,7 +106,7 @@ class LivenessProof(BaseResult):
 
     @property
     def objection(self) -> str:
-        """Why the proved claims are not a proof. Empty if the gate has no objection."""
+        """Why the proved claims are not a proof. Empty if they are one."""
         return objection(self._grounds()) if self._is_complete else ""
 
     @property
@@ -136,7 +136,7 @@ class LivenessProof(BaseResult):
     def _empty_theorems(self) -> Iterator[Caveat]:
         unstarted = [name for name, each in self.played.items() if not each.started]
         unfinished = [n for n, each in self.played.items() if each.started and not each.reached]
-        fix = "the theorem may be empty; correct it, or give the class a larger `default_scope`"
+        fix = "the theorem may be vacuous; correct it, or give the class a larger `default_scope`"
         what = "CPython reached no state with the start and without the goal of"
         yield from naming("never_reached", what, unstarted, fix, "not_green")
         what = "no fair run in a small scope reached the goal of"
@@ -183,7 +183,7 @@ def _axioms(spec: type[Protocol], theorems: Sequence[Theorem]) -> Iterator[str]:
         if names := [sort.name for sort in spec.ir.sorts if (sort in finite) == is_finite]:
             yield f"{listed(names)} {'are' if names[1:] else 'is'} {what}"
     if growing := sorted(map(str, growing_sorts(spec.ir))):
-        yield f"{listed(growing)} {'have' if growing[1:] else 'has'} no end"
+        yield f"{listed(growing)} {'are' if growing[1:] else 'is'} unbounded"
     stated = getattr(spec, "rests_on", ())
     yield from stated if isinstance(stated, tuple) else ()
 
@@ -260,7 +260,7 @@ def _play(proof: LivenessProof, show: Callable[[str], None]) -> None:
     ]
     for theorem in proof.theorems:
         if proof.lasso is None:
-            show(f"playing fair runs of {theorem.name}")
+            show(f"sampling fair runs of {theorem.name}")
             found = sample_fair_runs(scopes, theorem, seed=proof.limits.seed, for_proof=True)
             proof.played[theorem.name] = found.with_trace(partial(with_idle_history, spec))
 

@@ -1,6 +1,6 @@
-"""The ledger of a proof of progress: for each claim, the lemmas that served each of its queries.
+"""The hints of a liveness proof: for each claim, the lemmas that each of its queries used.
 
-Like the ledger of the lemmas, it only says what to try first.
+Like the hints of a safety proof, they only say what to try first.
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ Hints: TypeAlias = dict[str, tuple[Support, ...]]
 
 
 def hints_file_of(spec: type[Protocol]) -> Path:
-    """The path of the ledger: `lock.progress.json` for `lock.py`."""
+    """The path of the hints: `lock.liveness-hints.json` for `lock.py`."""
     return record_of(spec, ".progress.json")
 
 
@@ -31,12 +31,12 @@ def read_liveness_hints(spec: type[Protocol]) -> Hints:
             try:
                 found |= msgspec.json.decode(hints_file_of(cls).read_bytes(), type=Hints)
             except (OSError, msgspec.DecodeError) as error:
-                message = f"{hints_file_of(cls)} is not a ledger ({error}); delete it"
+                message = f"{hints_file_of(cls)} is not a file of proof hints ({error}); delete it"
                 raise IonianError(message) from None
     return found
 
 
 def hints_text(hints: Hints) -> str:
-    """A ledger's text, with one line for each claim that needs a lemma."""
+    """The content of a hints file, with one line for each claim that needs a lemma."""
     lines = [f"{json.dumps(name)}: {json.dumps(used)}" for name, used in hints.items() if any(used)]
     return "{\n" + ",\n".join(lines) + "\n}\n"

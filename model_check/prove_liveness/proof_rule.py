@@ -1,20 +1,21 @@
 """The proof rule: turns a theorem into claims, each about one state or one step.
 
-Why they suffice. Take a fair run in which the start is true at some time, and after which neither
-the goal nor a forbidden step ever comes. The conditions of `@meanwhile` are then true for ever.
+To see why they suffice, take a fair run in which the start is true at some time, and after which
+neither the goal nor a forbidden step ever comes. The conditions of `@meanwhile` are then true for
+ever.
 
 Suppose that the earlier stages are true for ever, and one stage is never reached. Its rank never
-rises and cannot fall for ever, so at last it stays the same. Some kind of fair step is helpful
+rises and cannot fall for ever, so eventually it stays the same. Some kind of fair step is helpful
 then. It stays helpful, and so it stays possible. By fairness it is taken, and the rank falls after
-all. So the stage is reached, and no step leaves it. Its parameters have finitely many values, so in
-the end it is true for all of them at once.
+all. So the stage is reached, and no step leaves it. Its parameters have finitely many values, so
+eventually it is true for all of them at once.
 
 A stage with `unless` names a strongly fair step that would reach the goal. This step is never
 taken, so from some time on it is never possible. The stage is true from that time on.
 
 All stages together imply the goal, which is a contradiction. Or they imply the start of a theorem
-in `through`. The run meets the assumptions of that theorem, so it comes to that theorem's goal, and
-so to the start of a later one. The last goal implies this theorem's.
+in `through`. The run meets the assumptions of that theorem, so it reaches that theorem's goal, and
+so the start of a later one. The last goal implies this theorem's.
 
 Guards and effects come from the spec's own actions. A proof repeats none of them.
 """
@@ -96,13 +97,16 @@ class _Situation:
         return Claim(self.subject, denies, fix, self.parameters, self.facts)
 
     def no_step(self, action: str, denies: str, fix: str) -> Claim:
-        """About the steps that are not forbidden, and do not reach the goal."""
+        """A claim about the steps that are not forbidden, and do not reach the goal."""
         allowed = map(no, _forbidden(self.theorem, action).values())
         step = self.assuming(*allowed, no(call(self.theorem.goal, after=True)), *self.afterwards)
         return replace(step.no_state(denies, fix), action=action)
 
     def no_change(self, of: ir.Expr, denies: str, fix: str) -> Claims:
-        """About the steps of all actions. The facts must say that a part of `of` has changed."""
+        """Claims about the steps of all actions.
+
+        The facts must say that a part of `of` has changed.
+        """
         watched = variables_in([of])
         for action in self.protocol.actions:
             if watched & ir.written(action):
@@ -286,7 +290,7 @@ class _StageClaims:
 
 @dataclass(frozen=True)
 class _Change:
-    """A part of a rank stands for a natural number.
+    """A part of a rank represents a natural number.
 
     If `falls`, the number gets smaller. Unless `rises`, it does not get larger.
     """

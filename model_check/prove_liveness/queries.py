@@ -35,7 +35,7 @@ Names = Mapping[str, Value]
 
 @dataclass(frozen=True)
 class _Choice:
-    """A value, and the constants in it that stand for any element."""
+    """A value, and the constants in it that represent any element."""
 
     value: Value
     constants: tuple[z3.ExprRef, ...] = ()
@@ -56,7 +56,7 @@ class _Refusals(symbolic.Steps):
     trusts_history = False
 
     def of(self, action: ir.Action, frame: Frame) -> z3.BoolRef:
-        """The formula that a guard refuses the step. The end of a sort refuses none."""
+        """The formula that a guard disables the step. The bound of a sort disables none."""
         offered = [*map(is_offered, action.parameters), *_fitting(self.universe, action.parameters)]
         self._found = [self.formulas.holds(each, frame, False, None) for each in offered]
         loops = tuple(node for node in ir.walk(action) if isinstance(node, ir.ForEach))
@@ -146,7 +146,7 @@ class Queries:
     def _disabled(
         self, steps: Steps, fixed: Mapping[str, str], known: Sequence[ir.Binder], names: Names
     ) -> Iterator[z3.BoolRef]:
-        """That each choice of the other arguments is refused, or is not among the fair steps.
+        """The fact that each choice of the other arguments is refused, or is not among the fair steps.
 
         The instances for the claim's own parameters say nothing new, but Z3 may not find them.
         """
@@ -171,7 +171,7 @@ class Queries:
 
 
 def _fitting(universe: Universe, binders: Sequence[ir.Binder]) -> list[ir.Expr]:
-    """The conditions that no parameter lies in the room beyond its sort."""
+    """The conditions that no parameter is beyond the bounds of its sort."""
     return [in_scope(binder, universe.roomy) for binder in binders if universe.roomy]
 
 

@@ -23,7 +23,7 @@ from ionian.spec.language.values.context import activate
 
 @dataclass(frozen=True)
 class FairnessCondition:
-    """A fair assumption, by its position, for one choice of the parameters in its `each`."""
+    """A fairness assumption, by its position, for one choice of the parameters in its `each`."""
 
     assumption: int
     values: tuple[object, ...]
@@ -86,7 +86,7 @@ def settings_of(spec: type[Protocol], scope: Scope) -> list[Scope]:
 def neglected(
     possible: Sequence[Collection[FairnessCondition]], done: Collection[FairnessCondition]
 ) -> set[FairnessCondition]:
-    """The duties to which a loop is not fair, given what is possible in each of its states."""
+    """The fairness conditions that a loop violates, given what is enabled in each of its states."""
     undone = {duty for here in possible for duty in here}.difference(done)
     return {duty for duty in undone if duty.strong or all(duty in here for here in possible)}
 
@@ -131,7 +131,7 @@ class Instance:
         return not any(self.selects(part, state, step) for part in parts)
 
     def duties(self, state: State, step: Step) -> list[FairnessCondition]:
-        """The duties that a step does."""
+        """The fairness conditions that a step satisfies."""
         return [
             FairnessCondition(
                 number, tuple(dict(step.arguments)[name] for name in part.each), fair.strong

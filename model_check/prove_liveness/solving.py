@@ -21,9 +21,9 @@ from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.spec.language import Protocol
 
 _ANY_STATE = Obligation(IMPLICATION, "")
-"""To the prover of safety, a claim is like this obligation: it may assume every lemma."""
+"""To the safety prover, a claim is like this obligation: it may assume every lemma."""
 _MOMENT, _QUICK = 0.05, 1.0
-"""The seconds for a mere guess at the lemmas, and for those of the ledger."""
+"""The time limits, in seconds, with guessed lemmas and with those from the hints."""
 _SINGLES = 6
 
 
@@ -48,7 +48,7 @@ class Outcome:
 
     @property
     def name(self) -> str:
-        """The claim's name in a ledger."""
+        """The claim's name in a hints file."""
         return f"{self.theorem}: {self.denies}"
 
     @property
@@ -66,9 +66,9 @@ class ClaimProver:
         self.prover = Prover(spec, without, limits, self.encoding)
 
     def outcomes(self, theorem: Theorem, subject: str = "") -> Iterator[Outcome]:
-        """The outcome of each claim, or of those about one subject.
+        """The outcome of each claim, or of those about one stage or theorem.
 
-        One mistake opens many claims, and each takes long. So the first one ends the queries.
+        One bug leaves many claims open, and each is slow. So the first open claim ends the queries.
         """
         refuse_unsound(self.spec.ir, theorem)
         queries, is_open = Queries(self.encoding), False
@@ -82,7 +82,7 @@ class ClaimProver:
             yield replace(found, seconds=time.perf_counter() - began)
 
     def decide(self, theorem: Theorem, claim: Claim, queries: list[Query]) -> Outcome:
-        """Try the likely lemmas, then look for a small case, and then give Z3 its full time."""
+        """Try the likely lemmas, then look for a counterexample, and then give Z3 its full time."""
         found, prover = Outcome.untried(theorem, claim), self.prover
         hints = self.hints.get(found.name, ())
         if len(hints) != len(queries):
@@ -108,7 +108,7 @@ class ClaimProver:
         if set(hint) <= set(lemmas) and prover.check(query, hint, seconds) == z3.unsat:
             return hint
         attempts = {uses or lemmas: _QUICK / 4}
-        # With many lemmas, Z3 may get lost although one of them would do.
+        # With many lemmas, Z3 may diverge although one of them would do.
         for name in prover.ranked(query, uses or lemmas)[:_SINGLES]:
             attempts.setdefault((name,), _MOMENT)
         for support, seconds in attempts.items():

@@ -1,7 +1,7 @@
-"""Keeps a proof from resting on the last element of a sort in which steps count upwards.
+"""Keeps a proof from relying on the last element of a sort in which steps count upwards.
 
-There, a step that stores `x + 1` is possible but never happens, so the rule would prove anything.
-A theorem says nothing about such runs. This must not empty it.
+There, a step that stores `x + 1` is possible but never happens, so the rule would prove anything. A
+theorem says nothing about such runs. This must not make it vacuous.
 """
 
 from __future__ import annotations

@@ -20,7 +20,7 @@ from ionian.spec.language.types import BOOL, EnumType, SetType, SortType
 
 
 def refuse_foreign_parts(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
-    """Raise SpecError if a theorem speaks of something that its protocol does not have."""
+    """Raise SpecError if a theorem refers to something that its protocol does not have."""
     variables = {variable.name for variable in protocol.variables}
     voters = ir.sorts_with_quorums(protocol)
     own = [binder for stage in theorem.stages for binder in stage.parameters]
@@ -50,7 +50,7 @@ def refuse_unsound(protocol: ir.ProtocolIR, theorem: Theorem) -> None:
     _refuse_ends_of_growing_sorts(whole)
     # The encoding assumes that tests of configurations are monotonic. Only the spec's are proved.
     for test in {*filter(is_opaque, helpers), *_tests_in(whole)} - _tests_in(protocol):
-        found = f"only a proof of progress uses the test `{test.name}`"
+        found = f"only a liveness proof uses the test `{test.name}`"
         raise test.place.error(f"{found}; use it in a lemma, too")
     for stage in theorem.stages:
         _check_stage(protocol, theorem, stage)
@@ -80,12 +80,12 @@ def finite_sorts(protocol: ir.ProtocolIR, theorems: Sequence[Theorem]) -> list[S
 
 
 def _refuse_ends_of_growing_sorts(protocol: ir.ProtocolIR) -> None:
-    """Steps that count upwards in a sort with an end could be shown to stop. They never do."""
+    """Steps that count upwards in a sort with a bound could be shown to stop. They never do."""
     growing = growing_sorts(protocol)
     for sort, place in sorts_with_an_end(protocol).items():
         if sort in growing:
-            found = f"this needs a last {sort}, but steps count upwards in {sort} without end"
-            raise place.error(f"{found}; go through the nodes, or through a set of messages")
+            found = f"this needs a last {sort}, but steps count upwards in {sort} without bound"
+            raise place.error(f"{found}; iterate over the nodes, or over a set of messages")
 
 
 def _check_stage(protocol: ir.ProtocolIR, theorem: Theorem, stage: Stage) -> None:
@@ -95,7 +95,7 @@ def _check_stage(protocol: ir.ProtocolIR, theorem: Theorem, stage: Stage) -> Non
         if not is_element or ordered_in(binder.type):
             raise place.error(
                 f"the stage `{stage.name}` would have to be reached for each {binder.type}, and "
-                f"there may be no end of them; make `{binder.name}` a parameter of the theorem, "
+                f"there may be infinitely many; make `{binder.name}` a parameter of the theorem, "
                 "or use an unordered sort"
             )
     for part in stage.rank:
@@ -111,7 +111,7 @@ def _check_stage(protocol: ir.ProtocolIR, theorem: Theorem, stage: Stage) -> Non
         raise place.error(f"`unless` needs strong fairness; add `{fair.name}` to `strongly_fair`")
     known = (*theorem.stated.parameters, *stage.parameters)
     for binder in protocol.action(named.action).parameters:
-        # Among endlessly many fair steps, each might be possible only once.
+        # Among infinitely many fair steps, each might be possible only once.
         is_fixed = binder in known and isinstance(binder.domain, ir.SortDomain)
         if binder.name in named.each and not is_fixed:
             found = f"`unless` needs one `{binder.name}` of `{named.action}`"
@@ -127,7 +127,7 @@ def _check_rank(part: RankPart) -> None:
     is_finite_set = isinstance(type_, SetType) and not ordered_in(type_)
     if not (is_ordered or is_finite_set or type_ == BOOL):
         raise helper.place.error(
-            f"the rank `{helper.name}` is a {type_}, which may not come to an end when it falls; "
+            f"the rank `{helper.name}` is a {type_}, which is not well-founded; "
             "return a bool, an element of an ordered sort, or a set of an unordered sort"
         )
 

@@ -1,4 +1,4 @@
-"""The parts of a theorem of progress and of its proof."""
+"""The parts of a liveness theorem and of its proof."""
 
 from __future__ import annotations
 
@@ -87,7 +87,7 @@ class Help:
 
 @dataclass(frozen=True)
 class RankPart:
-    """A truth, an ordered value or a set that falls; with a `bound`, a value that rises."""
+    """A bool, an ordered value or a set that falls; with a `bound`, a value that rises."""
 
     value: Applied
     bound: Applied | None = None

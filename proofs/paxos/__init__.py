@@ -1,4 +1,4 @@
-"""Why Paxos is safe and makes progress. `README.md` has the argument.
+"""The safety and liveness proofs of Paxos. `README.md` has the argument.
 
 - `proof.py`: the lemmas of agreement and validity, in the class `PaxosProof`.
 - `liveness.py`: the highest ballot chooses a value.

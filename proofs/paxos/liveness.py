@@ -10,7 +10,7 @@ from ionian.spec.paxos import Accept, Paxos, Prepare
 
 
 class PaxosLiveness(Paxos):
-    """Paxos with its theorem of progress. It adds no variable."""
+    """Paxos with its liveness theorem. It adds no variable."""
 
     default_scope = Scope(acceptor=3, ballot=2, value=2)
     order = PaxosProof.order
@@ -48,7 +48,7 @@ class PaxosLiveness(Paxos):
 
     @stage(choice, by=promising)
     def has_answered(self, ballot: Ballot, live: Quorum[Acceptor], a: Acceptor) -> bool:
-        """A live acceptor has promised, unless the proposal is out already.
+        """A live acceptor has promised, unless the proposal has already been sent.
 
         An acceptor that has voted in the ballot no longer answers its Prepare.
         """
@@ -89,7 +89,7 @@ class PaxosLiveness(Paxos):
 
     @lemma("progress")
     def max_bal_has_a_cause(self) -> bool:
-        """An acceptor is in a ballot only by a promise or by a proposal."""
+        """An acceptor's `max_bal` is a ballot that it has promised, or one with a proposal."""
         return all(
             self.has_promised(a, b) or self.is_proposed(b)
             for a in Acceptor
@@ -106,7 +106,10 @@ class PaxosLiveness(Paxos):
 
     @lemma("progress")
     def some_value_is_safe(self) -> bool:
-        """The reports of a quorum have a highest vote, or none. Each step adds only one report."""
+        """The votes that a quorum reports always leave some value safe to propose.
+
+        There is either a highest reported vote or none, because each step adds only one report.
+        """
         return all(
             any(self.safe_by_reports(b, v, q) for v in Value)
             for b in Ballot

@@ -22,11 +22,11 @@ class PaxosProof(Paxos):
     # --- Definitions
 
     def was_cast(self, a: Acceptor, vote: Option[Proposal]) -> bool:
-        """Whether a has cast a vote, if it is one."""
+        """Whether acceptor a has cast this vote. True if the vote is None."""
         return vote is None or Accepted(a, vote.ballot, vote.value) in self.accepteds
 
     def reaches(self, vote: Option[Proposal], b: Ballot) -> bool:
-        """Whether there is a vote, in ballot b or later."""
+        """Whether the vote is not None, and its ballot is at least b."""
         return vote is not None and b <= vote.ballot
 
     def voted_in(self, a: Acceptor, b: Ballot) -> bool:

@@ -1,4 +1,4 @@
-"""Why Raft is safe and makes progress. `README.md` has the argument.
+"""The safety and liveness proofs of Raft. `README.md` has the argument.
 
 - `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
   may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.

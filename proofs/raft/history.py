@@ -43,11 +43,10 @@ class RaftHistory(Raft):
     leader_log: History[Map[Term, Seq[Index, Entry]]]
     """The log of each term's leader, up to the end of its leadership."""
     acked: History[Map[tuple[Node, Term], Index]]
-    """Up to which index a node has had the leader's log in a term:
-    what the node has acknowledged.
+    """The index up to which a node has acknowledged the log of a term's leader, in that term.
     """
     commit_point: History[Map[Term, CommitPoint]]
-    """The highest commitment that a leader of this or an earlier term has made."""
+    """The highest commit index that a leader of this or an earlier term has reached."""
 
     def init(self) -> None:
         """No votes, no leaders, no entries."""

@@ -37,8 +37,9 @@ class RaftLogs(RaftHistory):
     def one_vote_per_term(self) -> bool:
         """A node votes for at most one candidate in a term.
 
-        The root of the proof (section 5.2). Two quorums always share a node. If this node could
-        vote twice in a term, both quorums could elect a leader, and `election_safety` would break.
+        The whole proof builds on this lemma (section 5.2). Two quorums always share a node. If this
+        node could vote twice in a term, both quorums could elect a leader, and `election_safety`
+        would break.
         """
         return all(
             x.candidate == y.candidate
@@ -193,7 +194,7 @@ class RaftLogs(RaftHistory):
 
     @lemma("log shape")
     def leader_log_terms_ordered(self) -> bool:
-        """The terms in a leader's log never decrease, and lie between 1 and the leader's term.
+        """The terms in a leader's log never decrease, and are between 1 and the leader's term.
 
         So an entry of a later term shows that the later leader has extended this log
         (`later_entries_imply_choosable`). Section 5.4.1 compares last terms for this reason.

@@ -4,7 +4,7 @@ The lemmas form an inductive invariant of `spec/raft.py`.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), section 5.4.3, and Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B.
-`proofs/README.md` explains the lemmas.
+`proofs/raft/README.md` explains the lemmas.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from ionian.spec.raft import Node, Role
 
 
 class RaftProof(RaftLogs):
-    """Raft with history variables and lemmas that show why committed entries stay."""
+    """Raft with history variables and lemmas that show why committed entries survive."""
 
     order = (Term, Node, Index, Value)
     theorems = (
@@ -183,10 +183,10 @@ class RaftProof(RaftLogs):
     def counted_entries_are_agreed(self) -> bool:
         """If a leader may commit an entry, later leaders have the same log up to this entry.
 
-        A leader may commit an entry of its own term that it counts on a quorum. Such an entry is
-        choosable. So `advance_commit` may commit it and all entries before it: every later leader
-        has them already (`leaders_have_what_is_committed`). For entries of earlier terms this is
-        false (Figure 8).
+        A leader may commit an entry of its own term once it knows that a quorum has it. Such an
+        entry is choosable. So `advance_commit` may commit it and all entries before it: every later
+        leader has them already (`leaders_have_what_is_committed`). For entries of earlier terms
+        this is false (Figure 8).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
@@ -223,7 +223,7 @@ class RaftProof(RaftLogs):
 
     @lemma("messages")
     def append_entries_follow_on(self) -> bool:
-        """A log with the previous entry of an AppendEntries equals the leader's log up to there.
+        """A log that passes the consistency check equals the leader's up to `prev_log_index`.
 
         This is the induction step by which section 5.3 shows Log Matching. A follower that stores
         the entries after this check has the leader's log up to the last of them
@@ -252,8 +252,7 @@ class RaftProof(RaftLogs):
         """No commit point is beyond the last committed entry.
 
         A commit point records a commitment that a leader made. Without this lemma, `advance_commit`
-        could raise a commit point beyond the entries of which `leaders_have_what_is_committed`
-        speaks.
+        could raise a commit point beyond the entries that `leaders_have_what_is_committed` covers.
         """
         return all(self.commit_point[t].index <= self.committed.last for t in Term)
 
@@ -304,7 +303,7 @@ class RaftProof(RaftLogs):
     def leaders_have_what_is_committed(self) -> bool:
         """The log of a term's leader has every entry committed in this term or an earlier one.
 
-        This is Leader Completeness (section 5.4) for all leaders that ever were. Without this
+        This is Leader Completeness (section 5.4) for all past and present leaders. Without this
         lemma, `become_leader` could elect a leader whose AppendEntries replace entries that other
         nodes have applied (`append_entries_keep_committed`).
         """
@@ -320,7 +319,7 @@ class RaftProof(RaftLogs):
     def committed_has_a_point(self) -> bool:
         """No committed entry is beyond the commit point of the term in which it was committed.
 
-        This leads from an entry to a commit point. By `commit_points_ordered`, the commit points of
+        This connects an entry with a commit point. By `commit_points_ordered`, the commit points of
         all later terms cover the entry too (`later_leaders_have_committed`).
         """
         return all(
@@ -345,7 +344,7 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def append_entries_keep_committed(self) -> bool:
-        """No AppendEntries from a node's term on conflicts with its log up to its commit index.
+        """No AppendEntries of a node's term or later conflicts with its committed entries.
 
         So `handle_append_entries` never removes an entry that the node has applied. Without this
         lemma, `commit_within_log` would break.
@@ -379,10 +378,10 @@ class RaftProof(RaftLogs):
     def counted_entries_match_committed(self) -> bool:
         """If a leader may commit an entry, its log up to there agrees with all committed entries.
 
-        A leader may commit an entry of its own term that it counts on a quorum. The leader also
-        commits all entries before the counted one, and another leader may have committed some of
-        them already. Without this lemma, `advance_commit` could commit two different entries at one
-        index, and `state_machine_safety` would break.
+        A leader may commit an entry of its own term once it knows that a quorum has it. The leader
+        also commits all entries before the counted one, and another leader may have committed some
+        of them already. Without this lemma, `advance_commit` could commit two different entries at
+        one index, and `state_machine_safety` would break.
         """
         return all(
             self.log[n][k] == self.committed[k]

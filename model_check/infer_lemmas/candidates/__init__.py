@@ -1,6 +1,6 @@
 """The first stage: chooses lemmas among the user's guesses and simple templates.
 
-It asks only CPython and the prover, so it also serves specs that are too large for the search.
+It asks only CPython and the prover, so it also works for specs that are too large for the search.
 
 - `filtering.py`: drops the candidates that are false in a reachable state, and calls the prover.
 - `houdini.py`: keeps the largest inductive subset.

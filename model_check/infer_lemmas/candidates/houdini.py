@@ -89,7 +89,7 @@ class Houdini(Prover):
             waiting.extend(dependent)
 
     def used_with_values(self, wanted: set[str]) -> set[str]:
-        """Like `used`. If the actions and these lemmas always have a value, `defined` is alive."""
+        """Like `used`. If the actions and these lemmas always have a value, `defined` is kept."""
         self.alive.add(DEFINED)
         self.limits = self._limits[False]
         needed = self.used(wanted | {DEFINED})

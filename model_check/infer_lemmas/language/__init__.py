@@ -1,4 +1,4 @@
-"""What a lemma can say. Nothing here knows a scope.
+"""What a lemma can say. Nothing here depends on a scope.
 
 - `predicates.py`, `spec_predicates.py`: predicates from a spec's types, and from its text.
 - `clauses.py`: variables, literals, witnesses and clauses.

@@ -43,7 +43,7 @@ def split(operator: str, expr: ir.Expr) -> list[ir.Expr]:
 
 
 def negated(expr: ir.Expr) -> ir.Expr:
-    """The opposite. Operands keep their order, so a test for None still guards what follows."""
+    """The negation. Operands keep their order, so a test for None still guards what follows."""
     match expr:
         case ir.Not(operand=operand):
             return operand

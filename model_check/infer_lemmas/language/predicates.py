@@ -1,4 +1,4 @@
-"""The predicates that follow from the types of a spec's variables. They know no protocol."""
+"""The predicates that follow from the types of a spec's variables. They suit any protocol."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class Kind(enum.IntEnum):
     ORDER = enum.auto()
     """A comparison of parameters. It reads no variable."""
     COMPARISON = enum.auto()
-    """A variable lies below or above something."""
+    """A variable is less or greater than some value."""
     QUORUM = enum.auto()
     """All members of some quorum are in a relation."""
     PHRASE = enum.auto()
@@ -55,7 +55,7 @@ class Kind(enum.IntEnum):
     EXISTS = enum.auto()
     """Some elements are in a relation."""
     CHAIN = enum.auto()
-    """A phrase that leads from an ordered element to another one, such as an earlier ballot.
+    """A subformula that leads from an ordered element to another one, such as an earlier ballot.
 
     A small scope can follow such a chain to its end, and the prover cannot.
     """

@@ -64,7 +64,7 @@ def _concludes(literal: Literal | Witness) -> bool:
 
 
 def _fitness_to_conclude(literal: Literal | Witness) -> int:
-    """Of literals that all read as premises, an equality concludes best, then a comparison."""
+    """Ranks literals as the conclusion, if all read as premises: equalities, then comparisons."""
     if isinstance(literal, Witness):
         return 0
     expr = literal.expr
@@ -84,7 +84,7 @@ class _Loops:
     unbound: dict[str, ir.Name]
     binders: list[ir.Binder] = field(default_factory=list)
     fields: dict[str, ir.Expr] = field(default_factory=dict)
-    """The variables that stand for fields of messages."""
+    """The variables that represent fields of messages."""
 
     def bound(self, expr: ir.Expr) -> ir.Expr:
         """The expression in terms of the loops. Its unbound variables get loops over sorts."""

@@ -1,4 +1,4 @@
-"""The predicates that a spec has written itself: quantified parts of its guards and properties.
+"""The predicates from a spec's own source: quantified parts of its guards and properties.
 
 What an action asks of a quorum is one predicate, "there is such a quorum". It often stays true
 after the step, and then explains the step's effect.
@@ -25,7 +25,7 @@ _MOST_PARAMETERS = 4
 
 
 def predicates_of_text(protocol: ir.ProtocolIR) -> list[Predicate]:
-    """The phrases of all actions and properties, each once."""
+    """The quantified subformulas of all actions and properties, each once."""
     phrases: list[ir.Expr] = []
     for action in protocol.actions:
         guards = list(_conditions(action.body, {}))
@@ -81,7 +81,7 @@ def _root(expr: ir.Expr) -> str:
 
 
 def _abstracted(phrase: ir.Expr) -> Predicate | None:
-    """The phrase with a parameter for each element that it takes from outside.
+    """The subformula with a parameter for each element that it takes from outside.
 
     None if it takes anything else from there, such as a whole message.
     """

@@ -1,7 +1,7 @@
 """A spec in small scopes, as one circuit for each.
 
-The same circuit serves the SAT solver and the random walks. The walks need no compiler: a
-variable's values in thousands of states are the bits of one number, so a gate is one operation.
+The SAT solver and the random walks use the same circuit. The walks need no compiler: a variable's
+values in thousands of states are the bits of one number, so a gate is one operation.
 
 - `sizes.py`: which scopes.
 - `instance.py`: the circuit of a step and of all predicates.

@@ -1,4 +1,4 @@
-"""Evaluates a circuit for thousands of states at once: bit i of each number belongs to lane i."""
+"""Evaluates a circuit for thousands of states at once: bit i of each number belongs to state i."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ class Gates:
 
 
 class BitSlices:
-    """The values of a circuit's literals in each of `count` lanes."""
+    """The values of a circuit's literals in each of `count` states, one bit for each state."""
 
     def __init__(self, count: int) -> None:
         self.count = count
@@ -53,14 +53,14 @@ class BitSlices:
             values[x], values[-x] = value, value ^ everywhere
 
     def coins(self, dice: random.Random, count: int) -> int:
-        """The lanes in which `count` coins all show heads."""
+        """A random mask in which each bit is set with probability 2^-count."""
         found = self.everywhere
         for _ in range(count):
             found &= dice.getrandbits(self.count)
         return found
 
     def choose(self, dice: random.Random, available: Sequence[int]) -> list[int]:
-        """For each option, the lanes that take it. A lane takes one of those available to it."""
+        """For each option, a mask of the states that take it. Each takes one available option."""
         order = [i for i, lanes in enumerate(available) if lanes]
         dice.shuffle(order)
         taken, waiting = [0] * len(available), self.everywhere
@@ -75,13 +75,13 @@ class BitSlices:
 
 
 def to_numbers(states: Bits) -> list[int]:
-    """For a matrix with a state in each row, the lanes of each column."""
+    """For a matrix with a state in each row, each column as the bits of one number."""
     packed = np.packbits(states.T, axis=1, bitorder="little")
     return [int.from_bytes(row.tobytes(), "little") for row in packed]
 
 
 def to_words(numbers: Sequence[int], count: int) -> NDArray[np.uint64]:
-    """A row of words for each number of `count` lanes."""
+    """A row of words for each number of `count` bits."""
     size = -(-count // 64) * 8
     data = b"".join(number.to_bytes(size, "little") for number in numbers)
     return np.frombuffer(data, dtype="<u8").reshape(len(numbers), size // 8)

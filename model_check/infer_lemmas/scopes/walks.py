@@ -21,7 +21,7 @@ _STEPS = 3
 
 
 class Walker:
-    """Takes random steps in all lanes at once."""
+    """Takes random steps in thousands of states at once, one for each bit."""
 
     def __init__(self, instance: Instance, seed: int) -> None:
         self.instance = instance
@@ -52,7 +52,7 @@ class Walker:
                 known = np.concatenate(found)
                 frontier = np.concatenate([frontier, self._some(known, walks // 16)])
             state = to_numbers(self._some(frontier, walks))
-            # Each walk neglects some actions, so that rare ones get their turn.
+            # Each walk takes some actions less often, so that rare ones are taken too.
             liked = [lanes.coins(self.dice, 1) for _ in self._enabled]
             for _ in range(_STEPS):
                 state = self._step(lanes, state, liked)
@@ -86,7 +86,7 @@ class Walker:
 
 
 def _unseen(states: Bits, seen: set[bytes]) -> Bits:
-    """The states that are not in `seen`, each once. They join it."""
+    """The states that are not in `seen`, each once. They are added to it."""
     packed = np.packbits(states, axis=1)
     data, size = packed.tobytes(), packed.shape[1]
     rows = {data[i * size : (i + 1) * size]: i for i in range(len(states))}

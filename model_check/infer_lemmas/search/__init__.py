@@ -1,6 +1,6 @@
 """The search for clauses that make a spec's properties inductive.
 
-- `strengthening.py`: answers each counterexample to induction.
+- `strengthening.py`: excludes each counterexample to induction.
 - `partial_proof.py`: which goal needs which clauses.
 - `simplifying.py`: removes lemmas, and keeps the inductive part of a failed search.
 - `shapes.py`: the levels, and the order in which clauses are tried.

@@ -1,8 +1,8 @@
-"""Finds a clause "these premises imply a witness" that is false in a state and true in the samples.
+"""Finds a clause "premises imply a witness" that is false in a state and true in the samples.
 
 Premises are facts that are true in the state, so there are few. Witnesses are many: one for each
-pair of literals. They are the bits of one number, and each row of the samples strikes out those
-that are false in it. As in `universal_clauses.py`, a clause that fails in the samples gives new rows.
+pair of literals. They are the bits of one number, and each row of the samples eliminates those that
+are false in it. As in `universal_clauses.py`, a clause that fails in the samples gives new rows.
 """
 
 from __future__ import annotations
@@ -76,7 +76,7 @@ class WitnessedClauses:
             self._add(point)
 
     def separate(self, state: Point, size: int, conclusions: int) -> Clause | None:
-        """A clause of `size` literals. At most `conclusions` are no premises; one is a witness."""
+        """A clause of `size` literals. At most `conclusions` are not premises; one is a witness."""
         if state is not self._state:
             self._state, self._targets = state, list(self._targets_of(state))
         for target in self._targets:
@@ -129,7 +129,7 @@ class WitnessedClauses:
         return Witness(self.element, parts, self.in_every_quorum, not is_negated)
 
     def _witnesses(self, point: Point, choice: Numbers) -> Bits:
-        """The truth value of each witness. One of quorums is followed by its negation."""
+        """The truth value of each witness. A witness over quorums is followed by its negation."""
         sort = self.element.sort
         size = point.instance.size(sort)
         choices = np.column_stack([np.tile(choice, (size, 1)), np.arange(size)])

@@ -21,7 +21,7 @@ Finder = PlainClauses | WitnessedClauses
 
 @dataclass(frozen=True)
 class Shape:
-    """Clauses of `size` literals, of which at most `conclusions` are no premises.
+    """Clauses of `size` literals, of which at most `conclusions` are not premises.
 
     They are tried from `level` on. Each sort has two variables, and one sort has `variables`.
     The form `exists` allows the predicates of that kind; `quorum` and `element` end in a witness.
@@ -75,9 +75,9 @@ LEVELS = range(1, 1 + max(shape.level for shape in SHAPES))
 
 
 class Separator:
-    """Finds the simplest clause of a level that tells a state from the samples.
+    """Finds the simplest clause of a level that separates a state from the samples.
 
-    It calls `tick` again and again, which may raise to end the search.
+    It calls `tick` regularly, which may raise an exception to end the search.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""Shortens a complete argument, and saves what is inductive of an incomplete one."""
+"""Shortens a complete proof, and keeps the inductive part of an incomplete one."""
 
 from __future__ import annotations
 

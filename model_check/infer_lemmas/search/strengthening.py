@@ -25,11 +25,11 @@ from ionian.model_check.infer_lemmas.search.shapes import Separator
 _WALKS, _ROUNDS = 512, 10
 """The walks from a state that no clause excludes."""
 _LEVEL_OF_CHAINS = 4
-"""From this level on, invariants may rest on predicates of the kind `CHAIN`."""
+"""From this level on, invariants may use predicates of the kind `CHAIN`."""
 
 
 class Strengthening:
-    """The search at one level. It calls `tick` again and again, which may raise to end it."""
+    """The search at one level. It calls `tick` regularly, which may raise to end it."""
 
     def __init__(
         self,

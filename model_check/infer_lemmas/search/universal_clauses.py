@@ -70,7 +70,7 @@ class PlainClauses:
             self._add(self._row(point))
 
     def separate(self, state: Point, size: int, conclusions: int) -> Clause | None:
-        """A clause of at most `size` literals, of which at most `conclusions` are no premises."""
+        """A clause of at most `size` literals, of which at most `conclusions` are not premises."""
         if state is not self._state:
             self._state, self._targets = state, list(self._targets_of(state))
         for target in self._targets:

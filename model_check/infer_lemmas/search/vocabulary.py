@@ -15,7 +15,7 @@ from ionian.spec.language.types import SortType
 
 
 def variables_of(counts: Mapping[SortType, int]) -> list[Variable]:
-    """So many variables of each sort."""
+    """A given number of variables of each sort."""
     return [Variable(sort, i) for sort, count in counts.items() for i in range(count)]
 
 

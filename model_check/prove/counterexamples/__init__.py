@@ -1,1 +1,7 @@
-"""Counterexamples to induction (CTIs), in small clusters."""
+"""Counterexamples to induction (CTIs), in small clusters.
+
+- `finite_models.py`: finds one for an open obligation.
+- `cti_search.py`: finds one that shows why a lemma or a rule is needed.
+- `cti_records.py`: stores those, and confirms them in CPython.
+- `third_node.py`: extends one about majorities from two nodes to three.
+"""

@@ -1,7 +1,7 @@
-"""Steps that go wrong without a lemma or a rule: their file, and how CPython confirms them.
+"""Stores the counterexamples to induction that show why a lemma or a rule is needed.
 
-The file lies beside the ledger: `lock.steps.json` for `lock.py`. Nothing in it is believed. A step
-counts only while CPython confirms it with the present spec, lemmas and supports.
+The file is next to the proof hints: `lock.steps.json` for `lock.py`. Nothing in it is trusted. A
+step counts only while CPython confirms it with the present spec, lemmas and supports.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ class StoredCti:
 
 @dataclass(frozen=True)
 class Confirmed:
-    """A wrong step as CPython has taken it. One without a value has no state after it."""
+    """A counterexample that CPython has replayed. An undefined step has no state after it."""
 
     question: Question
     cluster: Protocol
@@ -90,7 +90,7 @@ class Clusters:
         return self._built[key]
 
     def confirm(self, recorded: StoredCti, assumed: Collection[str]) -> Confirmed | None:
-        """The recorded step, if it still fits the protocol and still goes wrong."""
+        """The recorded step, if it still fits the protocol and is still a counterexample."""
         question = recorded.question
         try:
             cluster = self.of(recorded.sizes, question.rule)
@@ -158,7 +158,7 @@ def _fails(cluster: Protocol, goal: str, states: tuple[State, ...]) -> bool:
 
 
 def steps_file_of(protocol: type[Protocol]) -> Path:
-    """The path of a proof's wrong steps, beside its ledger."""
+    """The path of a proof's stored counterexamples, next to its hints."""
     return record_of(protocol, ".steps.json")
 
 
@@ -174,7 +174,7 @@ def own_steps(protocol: type[Protocol]) -> list[StoredCti] | None:
         )
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
-            f"{path} is not a file of steps ({type(error).__name__}: {error}); "
+            f"{path} is not a file of counterexamples ({type(error).__name__}: {error}); "
             "delete it, and write it again with `python -m ionian.generate.proof_hints`"
         ) from None
 

@@ -1,4 +1,4 @@
-"""Searches small clusters for a step that goes wrong without a lemma or a rule.
+"""Searches small clusters for a counterexample to induction once a lemma or a rule is removed.
 
 A question has one action and few lemmas, so its circuit is built only when it is asked.
 """
@@ -23,11 +23,10 @@ from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol, ir
 
 _SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (1, 2, 2))
-"""For each cluster, the size of each sort with quorums, of other unordered sorts, and of ordered
-sorts.
+"""For each cluster, the sizes of sorts with quorums, other unordered sorts, and ordered sorts.
 """
 _PATIENCE = 30.0
-"""The most seconds of the clock for one question in one cluster."""
+"""The wall-clock limit for one question in one cluster, in seconds."""
 
 
 def search_scopes(protocol: type[Protocol]) -> list[dict[str, int]]:
@@ -61,8 +60,8 @@ class StepSearch:
     def find(self, question: Question, assumed: Collection[str], plain: bool) -> Confirmed | None:
         """A step that answers the question. None if there is none, or the solver is too slow.
 
-        For a `plain` one, as many other lemmas as possible hold in the first state, and as much
-        of it as possible is as at the start. That takes longer.
+        For a `plain` one, as many other lemmas as possible hold in the first state, and as much of
+        it as possible has its initial value. That takes longer.
         """
         if not self._has(question.obligation.action):
             return None
@@ -96,7 +95,7 @@ class StepSearch:
                 yield self._confirmed(Question(obligation, rule=rule), assumed, answer)
 
     def _has(self, action: str) -> bool:
-        """Whether the action is a step of this cluster, or stands for the theorems."""
+        """Whether the action is a step of this cluster, or is the placeholder for the theorems."""
         return action == IMPLICATION or any(a.name == action for a in self.cluster.ir.actions)
 
     def _solver(self, action: str, assumed: Collection[str]) -> Solver:
@@ -149,7 +148,7 @@ class StepSearch:
         return FALSE
 
     def _prefer(self, solver: Solver, answer: Answer, wishes: Sequence[Literal]) -> Answer:
-        """Require as many wishes as possible, the earlier ones first. Returns the last model."""
+        """Satisfy as many soft constraints as possible, in order. Returns the last model."""
         together = self.circuit.all_of(wishes)
         if together == TRUE:
             return answer

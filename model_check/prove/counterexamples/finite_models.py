@@ -65,7 +65,7 @@ def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
         for voters, unordered, ordered in _SIZES
     ]
     first, *others = (_with_what_is_named(protocol, each) | on for each in sizes)
-    # A lemma may take one kind of quorum for another. That shows only where their sizes differ.
+    # A lemma may confuse one kind of quorum with another. That shows only where their sizes differ.
     uneven = (first | {name: 1} for name in kind_names(protocol.ir))
     return [first, *(each for each in uneven if not unmet(protocol(Scope(**each)))), *others]
 

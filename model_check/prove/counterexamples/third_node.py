@@ -1,8 +1,8 @@
 """Gives an example about majorities a third node, without a solver.
 
-The searches begin with two nodes, because that is quickest. But a majority of two nodes is
-everybody, which misleads a reader. The third node is as at the start, or in the state of another
-node. The example counts only if CPython confirms it again.
+The searches begin with two nodes, because that is quickest. But a majority of two nodes is the
+whole cluster, which misleads a reader. The third node is in its initial state, or in the state of
+another node. The example counts only if CPython confirms it again.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ def voters_in(protocol: type[Protocol], question: Question) -> list[str]:
 
 
 def with_third_node(clusters: Clusters, found: Confirmed, assumed: Collection[str]) -> Confirmed:
-    """The same example with three nodes, if it is about majorities of two, and still goes wrong."""
+    """The same example with three nodes, if it is about majorities of two, and still fails."""
     for sort in voters_in(clusters.protocol, found.question):
         if found.cluster.scope.sizes.get(sort) == 2:
             found = _widened(clusters, found, assumed, sort) or found

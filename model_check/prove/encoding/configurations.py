@@ -1,7 +1,7 @@
 """Configurations in first-order formulas, which cannot count.
 
-A configuration is a name. A helper that tests its fields, and reads no variable, is a relation
-about which the solver knows nothing. It learns about these relations from the proof's
+A configuration is an uninterpreted constant. A helper that tests its fields, and reads no variable,
+is a relation about which the solver knows nothing. It learns about these relations from the proof's
 `counting_facts`. `proof_obligations/counting.py` proves those from the bodies of the helpers.
 
 A test may take one set, as in `decides(nodes, c)`. It then means: some *group* within the set

@@ -76,9 +76,9 @@ class Frame:
         return replace(self, names=names)
 
     def unfold(self, expr: ir.Expr) -> tuple[ir.Expr, Frame]:
-        """The expression that a call or a local name stands for, with its frame.
+        """The expression that a call or a local name denotes, with its frame.
 
-        `len(s) == 0` stands for the same test without a number. All else stands for itself.
+        `len(s) == 0` becomes the same test without a number. Any other expression is unchanged.
         """
         match expr:
             case ir.Compare() if test := ir.emptiness(expr):
@@ -120,7 +120,7 @@ class Ground:
     turns: tuple[z3.ExprRef, ...] = ()
     """The elements of the loops around a statement. A name may differ for each of them."""
     has_functions: bool = False
-    """Whether some name does."""
+    """Whether some name differs between those elements."""
 
     @contextmanager
     def within_loop(self, *turns: z3.ExprRef) -> Iterator[None]:
@@ -235,8 +235,8 @@ class Naming:
     def _unless(self, undefined: z3.BoolRef, name: z3.ExprRef, fact: z3.BoolRef) -> z3.BoolRef:
         """The fact about a name whose expression may have no value.
 
-        Even then, a bound name must stand for one element. If it stood for all, an atom and its
-        negation could both be false.
+        Even then, a bound name must denote one element. If it denoted all, an atom and its negation
+        could both be false.
         """
         if self.ground is not None:
             return fold_or([undefined, fact])

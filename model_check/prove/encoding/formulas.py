@@ -68,7 +68,7 @@ from ionian.spec.language.types import (
 
 V = TypeVar("V", bound=Value)
 Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
-"""One case of a domain: its variables, the condition that they lie in the domain, and the value."""
+"""One case of a domain: its variables, the condition that they are in the domain, and the value."""
 
 
 class Formulas(Comparisons):
@@ -413,7 +413,7 @@ class Formulas(Comparisons):
                 named, where = frame.unfold(whole)
                 lookup = where.names[named.name] if isinstance(named, ir.Name) else None
                 if not isinstance(lookup, Lookup):
-                    self.refuse(expr, "an entry of a map that is no variable")
+                    self.refuse(expr, "an entry of a map that is not a variable")
                 return lookup.at(tuple(self.term(key, frame, naming) for key in keys))
             case ir.Read(variable=variable, keys=keys, primed=primed):
                 state = frame.after if primed else frame.state
@@ -495,7 +495,7 @@ class Formulas(Comparisons):
                 self.refuse(expr, f"`{type(expr).__name__}` here")
 
     def _in_ring(self, step: RingStep, sort: SortType, frame: Frame, naming: Naming) -> Value:
-        """A neighbour in a ring. The room beyond a sort is not a part of its ring."""
+        """A neighbour in a ring. Values beyond the bounds of a sort are not part of its ring."""
         x, universe = self.term(step.of, frame, naming), self.universe
 
         def fits(found: z3.ExprRef) -> z3.BoolRef:

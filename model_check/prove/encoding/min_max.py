@@ -56,7 +56,7 @@ def follows_in_ring(earlier: z3.ExprRef, later: z3.ExprRef, wraps: z3.BoolRef) -
 def wraps_in_ring(
     universe: Universe, earlier: z3.ExprRef, later: z3.ExprRef, zero: z3.ExprRef
 ) -> z3.BoolRef:
-    """Whether `later` is the least element, and no element lies above `earlier`."""
+    """Whether `later` is the least element, and no element is above `earlier`."""
     other = z3.Const("y!", earlier.sort())
     is_not_above = fold_or([fold_not(universe.inside(other)), le(other, earlier)])
     return z3.And(later == zero, z3.ForAll([other], is_not_above))
@@ -73,7 +73,7 @@ def has_values(extremum: ir.ExtremumOver) -> ir.Expr:
 
 
 def is_extreme(extremum: ir.ExtremumOver) -> ir.Expr:
-    """The condition that `FOUND` is one of the values, and that no value lies beyond it."""
+    """The condition that `FOUND` is one of the values, and that no value is beyond it."""
     found = ir.Name(type=extremum.type, name=FOUND)
     bound = "<=" if extremum.operator == "max" else ">="
     equals = ir.Compare(type=BOOL, operator="==", left=extremum.body, right=found)
@@ -87,7 +87,7 @@ def _over(extremum: ir.ExtremumOver, operator: str, body: ir.Expr) -> ir.Expr:
 
 
 def sorts_with_an_end(protocol: ir.ProtocolIR) -> dict[Type, ir.Place]:
-    """A ring tells Z3 that an ordered sort ends. So does `max` over all of its elements."""
+    """A ring tells Z3 that a sort is bounded. So does `max` over all of its elements."""
     nodes = ir.walk_all((protocol.init, *protocol.actions, *protocol.safety_properties))
     found = {}
     has_endless_sets = any(map(_may_fill_a_set, nodes))
@@ -107,7 +107,7 @@ def _is_endless(binder: ir.Binder) -> bool:
 
 
 def _may_fill_a_set(node: object) -> bool:
-    """Whether a node can give a set endlessly many members."""
+    """Whether a node can give a set infinitely many members."""
     match node:
         case ir.SetComprehension(binders=binders):
             return any(map(_is_endless, binders))

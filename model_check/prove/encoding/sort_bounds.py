@@ -1,10 +1,11 @@
-"""The ends of ordered sorts in formulas.
+"""The upper bounds of ordered sorts in formulas.
 
 A proof covers sorts with a greatest element, as every scope has, and sorts without one. In the
 formulas, `x + 1` of a greatest element is that element: it is capped (`spec/language/scope_bounds`).
 
-If a sort needs room, its terms go on without end instead. A predicate tells the sort's elements
-from those beyond it, and states and binders have only the former.
+If intermediate results may exceed a sort (it needs *room*), its Z3 sort is unbounded instead. A
+predicate tells the sort's elements from those beyond it, and states and binders have only the
+former.
 
 A sequence fits if the sort has its last position. A scope also demands the position after that. So
 the formulas allow more steps, which is safe, except where history must be shown to fit.
@@ -49,7 +50,7 @@ def as_in_a_scope(node: Any) -> Any:
 
 
 def equal_lengths(protocol: ir.ProtocolIR) -> Iterator[ir.Expr]:
-    """Invariants that the text shows: sequences that begin empty, and only ever grow together.
+    """Syntactic invariants: sequences that begin empty, and only ever grow together.
 
     If one such history fits, so does the other. No proof should need a lemma for that.
     """

@@ -1,6 +1,6 @@
 """The sorts of a protocol as uninterpreted Z3 sorts, with their total orders and quorums.
 
-The order among the sorts decides how a map is encoded. It becomes a function if its values lie
+The order among the sorts decides how a map is encoded. It becomes a function if its values are
 strictly below all its keys, else a relation. So functions only lead downwards, and so do the Skolem
 functions of most queries.
 """
@@ -157,7 +157,7 @@ class Universe:
         self._collecting: list[list[z3.ExprRef]] = []
         self.axioms: list[z3.BoolRef] = []
         self.roomy = {sort.name for sort in roomy_sorts(protocol, Sums.ORDERED)}
-        """The sorts that go on without end beyond their elements (`sort_bounds.py`)."""
+        """The sorts whose Z3 sort continues beyond their elements (`sort_bounds.py`)."""
         for sort in protocol.sorts:
             self._declare(sort)
         alone = ((ir.QuorumDomain(kind.sort, kind.cls),) for kind in protocol.quorum_kinds)
@@ -190,7 +190,7 @@ class Universe:
                 self.axioms += [self.inside(self.zero(sort)), z3.ForAll([x, y], downwards)]
 
     def inside(self, x: z3.ExprRef) -> z3.BoolRef:
-        """Whether a term is an element of its sort, and does not lie in the room beyond it."""
+        """Whether a term is an element of its sort, and not beyond its bounds."""
         name = x.sort().name()
         return (
             z3.Function(f"inside!{name}", x.sort(), z3.BoolSort())(x)
@@ -201,7 +201,8 @@ class Universe:
     def quorum_sort(self, sort: SortType, kind: type | None = None) -> z3.SortRef:
         """The sort of the quorums of an unordered sort.
 
-        The only assumption is that any two of them intersect. A kind has only its meetings.
+        The only assumption is that any two of them intersect. Kinds of quorum intersect only as
+        `meeting_quorums` declares.
         """
         if kind is not None:
             return z3.DeclareSort(f"{kind.__name__}!kind")
@@ -221,7 +222,7 @@ class Universe:
     def _beside_sorts(self, name: str) -> str:
         """A name for a sort of the encoding.
 
-        Z3 would take a sort of the spec with this name for the same one.
+        Z3 would confuse it with a sort of the spec that has the same name.
         """
         return f"{name}!" if any(sort.name == name for sort in self.protocol.sorts) else name
 

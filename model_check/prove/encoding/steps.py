@@ -138,7 +138,7 @@ class Steps:
             yield from new.assume(within(True, new.ground))
 
     def _within_sorts(self, binder: ir.Binder, path: Path) -> list[Path]:
-        """The path on which no part of a parameter lies in the room beyond its sort."""
+        """The path on which no part of a parameter is beyond the bounds of its sort."""
         return self._assume(in_scope(binder, self.universe.roomy), True, path)
 
     def _any_value(self, binder: ir.Binder) -> Value | Lookup:

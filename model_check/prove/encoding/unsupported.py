@@ -1,6 +1,6 @@
-"""Refuses by name what needs a scope.
+"""Rejects, by name, the constructs that can be translated only for a fixed scope.
 
-First-order formulas over unbounded sorts know the order of numbers, but no sums.
+First-order formulas over unbounded sorts can compare numbers, but cannot add them.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _COUNTING: dict[type[ir.Expr], str] = {
     ir.ExtremumOver: "`min` or `max` of plain numbers",
     ir.Shift: "a sum or difference other than `x + 1` and `x - 1`",
     ir.Part: "a part of a sequence with new positions",
-    ir.Concat: "one sequence after another",
+    ir.Concat: "the concatenation of sequences",
     ir.Arithmetic: "arithmetic",
     ir.Ordinal: "a plain number",
 }
@@ -45,7 +45,7 @@ _KNOWN = {
     *(ir.EmptySeq, ir.Bound, ir.At, ir.Append, ir.Slice, ir.Splice, ir.Extend),
     *(ir.Neighbour, ir.Fits, ir.Extremum, ir.IsQuorum, ir.IsMajority, ir.InForce, *_COUNTING),
 }
-"""The kinds of expressions that `formulas.py` and `proof_obligations/definedness.py` translate or refuse by name."""
+"""The kinds of expressions that the prover translates, or rejects by name."""
 
 
 def refuse_unknown(protocol: ir.ProtocolIR) -> None:

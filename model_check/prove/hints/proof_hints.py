@@ -1,6 +1,6 @@
-"""The ledger of a proof: what was discharged, with which lemmas and solver.
+"""Reads and writes proof hints: what was discharged, with which lemmas and solver.
 
-A ledger only says what to try first. If its lemmas do not suffice, the prover looks for others.
+Hints only say what to try first. If their lemmas do not suffice, the prover looks for others.
 """
 
 from __future__ import annotations
@@ -29,12 +29,12 @@ def solver_version() -> str:
 
 
 def hints_file_of(protocol: type[Protocol]) -> Path:
-    """The path of a proof's ledger."""
+    """The path of a proof's hints: `lock.hints.json` for `lock.py`."""
     return record_of(protocol, ".ledger.json")
 
 
 def read_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of a proof's ledger, and those that it inherits.
+    """A proof's own hints, and those that it inherits.
 
     Raises IonianError if a file is damaged.
     """
@@ -42,7 +42,7 @@ def read_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
 
 
 def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of the nearest base class with a ledger, for the obligations that remain."""
+    """The hints of the nearest base class that has any, for the obligations that remain."""
     for base in protocol.__mro__[1:]:
         if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
             hints = inherited_hints(base) | own
@@ -70,7 +70,7 @@ def _called_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, list[s
 def _in_turn(
     obligation: Obligation, actions: Sequence[str], hints: Mapping[Obligation, Discharge]
 ) -> Discharge:
-    """The hint for several steps in one. Each must keep the lemmas that the next one needs."""
+    """The hint for several steps in one. Each must preserve the lemmas that the next one needs."""
     needed, seconds = {obligation.lemma}, 0.0
     for action in reversed(actions):
         known = [hints[o] for name in needed if (o := Obligation(action, name)) in hints]
@@ -110,13 +110,13 @@ def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
         }
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
-            f"{path} is not a ledger ({type(error).__name__}: {error}); "
+            f"{path} is not a file of proof hints ({type(error).__name__}: {error}); "
             "delete it, or write it again with `python -m ionian.generate.proof_hints`"
         ) from None
 
 
 def _with_present_names(text: str, protocol: type[Protocol]) -> str:
-    """A ledger of an earlier release may have former names of lemmas."""
+    """Hints from an earlier release may have former names of lemmas."""
     parts = (protocol.ir.properties, protocol.ir.actions, protocol.ir.variables)
     known = {part.name for kind in parts for part in kind}
     return re.sub(r"\w+", lambda word: present_name(word[0], known), text)
@@ -143,7 +143,7 @@ def entry_of(found: Discharge) -> dict[str, Any]:
 
 
 def hints_text(protocol: type[Protocol], outcomes: Sequence[Discharge], seed: int) -> str:
-    """A ledger's text, one line for each obligation."""
+    """The content of a hints file, one line for each obligation."""
     lines = (
         json.dumps({**entry_of(f), "solver": solver_version(), "seed": seed}) for f in outcomes
     )

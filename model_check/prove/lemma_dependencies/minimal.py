@@ -1,4 +1,4 @@
-"""Makes supports minimal: for each lemma, a step goes wrong without it, or Z3 does without it.
+"""Minimizes supports: a counterexample shows that a lemma is needed, or Z3 succeeds without it.
 
 If neither happens, the lemma stays in the support, and is only said to be used.
 """
@@ -42,12 +42,12 @@ class Minimizer:
         self._searches: dict[tuple[frozenset[tuple[str, int]], str], StepSearch] = {}
 
     def decide(self, obligation: Obligation, lemma: str) -> None:
-        """Find a step that goes wrong without a lemma of a support, or else leave the lemma out."""
+        """Find a counterexample that shows a lemma to be needed, or else leave the lemma out."""
         if not self.show(obligation, lemma, self.ladder[:1]) and not self.drop(obligation, lemma):
             self.show(obligation, lemma, self.ladder[1:])
 
     def show(self, obligation: Obligation, lemma: str, scopes: list[dict[str, int]]) -> bool:
-        """Whether a step goes wrong without the lemma. Searches the scopes if none is known."""
+        """Whether there is a counterexample without the lemma. Searches if none is known."""
         question = Question(obligation, (lemma,))
         if self.needs.step(question) is None and (
             found := self._find(question, scopes, plain=False)
@@ -75,7 +75,7 @@ class Minimizer:
         return True
 
     def _without(self, query: Query, path: Support, lemma: str, rest: Support) -> Support | None:
-        """The support of a path without a lemma. It may take in what the other paths use."""
+        """The support of a path without a lemma. It may include what the other paths use."""
         fewer = tuple(name for name in path if name != lemma)
         if self._serves(query, fewer):
             return fewer
@@ -93,7 +93,7 @@ class Minimizer:
             self.prover.limits = limits
 
     def illustrate(self, name: str) -> None:
-        """Find a plain step for the most telling question about a lemma that has an answer."""
+        """Find a plain step for the most informative question about a lemma that has an answer."""
         for question in islice(self.needs.questions(name), _QUESTIONS):
             known = self.needs.step(question)
             if known is not None:

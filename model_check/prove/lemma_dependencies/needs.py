@@ -1,8 +1,9 @@
 """Which lemma needs which others.
 
-An obligation *uses* the lemmas of its support. It *needs* one of them if a step goes wrong without
-it: the rest of the support holds before the step, and the obligation fails. CPython confirms that
-step. A support is minimal if the obligation needs all of it. Another minimal support may exist.
+An obligation *uses* the lemmas of its support. It *needs* one of them if there is a counterexample
+to induction without it: the rest of the support holds before the step, and the obligation fails.
+CPython confirms that step. A support is minimal if the obligation needs all of it. Another minimal
+support may exist.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from ionian.spec.language import Protocol, ir
 
 @dataclass(frozen=True)
 class Link:
-    """An obligation uses a lemma. It is `needed` if a step is known that goes wrong without it."""
+    """An obligation uses a lemma. It is `needed` if a counterexample without it is known."""
 
     obligation: Obligation
     lemma: str
@@ -116,7 +117,7 @@ class Needs:
         return [step for step in steps if step is not None]
 
     def questions(self, name: str) -> Iterator[Question]:
-        """The questions whose answers show why a lemma is there, the most telling first.
+        """The questions whose answers show why a lemma is there, the most informative first.
 
         These are steps without it, then steps without the theorems that follow from it, then
         states. If nothing uses the lemma, the steps that break it without another one remain.
@@ -150,6 +151,6 @@ class Needs:
         return sorted(users, key=rank)
 
     def example(self, name: str) -> Confirmed | None:
-        """The most telling known step for a lemma."""
+        """The most informative known step for a lemma."""
         steps = filter(None, map(self.step, self.questions(name)))
         return next(steps, None) or next(iter(self.without_rules(name)), None)

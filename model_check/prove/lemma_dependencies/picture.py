@@ -1,6 +1,6 @@
 """Draws a proof.
 
-The protocol's properties stand on top, and each topic has a band. Lines lead from each lemma down
+The protocol's properties are at the top, and each topic has a band. Lines lead from each lemma down
 to those that it needs.
 """
 

@@ -1,7 +1,7 @@
-"""Why a lemma is there: what it needs, what needs it, and a step that goes wrong without it.
+"""Why a lemma is there: what it needs, what needs it, and a counterexample without it.
 
-A proof with a ledger and a file of steps is answered from these, and CPython confirms each step.
-For any other proof, Z3 first discharges the obligations that concern the lemma.
+A proof with hints and stored counterexamples is answered from these, and CPython confirms each
+step. For any other proof, Z3 first discharges the obligations that concern the lemma.
 """
 
 from __future__ import annotations
@@ -35,9 +35,10 @@ class Why:
 
     Attributes:
         rules: The rules without which a step is known to break it.
-        example: A step that goes wrong without it. If nothing uses it, a step that breaks it.
+        example: A counterexample to induction without it. If nothing uses it, a step that breaks
+            it.
         open: The obligations that Z3 did not discharge. What they use is not known.
-        from_ledger: Whether the supports are those of the ledger, and were not checked again.
+        from_ledger: Whether the supports come from the proof hints, and were not checked again.
     """
 
     protocol: type[Protocol]

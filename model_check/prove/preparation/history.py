@@ -1,4 +1,4 @@
-"""Keeps what a proof adds to its spec from stopping a step at the end of a sort.
+"""Keeps the variables that a proof adds from disabling a step at the bound of a sort.
 
 The obligation `defined` shows that history fits. A counter in a sort of its own needs no such
 proof: the proof covers every size of that sort, and each run of the spec fits one of them. Nor

@@ -1,4 +1,4 @@
-"""What a proof has taken over from the proof of a base class."""
+"""What a proof inherits from the proof of a base class."""
 
 from __future__ import annotations
 

@@ -27,7 +27,7 @@ def provable_part(
 ) -> type[Protocol]:
     """The protocol without the switches that bring quorums about which it states no fact.
 
-    History that counts in a sort of its own is a plain variable in it. Idle history is left out,
+    History that counts in a sort of its own is a plain variable in it. Unread history is left out,
     unless the expressions of `also_read` need it (`history.py`). Its numbers are elements.
     """
     base = spec = load()
@@ -59,7 +59,7 @@ def provable_part(
 
 
 def whole_of(part: type[Protocol]) -> type[Protocol]:
-    """The protocol of which `provable_part` has made this one."""
+    """The protocol from which `provable_part` has made this one."""
     whole: type[Protocol] = vars(part).get("__whole__", part)
     return whole
 

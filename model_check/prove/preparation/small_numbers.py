@@ -1,6 +1,6 @@
 """Rewrites the plain numbers of a spec as elements, where the order of a sort can express them.
 
-Formulas know 0, `x + 1` and `x - 1`, but no numbers. So the term `2` becomes `0 + 1 + 1`, and
+Formulas have 0, `x + 1` and `x - 1`, but no numbers. So the term `2` becomes `0 + 1 + 1`, and
 `i <= len(log)` becomes `i <= log.last`. The result means the same in every scope of the spec. What
 still needs counting afterwards is refused (`../encoding/unsupported.py`).
 """

@@ -1,1 +1,8 @@
-"""Lists what must be proved. Start at `obligations.py`."""
+"""Lists what must be proved.
+
+- `obligations.py`: initiation, consecution and theorems, with their queries. Start here.
+- `definedness.py`: every evaluated expression has a value.
+- `refinement.py`: every step refines the abstract protocol.
+- `arithmetic.py`, `counting.py`: side conditions, and facts about configurations.
+- `selection.py`: selects obligations by lemma and by action.
+"""

@@ -1,4 +1,4 @@
-"""The obligations that speak of no state: facts about sets, and about real numbers."""
+"""The obligations that do not depend on a state: facts about sets, and about real numbers."""
 
 from __future__ import annotations
 

@@ -21,7 +21,7 @@ from ionian.spec.language.declarations.switches import is_switch
 from ionian.spec.language.types import BOOL, INT, RecordType, SetType, Type
 
 Regions: TypeAlias = frozenset[int]
-"""A set, as the numbers of its regions. Bit k of a number says whether it lies in the k-th set."""
+"""A set, as the numbers of its regions. Bit k of a number says whether it is in the k-th set."""
 Names: TypeAlias = Mapping[str, Any]
 """For each name: a term of Z3, `Regions`, or the `Regions` of each field of a configuration."""
 
@@ -110,7 +110,10 @@ class _Diagram:
         return frozenset(region for region in self.everything if region >> bit & 1)
 
     def premises(self) -> list[z3.BoolRef]:
-        """No size is negative. Sets with a quorum intersect, and so have their supersets one."""
+        """No size is negative.
+
+        Sets with a quorum intersect, and their supersets have a quorum too.
+        """
         found = [size >= 0 for size in self.sizes]
         for (a, has_a), (b, has_b) in product(self.quorums.items(), repeat=2):
             found.append(z3.Implies(z3.And(has_a, has_b), self._size(a & b) > 0))

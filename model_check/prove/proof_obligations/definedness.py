@@ -1,7 +1,7 @@
 """Definedness: in every state that satisfies the lemmas, each evaluated expression has a value.
 
 In first-order logic, every term has a value: the entry beyond the end of a log is some entry. A
-proof must not rest on such entries. So the prover shows that five kinds of expressions have a
+proof must not rely on such entries. So the prover shows that five kinds of expressions have a
 value: reads of a log, values of an `Option`, `x - 1`, `min` or `max` of many values, and parts of a
 sequence. It assumes the conditions under which CPython evaluates them. CPython ends `all`, `any`
 and `first` at the element that decides. The prover checks every element, which is more than
@@ -152,7 +152,7 @@ class Definedness:
                 return lt(entries(sequence).last, term(last))
             case ir.Splice(sequence=sequence, at=at, window=window):
                 held, new, cut = entries(sequence), entries(window), term(at)
-                # A gap: a position lies between the sequence's end and the cut.
+                # A gap: a position is between the sequence's end and the cut.
                 between = self.universe.fresh(cut.sort(), "between")
                 gap = fold_and([lt(held.last, between), lt(between, cut)])
                 return fold_or([le(cut, new.after), lt(new.last, cut), gap])

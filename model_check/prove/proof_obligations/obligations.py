@@ -72,7 +72,7 @@ class Query:
     facts: tuple[z3.BoolRef, ...]
     goal: z3.BoolRef
     is_arithmetic: bool = False
-    """Whether it speaks of no state, and so needs no axioms."""
+    """Whether it reads no state, and so needs no axioms."""
 
 
 UNTOUCHED = Query((), FALSE)

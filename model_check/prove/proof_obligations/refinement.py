@@ -201,7 +201,7 @@ class Abstraction:
     ) -> Iterator[tuple[Frame, tuple[z3.ExprRef, ...], tuple[z3.BoolRef, ...]]]:
         """The choices for the parameters of an action.
 
-        Each has the names, variables that stand for any element, and the conditions that these lie
+        Each has the names, variables that represent any element, and the conditions that these are
         outside their domains.
         """
         if not binders:
@@ -230,7 +230,7 @@ class Abstraction:
     ) -> z3.BoolRef:
         """The claim that some statements fail, or that `then` fails after them.
 
-        They fail if a guard is false, or if one of them passes the end of a sort.
+        They fail if a guard is false, or if one of them exceeds the bound of a sort.
         """
         if not statements:
             return then(frame)
@@ -259,7 +259,7 @@ class Abstraction:
         ground: Ground | None,
         then: Callable[[Frame], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The same claim, apart from the end of a sort within a first statement that is a loop."""
+        """The same claim, apart from the bound of a sort within a first statement that is a loop."""
         statement, *rest = statements
 
         def go_on(end: Frame) -> z3.BoolRef:

@@ -63,7 +63,7 @@ class Worker(workers.Worker[Obligation, Discharge]):
 
     @property
     def obligation(self) -> Obligation | None:
-        """The one that it is working on."""
+        """The obligation that the process is working on."""
         return self.job
 
     def give(self, obligation: Obligation) -> None:

@@ -45,8 +45,9 @@ a name.
 """
 
 Support = tuple[str, ...]
-"""The lemmas that one path's query uses. A variable's name stands for the formula that its value
-exists.
+"""The lemmas that one path's query uses.
+
+A variable's name denotes the formula that its value exists.
 """
 
 
@@ -105,7 +106,7 @@ class Prover:
             z3.set_param("memory_max_size", max(1, limits.memory // 1_000_000))
 
     def known(self, name: str) -> z3.BoolRef:
-        """The formula that a name in a support stands for.
+        """The formula that a name in a support denotes.
 
         It is a lemma or theorem about the state before the step, or it says that a variable's value
         exists.
@@ -212,8 +213,8 @@ class Prover:
     def confirms(self, query: Query, support: Support, seconds: float) -> bool:
         """Whether short attempts refute a query for which the right lemmas are known.
 
-        Matching of terms decides most such queries. The time of the others varies widely with the
-        seed, so several short attempts are surer than a long one.
+        E-matching decides most such queries. The time of the others varies widely with the seed, so
+        several short attempts are more reliable than a long one.
         """
         if z3.is_false(query.goal):
             return True
@@ -238,8 +239,8 @@ class Prover:
     ) -> Support | None:
         """Try to refute a query without a search for lemmas.
 
-        It tries the lemmas that served before, and the lemma alone. Returns None if neither works
-        within the time.
+        It tries the lemmas from the hint, and the lemma alone. Returns None if neither works within
+        the time.
         """
         for support in itertools.islice(self.attempts(query, obligation, hint), 2):
             if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
@@ -278,8 +279,8 @@ class Prover:
     ) -> Iterator[Support]:
         """The sets of lemmas to try before all of them together.
 
-        First come those that served before, then the lemma alone, then those that share most
-        symbols with the query.
+        First come those from the hint, then the lemma alone, then those that share most symbols
+        with the query.
         """
         usable = self.usable(obligation)
         own = (obligation.lemma,) if obligation.lemma in usable else ()
@@ -291,7 +292,7 @@ class Prover:
             yield (*own, *(name for name in named if name in usable))
         if usable:
             yield own
-            # Leave out lemmas that produce ever new terms, at first.
+            # At first, leave out lemmas whose instantiation keeps producing new terms.
             ranked = self.ranked(query, [name for name in usable if not self._traits(name)[1]])
             for size in (6, 12, 24):
                 if size < len(ranked):
@@ -309,7 +310,7 @@ class Prover:
 
     @functools.cache  # noqa: B019  # a prover lives as long as the process that proves with it
     def _traits(self, name: str) -> tuple[frozenset[str], bool]:
-        """The symbols in a lemma, and whether it produces ever new terms."""
+        """The symbols in a lemma, and whether its instantiation keeps producing new terms."""
         return symbols([self.known(name)]), feeds_itself(self.known(name))
 
     def check(self, query: Query, support: Support, seconds: float) -> z3.CheckSatResult:

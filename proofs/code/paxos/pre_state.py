@@ -124,10 +124,10 @@ class PreState(Frame):
         self.take_steps: Callable[[], None] = lambda: None
         """Takes the spec's steps that lead to the machine's present state."""
         self.claim_between_rounds: Callable[[], None] = lambda: None
-        """The path after a loop has no step of its rounds. So those must change no variable."""
+        """The path after a loop omits the steps of its iterations, so those must change no variable."""
 
     def any_machine(self, **given: Any) -> Any:
-        """Give the world its machine."""
+        """Make an arbitrary state machine, and store it in the world."""
         self._first = self.w.machine = self._objects.any(
             self._template.machine, self._table, **given
         )
@@ -206,7 +206,10 @@ class PreState(Frame):
         self.w.machine = result(type(self._first), *arguments, quietly=False)
 
     def write(self, name: str) -> None:
-        """`ready` hands out the state and the messages that rest on it. `advance` loses nothing."""
+        """`ready` hands out the state and the messages that depend on it.
+
+        `advance` loses nothing.
+        """
         machine = self.w.machine
         disk, is_idle = on_disk(machine), is_none(machine._handed_over)
         if name != "ready":
@@ -252,7 +255,7 @@ class PreState(Frame):
         now.run.show(label, lambda: _described(found))
 
     def check_shapes(self) -> None:
-        """Raises Undecided unless this is again a machine that a scene could begin with."""
+        """Raise Undecided unless the machine is again a valid symbolic pre-state."""
         self.show("after")
         for m in self.sent():
             now.run.show("sends", m.__repr__)
@@ -260,14 +263,14 @@ class PreState(Frame):
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
 
     def check(self) -> None:
-        """Between the rounds of a loop, the spec has all messages so far."""
+        """Between the iterations of a loop, the spec has all messages so far."""
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
         self.take_steps()
         self.judge_output()
         self.claim_between_rounds()
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
-        """A round may send, and change the fields that no table lists."""
+        """An iteration may send, and change the fields that no table lists."""
         free = self._objects.forget(Shaped(self.w.machine, self._table, self._first), "")
         if hasattr(self._first, "_outbox"):
             self.box.forget("_outbox")
@@ -287,14 +290,14 @@ class PreState(Frame):
             claim_declared(m, Message)
 
     def _has_real_ballots(self, m: Message) -> bool:
-        """Others could have the same number in the spec, and no obligation receives them."""
+        """Other ballots could have the same number in the spec, and no obligation receives them."""
         shapes = self.fields
         promised = m.promised if isinstance(m, Nack) else m.ballot
         vote = m.highest_vote if isinstance(m, Promise) else None
         return all_of(*map(shapes.ballot.fits, (m.ballot, promised)), shapes.vote.fits(vote))
 
     def judge_chosen(self, before: Proposal | None) -> None:
-        """Claim that a value which the machine takes as chosen is chosen."""
+        """Claim that a value which the machine considers chosen is chosen."""
         w, chosen = self.w, self.w.machine.chosen
         for when, found in cases_of(chosen) if chosen is not before else ():
             if found is not None:

@@ -39,28 +39,28 @@ SCOPE = Scope(
     },
     assumptions=(
         Limit(
-            "the caller keeps duties 1 to 3, and writes a state all or nothing",
-            "[The duties](../impl/paxos/__init__.py) stand in the package. "
+            "the caller meets requirements 1 to 3, and writes a state atomically",
+            "[The caller's contract](../../impl/paxos/__init__.py) lists the requirements. "
             "`PaxosHost` is tested, not proved.",
         ),
         Limit(
-            "all nodes list the same distinct ids for a role, its machines among them",
+            "all nodes list the same distinct ids for a role, including all that have it",
             "A node may have any of the roles. With `--nodes N`, each role has N nodes.",
         ),
         Limit(
             "a message reaches only its receiver, and its numbers are below 2^63",
-            "It may come from a stranger, or be of a kind for another role.",
+            "A message may come from a non-member, or be meant for another role.",
         ),
         *OF_THE_ENGINE,
     ),
     exclusions=(
         Limit(
             "quorums other than majorities",
-            "The random runs test them.",
+            "The refinement tests cover other quorum systems.",
             "Config.quorums explicit explicit(* weighted weighted(*",
             Excluded(off={"quorums": None}, holders="Config", functions="*:explicit *:weighted"),
         ),
-        Limit("progress and timers", "A machine that never answers is safe."),
+        Limit("liveness and timers", "A machine that never answers is safe."),
         DEFENSIVE_CHECKS,
         THE_IMPORT,
     ),

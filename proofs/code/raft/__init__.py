@@ -1,15 +1,19 @@
-"""The proof that each call of `impl/raft` is some steps of `durable_raft.py`, or none.
+"""The proof that each call of `impl/raft` refines zero or more steps of `durable_raft.py`.
 
 `proofs/code/README.md` has the argument. Each obligation starts from any node that satisfies the
 invariant, makes one call, takes the spec's steps for it, and claims the invariant again.
 
 - `scope.py`: what the proof covers, assumes and leaves out.
 - `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
-- `world.py`: a node, its storage and its part of the spec. `pre_state.py` makes any such world.
-- `obligations.py`: the calls. `incoming_messages.py`: their messages. `writes.py`: Readys and crashes.
-- `refinement.py` finds the spec's steps for a call; `reads.py` those for reads. `loop_invariants.py`: loops.
+- `world.py`: a node, its storage and its part of the spec's state.
+- `pre_state.py`: the symbolic pre-state of a call.
+- `obligations.py`: the calls. `incoming_messages.py`: their messages.
+- `writes.py`: the obligations for Readys and crashes.
+- `refinement.py` finds the spec's steps for a call, and `reads.py` those for reads.
+- `loop_invariants.py`: what a loop may change.
 - `ownership.py`: who may change a list. `data_classes.py`: the obligations for Config and Entries.
 - `membership/`: configurations, for any number of ids. It extends the modules above to the default
-  proof. Alone, they take a given number of fixed members, for `--nodes` and for counterexamples.
+  proof. Without it, they cover a given number of fixed members, for `--nodes` and for
+  counterexamples.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

@@ -1,8 +1,9 @@
 """Any message that can arrive at a node.
 
 A message *from a peer* has the right receiver, a term above 0, and numbers from 0 to 2^63 - 1. If
-the spec has such messages, it is one that the spec has released. All else that the proof knows of
-it is a lemma of the spec's proof. Of any other message, the proof knows nothing.
+the spec has such messages, it is one that the spec has released. Everything else that the proof
+knows about it comes from a lemma of the spec's proof. The proof assumes nothing about any other
+message.
 """
 
 from __future__ import annotations
@@ -61,7 +62,7 @@ class Arrival:
 
 
 def reserved_contexts() -> list[bytes]:
-    """The question and the answer about a removal. As from a network, they are new objects."""
+    """The contexts that ask and tell about a removal. They are copies, as if from a network."""
     return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
 
 
@@ -76,7 +77,7 @@ def from_a_peer(scene: PreState, kind: type[Message], sender: int) -> Arrival:
 
 
 def from_outside(scene: PreState, kind: type[Message]) -> Arrival:
-    """Any other message of a kind: from a stranger, for another node, or malformed."""
+    """Any other message of a kind: from a non-member, for another node, or malformed."""
     w, m = scene.world, _any_message(scene, kind, {})
     now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
@@ -85,7 +86,7 @@ def from_outside(scene: PreState, kind: type[Message]) -> Arrival:
     may_change = any_of(w.node.config.dynamic_members, w.node.log.configurations.index > 0)
     is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
     now.run.assume(implies(may_change, is_known))
-    if isinstance(m, messages.AppendEntries):  # to sort them has no model
+    if isinstance(m, messages.AppendEntries):  # sorting them has no model
         terms = items_of(m.entries.terms)
         rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))
         now.run.assume(rises)

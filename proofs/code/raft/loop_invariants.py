@@ -1,4 +1,4 @@
-"""What a loop without a bound may change, and what holds between its rounds."""
+"""Loop invariants: what an unbounded loop may change, and what holds between its iterations."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from ionian.proofs.code.raft.refinement import Refinement
 
 
 class Answering(Frame):
-    """A loop may fill the log's cache, and add to the outboxes what changes nothing in the spec.
+    """A loop may fill the log's cache, and send messages that change no variable of the spec.
 
     It may also change the fields that no table lists, such as a new counter.
     """
@@ -36,8 +36,8 @@ class Answering(Frame):
     def check(self) -> None:
         """The spec has all output so far, and the cache is right."""
         judge = self.judge
-        if judge.forwards():  # `propose` counts them, and would miss those of other rounds
-            raise Undecided("to forward commands before or within a loop has no model")
+        if judge.forwards():  # `propose` counts them, and would miss those of other iterations
+            raise Undecided("forwarding commands before or within a loop has no model")
         judge.scene.check_shapes()
         judge.approach()
         sent_round = self.w.mine.sent_round
@@ -77,7 +77,7 @@ class Answering(Frame):
         return type_of(self.w.node.reads) is deque
 
     def frees(self, name: str, is_while: bool) -> bool:
-        """Whether a round may change this field of a Progress."""
+        """Whether an iteration may change this field of a Progress."""
         return name not in fields.KEPT_WHILE_ANSWERING and (is_while or name != "inflight")
 
 
@@ -89,7 +89,7 @@ class Sending(Answering):
         return values is self.w.node.followers and len(self.w.node.followers) > 0
 
     def check_rounds(self, before: int) -> None:
-        """The leader's view of its followers is right, and it has sent no round of the future."""
+        """The leader's view of its followers is right, and it has sent only rounds it has begun."""
         w = self.w
         INVARIANT.claim(w, only=OF_FOLLOWERS)
         is_begun = implies(w.has_role(Role.LEADER), w.mine.sent_round <= w.node.read_round)
@@ -104,5 +104,5 @@ class Sending(Answering):
         return may_change
 
     def frees(self, name: str, is_while: bool) -> bool:
-        """All but a few."""
+        """An iteration may change all fields of a Progress but those that `fields.py` keeps."""
         return name not in (fields.KEPT_WHILE_STREAMING if is_while else fields.KEPT_WHILE_SENDING)

@@ -1,4 +1,4 @@
-"""Makes any world that satisfies the invariant."""
+"""The symbolic pre-state of a call: an arbitrary `World` that satisfies the invariant."""
 
 from __future__ import annotations
 
@@ -107,7 +107,7 @@ class Reader(hooks.Trusted):
         self.has_lacked_its_snapshot = False
 
     def note_the_lack(self) -> None:
-        """A node may then refuse to start."""
+        """Record that the snapshot is unavailable. A node may then refuse to start."""
         if now.is_symbolic:
             now.run.writes.leave_joins()
         self.has_lacked_its_snapshot = True
@@ -116,7 +116,7 @@ class Reader(hooks.Trusted):
         if name.startswith("__"):
             raise AttributeError(name)
         if name.startswith("_") or not hasattr(MemoryStorage, name):
-            raise Undecided(f"`.{name}` is no method of `Storage`", "use only that interface")
+            raise Undecided(f"`.{name}` is not a method of `Storage`", "use only that interface")
         return _Reading(self, name)
 
 
@@ -143,7 +143,7 @@ class _Reading(hooks.Trusted):
                 self._reader.note_the_lack()
             return None  # `Storage` allows this
         found = hooks.callee(getattr(w.storage, name))(*indexes)
-        if name == "entries" and now.is_symbolic:  # another storage may go on using its columns
+        if name == "entries" and now.is_symbolic:  # another storage may keep using its columns
             found.terms.is_constant = found.commands.is_constant = True
         return found
 
@@ -213,7 +213,7 @@ class PreState:
         }
 
     def check_shapes(self) -> None:
-        """Raises Undecided unless this is again a world that a scene could begin with."""
+        """Raise Undecided unless the world is again a valid symbolic pre-state."""
         self.objects.check(*self.shaped().values())
 
     def any_snapshot(self, name: str) -> Snapshot:
@@ -288,7 +288,7 @@ class PreState:
         return {name: self.reader for name, value in held if value is self.templates.storage}
 
     def _share_with_the_spec(self) -> None:
-        """Where the invariant says that two values are equal, one variable serves for both."""
+        """Where the invariant says that two values are equal, they share one variable."""
         w, node, mine = self.world, self.world.node, self.world.mine
         mine.current_term, mine.voted_for = node.current_term, node.voted_for
         self.spec.write("role", (w.me,), mapped(node.role, ROLES.get))

@@ -43,7 +43,7 @@ _WAITS = {
 
 
 class Refinement:
-    """Remembers a node before a call, and judges it afterwards."""
+    """Records a node's state before a call, and checks afterwards that the call refines the spec."""
 
     def __init__(self, scene: PreState) -> None:
         self.scene = scene
@@ -74,7 +74,7 @@ class Refinement:
         return found
 
     def _effects(self) -> tuple[object, ...]:
-        """What other nodes or clients could come to see. The invariant ties the rest to it."""
+        """What other nodes or clients could observe. The invariant ties the rest to it."""
         node, log = self.w.node, self.w.node.log
         waiting = map(length, (self.early, self.late, self.answers, node.reads))
         of_term = node.current_term, node.voted_for, node.role, node.leader, node.transfer_target
@@ -212,7 +212,7 @@ class Refinement:
         added = added_to(box)
         count, self._judged[id(box)] = self._judged[id(box)], len(added)
         new = [resolve(item) for item in added[count:]]
-        for item in new if now.run.is_symbolic else ():  # each is judged once, perhaps at a loop
+        for item in new if now.run.is_symbolic else ():  # each is checked once, maybe in a loop
             for part in (item, *fields_of(item).values()):
                 for _, case in cases_of(part):
                     now.run.writes.freeze(case)
@@ -278,11 +278,11 @@ class Refinement:
     # --- What the state machine gets. `membership/` replaces these methods.
 
     def for_the_machine(self, data: bytes) -> bytes:
-        """Its part of a command, or of a snapshot's data."""
+        """The state machine's part of a command, or of a snapshot's data."""
         return data
 
     def state_after(self, index: int) -> bytes:
-        """Its state after an applied entry."""
+        """The state machine's state after an applied entry."""
         return self.w.state_after(index)
 
     def judge_members(self, work: Ready) -> None:

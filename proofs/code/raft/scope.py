@@ -103,21 +103,21 @@ SCOPE = Scope(
     },
     assumptions=(
         Limit(
-            "the caller keeps duties 1 to 7, 10 and 11, on a storage like MemoryStorage",
-            "[The duties](../impl/raft/__init__.py) stand in the package. "
+            "the caller meets requirements 1 to 7, 10 and 11, on a storage like MemoryStorage",
+            "[The caller's contract](../../impl/raft/__init__.py) lists the requirements. "
             "`StorageContract` tests a storage.",
         ),
         Limit(
             "the caller sets no field of a node, and calls no method of State",
-            "These methods are for the modules of the core.",
+            "Only the modules of the core may call the methods of `State`.",
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
             Raft.become_follower(* Raft.take_role(* Raft.send(* Raft.send_after_write(*""",
             Excluded(functions="*:*.quorum="),
         ),
         Limit(
-            "all nodes have the same first voters, and distinct ids from 1 to 2^63 - 1",
-            "Each node may list them in another order.",
+            "all nodes have the same initial voters, and distinct ids from 1 to 2^63 - 1",
+            "Each node may list the voters in a different order.",
         ),
         Limit(
             "if the members may change, only this cluster's nodes send",
@@ -126,15 +126,16 @@ SCOPE = Scope(
         ),
         Limit(
             "encoded members are read as they were written (tested)",
-            "Strings have no model. The test has each configuration of three ids, and larger ones.",
+            "The proof does not model strings. The test covers each configuration of three ids, "
+            "and some larger ones.",
         ),
         Limit(
-            "the entries in a stranger's message are well-formed",
-            "Both columns have the same length, follow `prev_log_index`, and have sorted terms.",
+            "the entries in a non-member's message are well-formed",
+            "The entries follow `prev_log_index`, have sorted terms, and one command each.",
         ),
         Limit(
             f"no command, state or context begins with the bytes {RESERVED.hex(' ')}",
-            "Configurations begin with them.",
+            "These bytes mark a configuration.",
         ),
         *OF_THE_ENGINE,
     ),
@@ -151,14 +152,14 @@ SCOPE = Scope(
             ),
         ),
         Limit(
-            "progress and timers",
+            "liveness and timers",
             "A node that never answers is safe. So are wrong timers and a useless PreVote. "
-            "The random runs find these.",
+            "The refinement tests look for such bugs.",
         ),
         Limit("flow control", "A node that ignores `max_inflight` is safe."),
         Limit(
             "tracers",
-            "The node has none.",
+            "The node has no tracer.",
             "Raft(tracer) TraceLines TraceLines(* TraceLines.*",
             Excluded(
                 off={"tracer": None}, holders="State Raft", functions="trace_lines:* *:TraceLines.*"
@@ -170,7 +171,7 @@ SCOPE = Scope(
         ),
         Limit(
             "comparing Entries",
-            "No node uses their `==` or `repr`.",
+            "No node uses the `==` or `repr` of `Entries`.",
             "Entries.__eq__*",
             Excluded(functions="*:Entries.__eq__ *:Entries.__repr__"),
         ),

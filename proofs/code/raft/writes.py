@@ -39,7 +39,7 @@ _APPLIES = Claim("A Ready hands out the committed entries that follow the last o
 
 
 def ready(w: World, judge: Refinement, frame: type[Sending] = Sending) -> None:
-    """The caller takes a Ready, and writes it in the order of duty 1."""
+    """The caller takes a Ready, and writes it in the order of requirement 1 of its contract."""
     now.run.assume(w.is_idle)
     if now.run.is_symbolic:
         now.path.frame = frame(judge)
@@ -69,7 +69,7 @@ def ready(w: World, judge: Refinement, frame: type[Sending] = Sending) -> None:
 
 
 def _any_waiting_messages(w: World) -> dict[str, object]:
-    """One of each kind. The spec has made each message of the outbox, by the judge's claim."""
+    """One message of each kind. `Refinement` has claimed that the spec made each in the outbox."""
     term, index, other = number("waiting.term"), number("waiting.index"), number("waiting.other")
     record: Any = raft
     found = {
@@ -143,7 +143,7 @@ def _write(w: World, judge: Refinement, work: Ready) -> None:
 
 
 def _tear(w: World, entries: Entries) -> None:
-    """A crash leaves any beginning of the entries, or only the deletion before them."""
+    """A crash leaves any prefix of the entries, or only the deletion before them."""
     storage = copy.copy(w.storage)
     storage._terms, storage._commands = storage._terms[:], storage._commands[:]
     if now.run.is_symbolic:
@@ -179,13 +179,13 @@ def write_goes_on(w: World, judge: Refinement) -> None:
 
 
 def advance(w: World, judge: Refinement) -> None:
-    """The caller confirms a Ready. By duty 4, its write has ended."""
+    """The caller confirms a Ready. By requirement 4 of its contract, the write has ended."""
     now.run.assume(all_of(not_(w.is_idle), write_has_ended(w)))
     judge.call(w.node.advance, may_raise=(TermsExhausted,))
 
 
 def compact(w: World, judge: Refinement) -> None:
-    """The caller replaces applied entries by a snapshot, as duty 7 allows."""
+    """The caller replaces applied entries by a snapshot, as requirement 7 allows."""
     index = number("compacted")
     is_new = all_of(w.storage._first <= index, w.stored_snapshot_index <= index)
     now.run.assume(all_of(w.is_idle, is_new, index <= w.applied))
@@ -197,7 +197,7 @@ def compact(w: World, judge: Refinement) -> None:
 
 
 def new_storage(scene: PreState) -> None:
-    """A new storage is the spec's initial disk. `start` goes on from there."""
+    """A new storage is the spec's initial disk. `start` continues from there."""
     w, made = scene.world, scene.templates
     spec = DurableRaft(DurableRaft.default_scope)
     w.spec.begin_as(spec, "disk_term", "disk_vote", "disk_log", "snapshot_index")
@@ -225,7 +225,7 @@ def start(scene: PreState) -> None:
     made = scene.templates
     node = call(Raft, made.config, scene.reader, made.random, may_raise=(StorageError,))
     if isinstance(node, Refused):
-        sentence = "A node starts from each storage that has its snapshot at hand."
+        sentence = "A node starts from each storage whose snapshot is available."
         now.run.claim(sentence, scene.reader.has_lacked_its_snapshot)
         return
     w.node = node

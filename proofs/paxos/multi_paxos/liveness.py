@@ -15,7 +15,7 @@ from ionian.spec.paxos_family.multi_paxos import Accept, MultiPaxos, Time
 
 
 class MultiPaxosLiveness(MultiPaxos):
-    """Multi-Paxos with its theorem of progress. It adds no variable."""
+    """Multi-Paxos with its liveness theorem. It adds no variable."""
 
     default_scope = Scope(acceptor=2, ballot=2, slot=2, value=2)
     optional_parts = MultiPaxos.optional_parts
@@ -36,7 +36,7 @@ class MultiPaxosLiveness(MultiPaxos):
 
     @steps_of(MultiPaxos.advance_true_time)
     def waiting(self) -> bool:
-        """With leases: time passes, and in the end it passes every point."""
+        """With leases: time passes, and eventually exceeds any bound."""
         return self.leases
 
     @steps_of(MultiPaxos.vote_for_lease, each=("a",))
@@ -53,7 +53,7 @@ class MultiPaxosLiveness(MultiPaxos):
     def accepting(
         self, ballot: Ballot, slot: Slot, live: Quorum[Acceptor], a: Acceptor, m: Accept
     ) -> bool:
-        """A live acceptor votes for that proposal."""
+        """A live acceptor votes for the ballot's proposal for the slot."""
         return a in live and m.ballot == ballot and m.slot == slot
 
     @liveness(never=higher_ballot, weakly_fair=(promising, waiting, leasing, proposing, accepting))
@@ -67,7 +67,7 @@ class MultiPaxosLiveness(MultiPaxos):
 
     @stage(choice, by=promising)
     def has_joined(self, ballot: Ballot, live: Quorum[Acceptor], a: Acceptor) -> bool:
-        """A live acceptor is in the ballot.
+        """A live acceptor has the ballot as its `max_bal`.
 
         From now on, it extends no lease of a lower ballot.
         """
@@ -148,7 +148,7 @@ class MultiPaxosLiveness(MultiPaxos):
 
     @lemma("progress", uses=("proposals_were_prepared",))
     def max_bal_has_a_cause(self) -> bool:
-        """An acceptor is in a ballot only by its own promise, or by those of a quorum."""
+        """An acceptor's `max_bal` is a ballot that it, or a whole quorum, has promised."""
         return all(
             self.has_promised(a, b, s) or self.is_prepared(b, s)
             for a in Acceptor
@@ -169,7 +169,7 @@ class MultiPaxosLiveness(MultiPaxos):
 
     @lemma("progress")
     def some_value_is_safe(self) -> bool:
-        """For each slot, the reports of a quorum have a highest vote, or none."""
+        """In each slot, the votes that a quorum reports leave some value safe to propose."""
         return all(
             any(self.safe_by_reports(b, s, v, q) for v in Value)
             for b in Ballot

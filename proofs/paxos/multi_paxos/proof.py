@@ -2,13 +2,13 @@
 
 The lemmas form an inductive invariant of `spec/paxos_family/multi_paxos.py`.
 
-It is the argument of `paxos.py`, once for each slot. The slots share one thing, an acceptor's
-`max_bal`. A vote in another slot can only raise it, and no lemma minds a higher `max_bal`.
+The argument is that of `../proof.py`, once for each slot. The slots share one thing, an acceptor's
+`max_bal`. A vote in another slot can only raise it, and a higher `max_bal` breaks no lemma.
 Lamport, "Paxos Made Simple" (2001), sections 2.2 and 3.
 
-A read by lease misses no commit, for three reasons. No higher ballot has committed while the lease
-lasts. The reader has applied what its own ballot has committed. And what a lower ballot commits,
-even later, some promise of each quorum reports.
+A lease read misses no commit, for three reasons. No higher ballot has committed while the lease
+lasts. The reader has applied what its own ballot has committed. And in every quorum, some promise
+reports whatever a lower ballot commits, even if that commit comes later.
 """
 
 from __future__ import annotations
@@ -32,15 +32,15 @@ class MultiPaxosProof(MultiPaxos):
     # --- Definitions
 
     def was_cast(self, a: Acceptor, s: Slot, vote: Option[Proposal]) -> bool:
-        """Whether a has cast a vote in slot s, if it is one."""
+        """Whether acceptor a has cast this vote in slot s. True if the vote is None."""
         return vote is None or Accepted(a, vote.ballot, s, vote.value) in self.accepteds
 
     def reaches(self, vote: Option[Proposal], b: Ballot) -> bool:
-        """Whether there is a vote, in ballot b or later."""
+        """Whether the vote is not None, and its ballot is at least b."""
         return vote is not None and b <= vote.ballot
 
     def will_never_vote(self, a: Acceptor, b: Ballot, s: Slot, v: Value) -> bool:
-        """Whether a has left ballot b behind without a vote for v in slot s."""
+        """Whether a has moved past ballot b without voting in it for v in slot s."""
         has_left = not self.at_most(self.max_bal[a], b)
         return has_left and Accepted(a, b, s, v) not in self.accepteds
 
@@ -50,7 +50,7 @@ class MultiPaxosProof(MultiPaxos):
     def promises_bind(self) -> bool:
         """After an acceptor promises a ballot, its `max_bal` is never below that ballot.
 
-        One `max_bal` serves all slots. So `phase_2b` rejects a lower ballot in every slot, also in
+        All slots share one `max_bal`. So `phase_2b` rejects a lower ballot in every slot, even in
         one that nobody had used when the promise was made.
         """
         return all(not self.below(self.max_bal[m.acceptor], m.ballot) for m in self.promises)
@@ -140,9 +140,9 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("leases")
     def running_grants_bind(self) -> bool:
-        """An acceptor remembers each lease vote until it has ended.
+        """An acceptor remembers each lease vote until that vote expires.
 
-        So all its running votes are for one ballot. Two quorums share an acceptor, and
+        So all its unexpired votes are for one ballot. Two quorums share an acceptor, and
         `one_lease_holder` follows.
         """
         return not self.leases or all(
@@ -153,9 +153,9 @@ class MultiPaxosProof(MultiPaxos):
 
     @lemma("leases", uses=("running_grants_bind",))
     def grants_go_up(self) -> bool:
-        """A voter for a lease has promised its ballot, and its votes for lower ballots have ended.
+        """A lease's voter has promised its ballot, and its lease votes for lower ones expired.
 
-        The promise keeps the acceptor from renewing them. So they have ended for good.
+        The promise keeps the acceptor from renewing those votes, so they stay expired.
         """
         return not self.leases or all(
             not self.below(self.max_bal[m.acceptor], m.ballot)

@@ -1,5 +1,5 @@
-"""One record for each property of Paxos. Tests hold them against the ledger and the runs.
+"""The argument for each property of Paxos. Tests compare it with the proof hints and the runs.
 
-- `arguments.py`: the records, their runs, and the paper's words.
-- `mutant.py`: a wrong variant, for the property that needs no rule.
+- `arguments.py`: the arguments, their counterexamples, and the paper's terms.
+- `mutant.py`: a variant with an injected bug, for the property that needs no rule.
 """

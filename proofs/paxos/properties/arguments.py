@@ -72,7 +72,7 @@ AGREEMENT = Property(
             rules=(rules.KEEP_THE_PROMISE.name,),
         ),
         Claim(
-            "Its promise reports its highest vote. By claim 2, the report stays true.",
+            "A promise reports the acceptor's highest vote. By claim 2, the report stays true.",
             paper="phase 1b",
             lemmas=("promises_report_votes", "promises_report_the_highest"),
             rules=(rules.REPORT_THE_VOTE.name,),
@@ -88,8 +88,8 @@ AGREEMENT = Property(
                 rules.QUORUMS_INTERSECT.name,
             ),
             detail=(
-                "Above that vote's ballot, the quorum blocks every lower ballot. In that ballot, "
-                "claim 1 excludes other values; below it, induction does."
+                "The quorum blocks all ballots between that vote's and the leader's. Claim 1 "
+                "excludes other values in the vote's own ballot, and induction does so below it."
             ),
         ),
     ),
@@ -150,4 +150,4 @@ SYNONYMS = {
     "majority": _QUORUMS,
     "quorum": _QUORUMS,
 }
-"""Lamport's words, where they are not just another spelling of a name in the proof."""
+"""Lamport's terms, where they differ from the names in the proof."""

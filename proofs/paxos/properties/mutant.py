@@ -1,4 +1,4 @@
-"""A wrong Paxos. No removed rule breaks validity, but this new action does."""
+"""Paxos with an injected bug. No removed rule breaks validity, but this new action does."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.spec.paxos import Accepted, Paxos, Proposal
 class Impatient(Paxos, variant=True):
     """If an acceptor could vote for a default value when no proposal arrives."""
 
-    @action("{a} votes for {v} in ballot {b}, unasked")
+    @action("{a} votes for {v} in ballot {b} without a proposal")
     def vote_unasked(self, a: Acceptor, b: Ballot, v: Value) -> None:
         """Acceptor a votes in the ballot that it has promised, without a proposal."""
         require(self.max_bal[a] == b)

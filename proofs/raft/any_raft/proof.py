@@ -1,4 +1,4 @@
-"""Why AnyRaft is safe: its further steps preserve the lemmas of DeployedRaft."""
+"""Why AnyRaft is safe: its additional steps preserve the lemmas of DeployedRaft."""
 
 from __future__ import annotations
 

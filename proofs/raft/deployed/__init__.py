@@ -3,9 +3,9 @@
 `README.md` explains the argument, and `proof.py` puts the parts together.
 
 - `history.py`: history variables, and the definitions that the lemmas use.
-- `logs.py`: logs with snapshots and lost writes; intact entries survive.
+- `logs.py`: logs with snapshots and lost writes; acknowledged entries survive.
 - `configurations.py`: which quorums intersect; configurations stay near the committed log.
-- `commits.py`: a winner has all committed entries, and a leader commits only what stays.
+- `commits.py`: a new leader has all committed entries, and commits only what later leaders have.
 - `reads.py`: no read is stale.
 - `drift.py`: how long a new leader must wait for old leases.
 """

@@ -1,7 +1,11 @@
-"""Why committed entries stay while quorums change.
+"""Why committed entries survive membership changes.
 
-A winner meets the quorum that committed the first entry that it would lack. And a leader that
-commits an entry meets the electors of the first later leader that would lack it.
+Take the first committed entry that a winning candidate would lack. The candidate's voters intersect
+the quorum that committed it. Likewise, take the first later leader that would lack an entry. Its
+voters intersect every quorum that could commit the entry.
+
+A *commit record* (`Count`) says that a leader has raised its commit point because a quorum had a
+certain entry. A *winning candidate* has the votes of a quorum, but is not leader yet.
 """
 
 from __future__ import annotations
@@ -14,17 +18,17 @@ from ionian.spec.raft import Node, Role
 
 
 class DeployedCommits(DeployedConfigurations, chapter=True):
-    """Lemmas about counts, winners and commits."""
+    """Lemmas about commit records, winning candidates and commits."""
 
     def has_reason(self, b: Index) -> bool:
-        """Always true. In a goal, it makes the prover give names to the fields of a count."""
+        """Always true. In a goal, it makes the prover give names to the fields of a record."""
         return self.reason[b].term >= 0
 
-    # --- Counts
+    # --- Commit records
 
     @lemma("commitment")
     def commit_points_are_justified(self) -> bool:
-        """Every commit point is that of a leader of this or an earlier term."""
+        """The commit point of a term was reached by the leader of that or an earlier term."""
         return all(
             self.commit_point[t].term <= t
             and self.commit_point[t].index <= self.commit_point[self.commit_point[t].term].index
@@ -35,7 +39,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("counts")
     def commits_were_counted(self) -> bool:
-        """Every step up to a commit point has a count of this or an earlier term."""
+        """Each index up to a term's commit point has a commit record of that term or before.
+
+        A commit record (`Count`) says which replicated entry let a leader raise its commit point.
+        """
         return all(
             self.reason[b].term <= t
             and Count(self.reason[b].term, b, self.reason[b].by, self.reason[b].end) in self.counts
@@ -46,7 +53,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("counts")
     def counts_name_entries(self) -> bool:
-        """A count is of an entry of its own term, and has raised the commit point."""
+        """A commit record names an entry of the leader's own term, beyond the old commit point.
+
+        The commit point of that term has since moved past the old one.
+        """
         return all(
             self.started(x.term)
             and x.after < x.by
@@ -57,17 +67,20 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("counts", uses=("counts_name_entries", "leader_has_its_log", "winner_is_first"))
     def counts_end_in_the_log(self) -> bool:
-        """The configuration of a count stands in its leader's log, so it never changes."""
+        """The configuration used for a commit is in the leader's log, so it never changes."""
         return all(x.end <= self.leader_log[x.term].last for x in self.counts)
 
     @lemma("counts")
     def counts_are_intact(self) -> bool:
-        """Every later leader has a counted entry."""
+        """If a leader committed by counting an entry's replicas, all later leaders have it."""
         return all(self.spoiler[x.term, x.by] == 0 for x in self.counts)
 
     @lemma("counts")
     def counts_are_near(self) -> bool:
-        """A count's configuration is near every place from the old commit point to its entry."""
+        """A commit's configuration is `near` each entry from the old commit point to its own.
+
+        Its own entry is the one whose replicas the leader counted.
+        """
         return all(
             self.near(self.leader_log[x.term], b, self.counted_in(x))
             for x in self.counts
@@ -77,7 +90,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("counts")
     def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged a counted entry, and a leader in that quorum cannot lose it."""
+        """A quorum has acknowledged the entry that a commit record names.
+
+        If the leader belongs to that quorum, it cannot lose its own copy in a crash.
+        """
         return all(
             self.decides(
                 Set(
@@ -97,11 +113,14 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
             for x in self.counts
         )
 
-    # --- A winner has what is committed
+    # --- A winning candidate has all committed entries
 
     @lemma("winners")
     def winner_meets_near_counts(self) -> bool:
-        """A winner has an entry that was counted in a configuration which meets its own."""
+        """A winning candidate has the entry of each earlier commit whose quorums overlap its own.
+
+        Some node has then both acknowledged the entry and voted for the candidate.
+        """
         return all(
             self.has(self.log[n], x.by, x.term)
             for n in Node
@@ -113,7 +132,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def counts_are_near_committed(self) -> bool:
-        """The configuration of a count is near the committed entries that it covers."""
+        """The configuration used for a commit is `near` the committed entries that it covers."""
         return all(
             self.near(self.committed, b, self.counted_in(x))
             for x in self.counts
@@ -123,7 +142,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def counted_entries_lie_beyond(self) -> bool:
-        """A log with a counted entry shares what was committed by it."""
+        """A log with the entry of a commit record has all entries committed through that entry."""
         return all(
             k <= self.shared[w]
             for x in self.counts
@@ -137,7 +156,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def logs_meet_counts_at_their_end(self) -> bool:
-        """A node's configuration meets that of a count which begins where its shared log ends."""
+        """A node's quorums intersect those that committed the first entry that the node lacks."""
         return all(
             self.meet(self.latest_configuration(n), self.counted_in(x))
             for n in Node
@@ -151,7 +170,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_is_not_at_a_count(self) -> bool:
-        """What a winner shares does not end where an earlier leader committed more."""
+        """No leader of an earlier term committed the first entry that a winning candidate lacks."""
         return all(
             x.after != min(self.shared[w], self.log[n].last)
             for n in Node
@@ -164,7 +183,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_shares_commit_points(self) -> bool:
-        """What a winner shares reaches the commit points of all earlier terms."""
+        """A winning candidate's `shared` prefix reaches the commit points of all earlier terms.
+
+        That prefix is the part of its log that equals the committed log.
+        """
         return all(
             self.commit_point[t].index <= min(self.shared[w], self.log[n].last)
             and self.has_reason(min(self.shared[w], self.log[n].last))
@@ -178,7 +200,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_has_earlier_commits(self) -> bool:
-        """A winner has every entry up to the commit points of earlier terms."""
+        """A winning candidate has every entry up to the commit points of earlier terms."""
         return all(
             self.agrees(self.committed, self.log[n], self.commit_point[t].index)
             and self.last_term(n) < self.current_term[n]
@@ -190,7 +212,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_is_near(self) -> bool:
-        """A winner's configuration is near the commit points since its last entry."""
+        """A winning candidate's configuration is `near` the commit points of recent terms.
+
+        These are the earlier terms from that of its last entry on.
+        """
         return all(
             self.entry_is_near(
                 self.committed, self.commit_point[t].index, self.log[n], self.log[n].last
@@ -203,7 +228,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def elections_follow_commits(self) -> bool:
-        """A leader won with all that earlier leaders have committed."""
+        """At its election, a leader's log reached the commit points of all earlier terms."""
         return all(
             self.commit_point[t].index <= self.began[u]
             for u in Term
@@ -214,7 +239,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def elections_were_near(self) -> bool:
-        """A leader won in a configuration near the commit points since its last entry."""
+        """A leader was elected in a configuration `near` the commit points of recent terms.
+
+        These are the earlier terms, from that of its last entry at the election on.
+        """
         return all(
             self.near(self.committed, self.commit_point[t].index, self.elected_in[u])
             for u in Term
@@ -225,7 +253,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def rivals_meet(self) -> bool:
-        """The configurations of two winners of one term would meet."""
+        """If two candidates won the same term, their quorums would intersect."""
         return all(
             self.meet(self.latest_configuration(n), self.elected_in[u]) and self.point_is_older(t)
             for n in Node
@@ -238,9 +266,9 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_is_first(self) -> bool:
-        """The term of a winner has had no leader yet.
+        """If a candidate has the votes of a quorum, its term has had no leader yet.
 
-        With changes of members, Election Safety rests on Leader Completeness.
+        With membership changes, Election Safety depends on Leader Completeness.
         """
         return all(not self.started(self.current_term[n]) for n in Node if self.wins(n))
 
@@ -257,7 +285,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_has_committed(self) -> bool:
-        """A winner has everything up to the commit point of its term."""
+        """A winning candidate has every entry up to the commit point of its term."""
         return all(
             i <= self.log[n].last
             and self.log[n][i] == self.committed[i]
@@ -270,7 +298,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def winner_extends_the_log(self) -> bool:
-        """A winner has all that the log of its term has so far."""
+        """A winning candidate has all entries that `leader_log` already has for its term."""
         return all(
             self.agrees(self.leader_log[t], self.log[n], self.leader_log[t].last)
             for n in Node
@@ -281,7 +309,11 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_meets_open_counts(self) -> bool:
-        """A winner without later entries meets a count that reaches beyond the commit point."""
+        """A winning candidate's quorums intersect those of an earlier term's latest commits.
+
+        This concerns commit records whose entry is at or beyond the commit point of their term, and
+        candidates that have no entry of a later term than that.
+        """
         return all(
             self.meet(self.latest_configuration(n), self.counted_in(x))
             and self.point_is_older(x.term)
@@ -295,7 +327,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("winners")
     def winner_has_counted(self) -> bool:
-        """A winner has every entry that an earlier leader has counted."""
+        """A winning candidate has the entry of every commit record of an earlier term."""
         return all(
             self.has(self.log[n], x.by, x.term)
             for n in Node
@@ -308,7 +340,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def leader_is_near(self) -> bool:
-        """A leader's configuration is near its commit point."""
+        """A leader's configuration is `near` the entry at its commit point."""
         return all(
             self.entry_is_near(
                 self.committed, self.commit_point[t].index, self.log[n], self.log[n].last
@@ -321,7 +353,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def spoilers_have_old_logs(self) -> bool:
-        """The spoiler of an entry won without an entry of a later term."""
+        """The first later leader that lacks an entry of term t won with no entry later than t."""
         return all(
             self.began_by(u, t)
             for t in Term
@@ -341,7 +373,10 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
         ),
     )
     def leader_meets_successors(self) -> bool:
-        """A leader's configuration meets that of each later election without later entries."""
+        """A leader's quorums intersect those that elect a later leader with no later entries.
+
+        A later entry is one whose term is higher than that of the first leader.
+        """
         return all(
             self.meet(self.latest_configuration(n), self.elected_in[u]) and self.point_is_older(t)
             for n in Node
@@ -354,7 +389,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def leader_meets_spoilers(self) -> bool:
-        """A leader's configuration meets the one in which a spoiler of its entries won."""
+        """A leader's quorums intersect those that elected the first leader to lack its entry."""
         return all(
             self.meet(self.latest_configuration(n), self.elected_in[u])
             for n in Node
@@ -368,9 +403,9 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def counted_entries_are_intact(self) -> bool:
-        """An entry that a leader may count has no spoiler.
+        """If a leader may commit an entry, no later leader lacks that entry.
 
-        The `<=` makes the prover give the spoiler a name.
+        The redundant `<=` makes the prover introduce a constant for the value of `spoiler`.
         """
         return all(
             self.spoiler[t, i] == 0 and self.spoiler[t, i] <= t
@@ -383,7 +418,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def counted_entries_are_agreed(self) -> bool:
-        """Later leaders have the same log up to an entry that a leader may count."""
+        """If a leader may commit an entry, later leaders have the same log up to this entry."""
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
             for n in Node
@@ -395,7 +430,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """No committed entry conflicts with a log up to an entry that its leader may count."""
+        """If a leader may commit an entry, its log up to there agrees with the committed log."""
         return all(
             self.log[n][k] == self.committed[k]
             for n in Node

@@ -1,7 +1,8 @@
-"""Why the configurations that decide at the same time have quorums that intersect.
+"""Why configurations that are in use at the same time have intersecting quorums.
 
-A configuration is *near* an entry if it is in force there, or follows by a joint step, or is the
-one change that the entry's author chose. Two configurations that are near one entry *meet*.
+A configuration is `near` an entry if it is in effect at that entry, or is one step of joint
+consensus away, or is the one single-server change that the entry's leader chose. Two configurations
+that are near the same entry `meet`, which implies that their quorums intersect.
 """
 
 from __future__ import annotations
@@ -31,7 +32,10 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
     counting_facts = ("quorums_intersect", "neighbours_meet")
 
     def meet(self, c: Configuration, d: Configuration) -> bool:
-        """Whether a group of voters in c and one in d differ in at most one node."""
+        """Whether a set of voters of c and one of d differ in at most one node.
+
+        Every quorum of c then intersects every quorum of d.
+        """
         return (
             differ_in_one(c.voters, d.voters)
             or (is_joint(c) and differ_in_one(c.old_voters, d.voters))
@@ -40,7 +44,11 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
         )
 
     def near(self, log: Seq[Index, Entry], b: Index, c: Configuration) -> bool:
-        """Whether configuration c is near entry b of a log."""
+        """Whether configuration c is at most one membership change away from entry b of a log.
+
+        A single-server change counts only if the leader that created the entry chose it. So two
+        configurations that are near the same entry have intersecting quorums.
+        """
         return b <= log.last and all(
             self.near_entry(t, b, c) for t in Term if self.term_in(log, b) == t
         )
@@ -48,7 +56,10 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
     def entry_is_near(
         self, log: Seq[Index, Entry], b: Index, other: Seq[Index, Entry], e: Index
     ) -> bool:
-        """Whether the configuration at index e of another log is near entry b of a log."""
+        """Whether the configuration at index e of `other` is `near` entry b of `log`.
+
+        That is, it is at most one membership change away from the configuration at that entry.
+        """
         return b <= log.last and all(
             self.near_entry(t, b, self.configuration_from(u, e))
             for t in Term
@@ -58,7 +69,7 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
         )
 
     def near_entry(self, t: Term, b: Index, c: Configuration) -> bool:
-        """Whether configuration c is near the entry of term t at index b."""
+        """Whether configuration c is `near` the entry of term t at index b."""
         there = self.configuration_from(t, b)
         has_no_rival = not is_single_change(there, c) or self.chosen[t, b] == c
         return c == there or (may_follow(there, c) and has_no_rival)
@@ -68,11 +79,11 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
     def quorums_intersect(
         self, c: Configuration, d: Configuration, q: Set[Node], r: Set[Node]
     ) -> bool:
-        """Quorums of two configurations that meet share a node."""
+        """If two configurations `meet`, any two of their quorums share a node."""
         return not (self.meet(c, d) and self.decides(q, c) and self.decides(r, d)) or q & r != Set()
 
     def neighbours_meet(self, old: Configuration, c: Configuration, d: Configuration) -> bool:
-        """A configuration and its successors all meet, except two single changes."""
+        """A configuration and its successors all `meet`, except for two single-server changes."""
         all_differ = c != d and c != old and d != old  # noqa: PLR1714  # a spec has no tuples
         rivals = all_differ and is_single_change(old, c) and is_single_change(old, d)
         neighbours = (c == old or may_follow(old, c)) and (d == old or may_follow(old, d))
@@ -82,25 +93,25 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
 
     @lemma("terms and votes")
     def electors_are_a_quorum(self) -> bool:
-        """The electors are a quorum of the winner's configuration."""
+        """The nodes that elected a leader are a quorum of its configuration at that time."""
         return all(
             self.decides(self.electors[u], self.elected_in[u]) for u in Term if self.started(u)
         )
 
     @lemma("configurations")
     def elections_follow_the_log(self) -> bool:
-        """A leader won in the last configuration of the log that it had then."""
+        """A leader was elected under the last configuration that its log had at that time."""
         return all(
             self.elected_in[u] == self.configuration_in(self.leader_log[u], self.began[u])
             for u in Term
             if self.started(u)
         )
 
-    # --- Configurations stay near
+    # --- Configurations stay within one change of the committed log
 
     @lemma("configurations")
     def changes_are_near(self) -> bool:
-        """From its commit point on, a leader's log has at most one change.
+        """From its commit point on, a leader's log has at most one membership change.
 
         This lemma needs all rules of `change_members`.
         """
@@ -115,7 +126,7 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
 
     @lemma("configurations")
     def choices_are_pending(self) -> bool:
-        """A leader's chosen change is under way until it commits beyond the place of the choice."""
+        """A leader's membership change is pending until it commits past where it was chosen."""
         return all(
             self.members
             and self.started(t)
@@ -134,7 +145,7 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
 
     @lemma("configurations")
     def leader_logs_are_near(self) -> bool:
-        """From its commit point on, a leader's configurations are near the committed log."""
+        """From its commit point on, a leader's configurations are `near` the committed log."""
         return all(
             self.entry_is_near(self.committed, b, self.leader_log[w], e)
             for w in Term
@@ -146,7 +157,7 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
 
     @lemma("configurations")
     def logs_are_near(self) -> bool:
-        """A node's configuration is near the end of what it shares with the committed log."""
+        """A node's configuration is `near` the last entry it shares with the committed log."""
         return all(
             self.entry_is_near(self.committed, b, self.log[n], self.log[n].last)
             for n in Node
@@ -160,7 +171,7 @@ class DeployedConfigurations(DeployedLogs, chapter=True):
 
     @lemma("configurations")
     def earlier_entries_are_near(self) -> bool:
-        """An entry's configuration is near each place from its author's commit point on."""
+        """An entry's configuration is `near` all entries back to the commit point of its term."""
         return all(
             self.entry_is_near(self.leader_log[u], b, self.leader_log[u], e)
             for u in Term

@@ -10,8 +10,8 @@ import z3
 def lease_ends_first(wait: Callable[[z3.ArithRef, z3.ArithRef], z3.ArithRef]) -> z3.BoolRef:
     """The claim that a lease has ended when a later leader has waited `wait(lease, drift)`.
 
-    The author of an entry times the lease from when it `made` the entry. The later leader times
-    its wait from when it had `seen` the entry. Each reads only its own clock.
+    The leader that created an entry times the lease from when it `made` the entry. The later leader
+    times its wait from when it had `seen` the entry. Each reads only its own clock.
     """
     made, seen, now, lease, drift = z3.Reals("made seen now lease drift")
     on_old_clock, on_new_clock = z3.Reals("on_old_clock on_new_clock")

@@ -12,9 +12,10 @@ from ionian.spec.raft_family.members import Configuration, all_nodes
 
 @record
 class Count:
-    """The leader of `term` raised its commit point from `after`, because a quorum had entry `by`.
+    """A commit record: the leader of `term` raised its commit point above `after`.
 
-    Its log then ended at `end`, and the configuration there said what a quorum was.
+    It did so because a quorum had entry `by`. Its log then ended at `end`, and the configuration
+    there defined the quorums.
     """
 
     term: Term
@@ -34,24 +35,24 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
     )
 
     electors: History[Map[Term, Set[Node]]]
-    """The votes with which a term was won."""
+    """The nodes whose votes elected the leader of a term."""
     elected_in: History[Map[Term, Configuration]]
-    """The winner's configuration at its election."""
+    """The configuration of a term's leader at its election."""
     began: History[Map[Term, Index]]
-    """The length of the winner's log at its election."""
+    """The length of the log of a term's leader at its election."""
     spoiler: History[Map[tuple[Term, Index], Term]]
-    """The least later term whose leader lacks the entry of this term at this index, or 0."""
+    """The first later term whose leader lacks the entry of this term at this index, or 0."""
     shared: History[Map[Term, Index]]
-    """Up to where the log of a term's leader equals the committed log."""
+    """The length of the common prefix of a term's `leader_log` and the committed log."""
     chosen: History[Map[tuple[Term, Index], Option[Configuration]]]
     """The change that a term's leader appended while nothing after this index was committed."""
     counts: History[Set[Count]]
-    """Why commit points rose."""
+    """The commit records: one for each time that a leader raised its commit point."""
     reason: History[Map[Index, Count]]
-    """The count of the least term that committed the entry after an index."""
+    """The commit record of the earliest term that committed the entry after an index."""
 
     def init(self) -> None:
-        """Nothing has happened."""
+        """There are no elections, commits or membership changes yet."""
         super().init()
         self.electors = Map({t: Set() for t in Term})
         self.elected_in = Map({t: all_nodes() for t in Term})
@@ -72,7 +73,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
 
     @action
     def become_leader(self, n: Node) -> None:
-        """Note the election, and the entries that the winner lacks."""
+        """Record the election, and the entries that the new leader lacks."""
         voters = self.votes_granted[n]
         super().become_leader(n)
         u = self.current_term[n]
@@ -92,7 +93,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
 
     @action
     def change_members(self, n: Node, v: Value, voters: Set[Node], joint: bool) -> None:
-        """The log of the term grows, and its leader has chosen a change."""
+        """The log of the term grows, and its leader has chosen a membership change."""
         end = self.log[n].last
         super().change_members(n, v, voters, joint)
         u = self.current_term[n]
@@ -106,7 +107,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Note the count, and the logs that have the new committed entry."""
+        """Add a commit record, and note which logs have the newly committed entry."""
         point = self.commit_point[self.current_term[n]].index
         length = self.committed.last
         super().advance_commit(n, i)
@@ -160,7 +161,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
         return self.role[n] == Role.CANDIDATE and self.has_quorum(n, self.votes_granted[n])
 
     def may_count(self, n: Node, i: Index) -> bool:
-        """Whether node n leads, and knows its own entry i to be on a quorum."""
+        """Whether node n is leader, and knows that a quorum has entry i of its own term."""
         return (
             self.role[n] == Role.LEADER
             and self.log[n][i].term == self.current_term[n]
@@ -171,11 +172,11 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
         )
 
     def began_by(self, u: Term, t: Term) -> bool:
-        """Whether the winner of term u had no entry later than term t."""
+        """Whether the leader of term u was elected with no entry of a later term than t."""
         return self.began[u] == 0 or self.leader_log[u][self.began[u]].term <= t
 
     def counted_in(self, x: Count) -> Configuration:
-        """The configuration of a count."""
+        """The configuration that defined the quorum of a commit record."""
         return self.configuration_from(x.term, x.end)
 
     def term_in(self, log: Seq[Index, Entry], i: Index) -> Term:

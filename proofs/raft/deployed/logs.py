@@ -1,7 +1,8 @@
 """Why logs keep their entries, with snapshots, lost writes and changing quorums.
 
-An entry is *intact* up to a term if every leader since its author has had it. Lemmas that replace
-one of Raft keep its name: read "intact" for "choosable". No lemma here speaks of quorums.
+An entry is `intact` up to a term if all leaders after the entry's term, up to that one, have it. A
+lemma that replaces one of Raft's keeps its name, so read "intact" for "choosable" in the names. No
+lemma here depends on quorums.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("terms and votes", uses=("candidates_have_a_term",))
     def leaders_have_a_term(self) -> bool:
-        """Nobody leads term 0."""
+        """Term 0 has no leader."""
         return all(x.term > 0 for x in self.leaders)
 
     @lemma("terms and votes")
@@ -35,7 +36,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("terms and votes")
     def leaders_were_elected(self) -> bool:
-        """The electors of a term have voted for its leader."""
+        """Each node in a term's `electors` has voted for the leader of that term."""
         return all(
             Vote(x.term, v, x.node) in self.votes
             for x in self.leaders
@@ -44,7 +45,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("terms and votes")
     def terms_begin(self) -> bool:
-        """A leader's own entries are those after the log with which it won."""
+        """The entries of a leader's own term are exactly those appended after its election."""
         return all(
             self.began[u] <= self.leader_log[u].last
             and all(
@@ -61,7 +62,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
     def only_followers_acknowledge(self) -> bool:
         """A node that has reported success in a term never leads that term.
 
-        So no reply promises what `lose_unwritten` loses.
+        So `lose_unwritten` never loses an entry that a reply has acknowledged.
         """
         return all(
             m.term < self.current_term[m.follower]
@@ -144,7 +145,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def choosable_stays_in_logs(self) -> bool:
-        """A node keeps an entry that it acknowledged while this is intact up to the node's term."""
+        """A node keeps an entry that it acknowledged, if all leaders up to its term have it."""
         return all(
             self.has(self.log[n], i, t)
             for t in Term
@@ -158,7 +159,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def choosable_is_in_candidates(self) -> bool:
-        """A candidate has the intact entries that its voters have acknowledged."""
+        """A candidate has each entry that a voter acknowledged and no leader since has lacked."""
         return all(
             self.has(self.log[x.candidate], i, t)
             for x in self.votes
@@ -173,7 +174,10 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def choosable_is_in_later_leaders(self) -> bool:
-        """The leaders before an entry's spoiler have the entry."""
+        """All leaders between an entry's term and its `spoiler` have the entry.
+
+        `spoiler` is the first later term whose leader lacks the entry.
+        """
         return all(
             self.has(self.leader_log[u], i, t)
             for t in Term
@@ -185,7 +189,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def spoilers_lack(self) -> bool:
-        """The spoiler is a later leader without the entry."""
+        """An entry's `spoiler` is a later term, whose leader lacks the entry."""
         return all(
             t < u and i > 0 and self.started(u) and not self.has(self.leader_log[u], i, t)
             for t in Term
@@ -196,7 +200,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def electors_of_spoilers_refuse(self) -> bool:
-        """No elector of the spoiler has acknowledged the entry, and none ever will."""
+        """No node that elected the first leader to lack an entry ever acknowledges that entry."""
         return all(
             t < self.current_term[v]
             and (self.acked[v, t] < i or not self.has(self.leader_log[t], i, t))
@@ -209,7 +213,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def later_leaders_agree(self) -> bool:
-        """Later leaders have the same log up to an intact entry."""
+        """Up to an entry that no leader since has lacked, these leaders have the same log."""
         return all(
             self.agrees(self.leader_log[t], self.leader_log[u], i)
             for t in Term
@@ -221,7 +225,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def leaders_commit_choosable(self) -> bool:
-        """A leader with an intact entry commits nothing that conflicts with the log up to it."""
+        """A leader with an `intact` entry commits nothing that conflicts with the log up to it."""
         return all(
             self.leader_log[t][k] == self.committed[k]
             for t in Term
@@ -235,7 +239,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def committed_matches_choosable(self) -> bool:
-        """No committed entry conflicts with the log up to an intact entry."""
+        """No committed entry conflicts with the log up to an `intact` entry."""
         return all(
             self.leader_log[t][k] == self.committed[k]
             for t in Term
@@ -249,7 +253,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def later_logs_match_choosable(self) -> bool:
-        """No log of a later term conflicts with the log up to an intact entry."""
+        """No log of a later term conflicts with the log up to an `intact` entry."""
         return all(
             self.leader_log[t][k] == self.leader_log[u][k]
             for t in Term
@@ -263,7 +267,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def later_logs_match_holders(self) -> bool:
-        """No log of a later term conflicts with a node's log up to an intact entry."""
+        """No log of a later term conflicts with a node's log up to an `intact` entry."""
         return all(
             self.log[n][k].term == self.leader_log[u][k].term
             for t in Term
@@ -278,7 +282,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def later_entries_imply_choosable(self) -> bool:
-        """A log with an entry at least as recent as an intact one has the intact one."""
+        """A log with an entry at least as recent as an `intact` entry also has the latter."""
         return all(
             self.has(self.log[n], i, t)
             for t in Term
@@ -292,7 +296,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def append_entries_keep_choosable(self) -> bool:
-        """No AppendEntries conflicts with a log up to an intact entry."""
+        """No AppendEntries conflicts with a log up to an `intact` entry."""
         return all(
             m.entries[k].term == self.log[n][k].term
             for m in self.append_requests
@@ -307,7 +311,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("intact entries")
     def grants_keep_choosable(self) -> bool:
-        """A candidate whose log is up to date has the voter's intact entries."""
+        """A candidate whose log is as up to date as a voter's has the voter's `intact` entries."""
         return all(
             self.has(self.log[m.candidate], i, t)
             for m in self.vote_requests
@@ -345,7 +349,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("shared entries")
     def committed_entries_exist(self) -> bool:
-        """A committed entry is in the log of its author."""
+        """A committed entry is in the log of the leader that created it."""
         return all(
             self.has(self.leader_log[t], i, t)
             for i in self.committed.indices()
@@ -355,7 +359,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("shared entries")
     def commit_points_are_shared(self) -> bool:
-        """A leader shares everything up to its commit point."""
+        """A leader's log equals the committed log at least up to its commit point."""
         return all(self.commit_point[w].index <= self.shared[w] for w in Term if self.started(w))
 
     @lemma("shared entries")
@@ -370,7 +374,7 @@ class DeployedLogs(DeployedHistory, chapter=True):
 
     @lemma("shared entries")
     def logs_share(self) -> bool:
-        """A node's log shares as much as the log of its last entry's author."""
+        """A node's log equals the committed log up to `shared` of its last term, and no further."""
         return all(
             i <= self.committed.last and self.log[n][i] == self.committed[i]
             if i <= self.shared[w]

@@ -1,6 +1,6 @@
-"""Why DeployedRaft is safe for any cluster size, and any number of changes of members.
+"""Why DeployedRaft is safe for any cluster size, and any number of membership changes.
 
-The lemmas stand in `deployed/`, and `deployed/README.md` explains them.
+The lemmas are in the other modules of this folder, and `README.md` explains them.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ class DeployedRaftProof(DeployedReads):
     rests_on = (
         "a node that loses its disk gets a new name",
         "a read is confirmed by heartbeats that were sent after it arrived",
-        "for leases, clocks keep the bound on drift, and a new leader waits lease * (1 + drift) / "
+        "for leases, clocks stay within their drift, and a new leader waits lease * (1 + drift) / "
         "(1 - drift)",
     )
     theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof

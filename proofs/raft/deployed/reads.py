@@ -1,7 +1,7 @@
 """Why no read is stale.
 
-A leader misses a committed entry only if a later leader has committed it. The electors of the next
-leader then confirm no read, and the later leader has waited until the lease was over.
+A leader misses a committed entry only if a later leader has committed it. The nodes that elected
+the next leader then confirm no read, and the later leader has waited until the lease was over.
 """
 
 from __future__ import annotations
@@ -51,7 +51,10 @@ class DeployedReads(DeployedCommits, chapter=True):
 
     @lemma("reads")
     def unknown_commits_are_later(self) -> bool:
-        """Only a later leader commits beyond a leader's commit index and one of its entries."""
+        """If a leader's read at an entry of its term misses a commit, a later leader made it.
+
+        The read's index must be at least the leader's commit index.
+        """
         return all(
             self.current_term[n] < self.commit_terms[self.committed.last]
             and self.started(self.commit_terms[self.committed.last])
@@ -79,7 +82,7 @@ class DeployedReads(DeployedCommits, chapter=True):
 
     @lemma("reads")
     def stale_reads_are_refused(self) -> bool:
-        """A leader with a stale read has a successor, whose electors confirm nothing."""
+        """A leader with a stale read has a successor, whose voters never confirm that read."""
         return all(
             t < u
             and self.started(u)
@@ -114,7 +117,7 @@ class DeployedReads(DeployedCommits, chapter=True):
 
     @lemma("reads")
     def winners_term_is_unused(self) -> bool:
-        """The term of a winner has neither entries nor commits."""
+        """The term of a winning candidate has neither entries nor commits."""
         return all(
             all(self.leader_log[u][i].term != t for u in Term for i in self.leader_log[u].indices())
             and all(self.commit_terms[k] != t for k in self.commit_terms.indices())
@@ -126,7 +129,7 @@ class DeployedReads(DeployedCommits, chapter=True):
 
     @lemma("reads")
     def committers_have_waited(self) -> bool:
-        """The log of a leader that has committed gives no lease to an earlier leader."""
+        """When a leader commits, the leases from earlier leaders' entries in its log are over."""
         return not self.leases or all(
             j <= self.expired[p]
             for k in self.commit_terms.indices()

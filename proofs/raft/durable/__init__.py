@@ -4,7 +4,7 @@
 
 - `history.py`: history variables, and the definitions that the lemmas use.
 - `votes.py`: only written votes elect a leader.
-- `logs.py`: only written entries are counted, and a torn write spares them.
+- `logs.py`: only written entries are counted, and a torn write leaves them intact.
 - `reads.py`: no read is stale.
 - `code_lemmas.py`: the facts that the proof of `impl/raft` imports.
 """

@@ -1,4 +1,4 @@
-"""The facts that the proof of `impl/raft` imports: what a node may assume of itself and a message.
+"""The lemmas that the proof of `impl/raft` imports, about a node and its incoming messages.
 
 That proof evaluates them on one node's symbolic state. So each is a conjunction of `all(...)` over
 messages and nodes, with at most one index variable. None reads a history variable of the proof.
@@ -38,12 +38,12 @@ class FactsForTheCode(DurableReads, chapter=True):
 
     @lemma("for the code")
     def received_requests_are_of_later_terms(self) -> bool:
-        """The last entry that a request for votes names is older than the request's term."""
+        """The `last_log_term` of a RequestVote is lower than the request's own term."""
         return all(m.last_log_term < m.term for m in self.vote_requests)
 
     @lemma("for the code")
     def received_votes_follow_the_write(self) -> bool:
-        """A vote of another node is for a term that the candidate has on its disk."""
+        """A vote from another node is for a term that the candidate has on its disk."""
         return all(
             m.term <= self.disk_term[m.candidate]
             for m in self.vote_replies
@@ -70,7 +70,7 @@ class FactsForTheCode(DurableReads, chapter=True):
 
     @lemma("for the code")
     def received_entries_are_ordered(self) -> bool:
-        """In an AppendEntries, terms rise from `prev_log_term` to at most the leader's."""
+        """In an AppendEntries, terms never decrease from `prev_log_term` to the leader's term."""
         return all(
             (m.prev_log_index == 0) == (m.prev_log_term == 0)
             and m.prev_log_term <= m.term
@@ -86,7 +86,10 @@ class FactsForTheCode(DurableReads, chapter=True):
 
     @lemma("for the code")
     def received_entries_follow_committed(self) -> bool:
-        """A timely AppendEntries that begins within the committed entries follows on."""
+        """An AppendEntries that starts within the committed entries passes the consistency check.
+
+        This holds unless its term is stale.
+        """
         return all(
             self.follows_on(n, m)
             for m in self.append_requests
@@ -96,7 +99,7 @@ class FactsForTheCode(DurableReads, chapter=True):
 
     @lemma("for the code")
     def received_entries_keep_committed(self) -> bool:
-        """A timely AppendEntries agrees with a node's log up to the node's commit index."""
+        """An AppendEntries whose term is not stale agrees with the node's committed entries."""
         return all(
             self.log[n][i] == m.entries[i]
             for m in self.append_requests
@@ -120,7 +123,7 @@ class FactsForTheCode(DurableReads, chapter=True):
 
     @lemma("for the code")
     def received_echoes_were_sent(self) -> bool:
-        """An echo of a leader's term has no round beyond those that the leader has sent."""
+        """A heartbeat reply in a leader's term has no higher round than the leader has sent."""
         return not self.reads or all(
             m.round <= self.sent_round[n]
             for m in self.echoes

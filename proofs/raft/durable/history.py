@@ -10,7 +10,7 @@ from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
 
 
 class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
-    """DurableRaft with the history of DeployedRaft. A crash takes back what was not written."""
+    """DurableRaft with the history of DeployedRaft. A crash undoes what was not written."""
 
     optional_parts = DurableRaft.optional_parts
     order = (Term, Node, Index, Round, Moment, Value)  # type: ignore[assignment]  # more sorts
@@ -26,7 +26,7 @@ class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
     ready_acked: History[Map[tuple[Node, Term], Index]]
     """`acked` at the node's last Ready."""
     disk_acked: History[Map[tuple[Node, Term], Index]]
-    """The part of `acked` that no crash takes back."""
+    """The part of `acked` that survives a crash."""
 
     def init(self) -> None:
         """Nothing is acknowledged."""
@@ -57,7 +57,7 @@ class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
 
     @action
     def restart(self, n: Node) -> None:
-        """Votes and acknowledgements that were not written never happened."""
+        """Votes and acknowledgements that were not written are undone."""
         super().restart(n)
         self.votes = Set(
             {x for x in self.votes if x.voter != n or self.on_disk(x.term, n, x.candidate)}
@@ -73,19 +73,19 @@ class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
         return t < self.disk_term[v] or (t == self.disk_term[v] and self.disk_vote[v] == candidate)
 
     def in_ready(self, t: Term, v: Node, candidate: Node) -> bool:
-        """The same, once its last Ready is written."""
+        """Whether the last Ready of node v keeps it from any other vote in term t."""
         return t < self.ready_term[v] or (
             t == self.ready_term[v] and self.ready_vote[v] == candidate
         )
 
     def in_memory(self, t: Term, v: Node, candidate: Node) -> bool:
-        """The same, once its memory is written."""
+        """Whether the in-memory state of node v keeps it from any other vote in term t."""
         return t < self.current_term[v] or (
             t == self.current_term[v] and self.voted_for[v] == candidate
         )
 
     def follows_leaders(self, log: Seq[Index, Entry]) -> bool:
-        """Whether the author of each entry had the same log up to that entry."""
+        """Whether the leader that created each entry had the same log up to that entry."""
         return all(self.agrees(log, self.leader_log[log[i].term], i) for i in log.indices())
 
     # --- Released definitions, which only the lemmas of users read

@@ -1,4 +1,4 @@
-"""Why committed entries stay, although a crash may tear a write.
+"""Why committed entries survive, although a crash may tear a write.
 
 A leader counts only acknowledgements that are on a disk, and no write touches an intact entry
 that the disk has acknowledged.
@@ -22,7 +22,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: logs")
     def stored_terms_reached(self) -> bool:
-        """Each copy has reached the terms of its entries."""
+        """In a Ready and on a disk, no entry has a later term than the stored current term."""
         return all(
             all(
                 self.ready_log[n][i].term <= self.ready_term[n] for i in self.ready_log[n].indices()
@@ -35,17 +35,23 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: logs")
     def ready_logs_follow_leaders(self) -> bool:
-        """`logs_follow_leaders`, for the Ready."""
+        """Up to each of its entries, a Ready's log equals that of the entry's leader.
+
+        This is `logs_follow_leaders` for the Ready.
+        """
         return all(self.follows_leaders(self.ready_log[n]) for n in Node)
 
     @lemma("disk: logs")
     def disk_logs_follow_leaders(self) -> bool:
-        """`logs_follow_leaders`, for the disk."""
+        """Up to each of its entries, the log on a disk equals that of the entry's leader.
+
+        This is `logs_follow_leaders` for the disk.
+        """
         return all(self.follows_leaders(self.disk_log[n]) for n in Node)
 
     @action_property
     def configurations_stay(self, after: DurableLogs) -> bool:
-        """An entry keeps the configuration that its leader has given it, also through crashes.
+        """An entry keeps the configuration that its leader has given it, even across crashes.
 
         So the code may carry a configuration in the entry itself. The first configuration stays,
         too: `bootstrap` is possible only while all terms are 0, so before any write or message.
@@ -61,7 +67,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: acknowledgements")
     def acks_reach_the_disk_in_order(self) -> bool:
-        """The disk follows the Ready, and the Ready follows the memory."""
+        """An acknowledgement is first in memory, then in a Ready, and then on the disk."""
         return all(
             self.disk_acked[n, t] <= self.ready_acked[n, t] <= self.acked[n, t]
             for n in Node
@@ -70,7 +76,10 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: acknowledgements")
     def stored_acks_in_reached_terms(self) -> bool:
-        """`acked_in_reached_terms`, for the Ready and the disk."""
+        """A Ready or a disk has acknowledged entries only in terms that it has reached.
+
+        This is `acked_in_reached_terms` for the Ready and the disk.
+        """
         return all(
             (self.ready_acked[n, t] == 0 or t <= self.ready_term[n])
             and (self.disk_acked[n, t] == 0 or t <= self.disk_term[n])
@@ -80,7 +89,10 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: acknowledgements")
     def acks_wait(self) -> bool:
-        """An acknowledgement is no further on its way than its entries."""
+        """An acknowledgement is sent only after its entries are on the disk.
+
+        Likewise, it enters a Ready no earlier than its entries do.
+        """
         return all(
             m.match_index <= self.ready_acked[m.follower, m.term]
             for m in self.ready_acks
@@ -93,7 +105,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: acknowledgements")
     def matches_are_on_disk(self) -> bool:
-        """A leader counts only final acknowledgements."""
+        """A leader's `match_index` counts only acknowledgements that are on a disk."""
         return all(
             self.match_index[n, p] <= self.disk_acked[p, self.current_term[n]]
             for n in Node
@@ -103,7 +115,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: acknowledgements")
     def leader_holds_its_copies(self) -> bool:
-        """Each copy of a leader has acknowledged the entries of its term that it holds."""
+        """A leader's Ready and disk each acknowledge the entries of its term that they hold."""
         return all(
             all(
                 i <= self.ready_acked[n, self.current_term[n]]
@@ -123,10 +135,10 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: intact entries")
     def choosable_stays_in_readys(self) -> bool:
-        """A Ready has its acknowledged intact entries, and the next write spares them.
+        """A Ready keeps its acknowledged `intact` entries, and the next write leaves them alone.
 
-        The memory may already follow a later leader that lacks the entry. So each copy asks
-        whether the entry is intact up to its own term.
+        The memory may already follow a later leader that lacks the entry. So the memory, the Ready
+        and the disk each require the entry to be intact up to their own term.
         """
         return all(
             self.has(self.ready_log[n], i, t)
@@ -142,7 +154,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: intact entries")
     def choosable_stays_on_disks(self) -> bool:
-        """A disk has its acknowledged intact entries, and the present write spares them."""
+        """A disk keeps its acknowledged `intact` entries; the current write leaves them alone."""
         return all(
             self.has(self.disk_log[n], i, t) and (u < self.ready_term[n] or i <= self.written[n])
             for t in Term
@@ -158,7 +170,7 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("counts")
     def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged a counted entry, and no crash takes that back."""
+        """A quorum has acknowledged the entry of each commit record, and has done so on disk."""
         return all(
             self.decides(
                 Set({v for v in Node if x.by <= self.disk_acked[v, x.term]}), self.counted_in(x)
@@ -168,14 +180,17 @@ class DurableLogs(DurableVotes, chapter=True):
 
     @lemma("disk: commitment")
     def snapshots_follow_commits(self) -> bool:
-        """A snapshot is of entries that were handed out as committed."""
+        """A snapshot contains only entries that a Ready has reported as committed."""
         return all(
             self.snapshot_index[n] <= self.ready_commit[n] <= self.commit_index[n] for n in Node
         )
 
     @lemma("disk: commitment")
     def copies_know_commit_points(self) -> bool:
-        """`nodes_know_commit_points`, for the Ready and the disk."""
+        """A Ready's commit index and a stored snapshot never exceed their term's commit point.
+
+        This is `nodes_know_commit_points` for the Ready and the disk.
+        """
         return all(
             self.ready_commit[n] <= self.commit_point[self.ready_term[n]].index
             and self.snapshot_index[n] <= self.commit_point[self.disk_term[n]].index

@@ -1,8 +1,8 @@
-"""Why DurableRaft is safe, for any number of nodes, crashes, reads, leases and changes of members.
+"""Why DurableRaft is safe, for any number of nodes, crashes, reads, leases and membership changes.
 
-The lemmas of `proofs/raft/deployed/` still speak of the memory. The lemmas in `durable/` say that a
-crash keeps them true: each has a form for the last Ready and one for the disk. Configurations need
-no such form, because a node's configuration follows from its log.
+The lemmas of `proofs/raft/deployed/` describe a node's in-memory state. The lemmas in this folder
+say that a crash keeps them true: each has a form for the last Ready and one for the disk.
+Configurations need no such form, because a node's configuration follows from its log.
 """
 
 from __future__ import annotations

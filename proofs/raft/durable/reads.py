@@ -1,11 +1,12 @@
 """Why no read is stale.
 
-A leader misses a committed entry only if a later leader has committed it. The electors of the next
-leader then have a later term on their disks. They answer no further probe, and their earlier echoes
-are of rounds that the leader had sent before the read arrived.
+A leader misses a committed entry only if a later leader has committed it. The nodes that elected
+the next leader then have a later term on their disks. They answer no further heartbeat (`Probe`),
+and their earlier replies (`Echo`) belong to rounds that the leader had sent before the read
+arrived.
 
-For leases, the lemmas of DeployedRaft need that a new leader commits only after the leases in its
-log have ended. Its wait began after those leases, and no clock lets a lease outlast a wait.
+For leases, the lemmas of DeployedRaft require that a new leader commits only after the leases in
+its log have ended. Its wait began after those leases, and no clock lets a lease outlast a wait.
 """
 
 from __future__ import annotations
@@ -32,7 +33,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @action
     def begin_read(self, n: Node, i: Index) -> None:
-        """Note who has left the leader's term for good."""
+        """Record the nodes that have durably moved past the leader's term."""
         super().begin_read(n, i)
         self.departed[n] = Set({v for v in Node if self.current_term[n] < self.disk_term[v]})
 
@@ -42,14 +43,14 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("reads")
     def probes_come_from_leaders(self) -> bool:
-        """Every probe comes from the leader of its term."""
+        """Every heartbeat (`Probe`) comes from the leader of its term."""
         return not self.reads or all(
             Leadership(m.term, m.leader) in self.leaders for m in self.probes
         )
 
     @lemma("reads")
     def probes_are_of_sent_rounds(self) -> bool:
-        """No probe of a leader's term has a round beyond the leader's `sent_round`."""
+        """No heartbeat of a leader's term has a round beyond the leader's `sent_round`."""
         return not self.reads or all(
             m.round <= self.sent_round[n]
             for m in self.probes
@@ -59,7 +60,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("reads")
     def echoes_answer_probes(self) -> bool:
-        """The term of an echo has had a leader, and this leader has sent the echo's round."""
+        """Each heartbeat reply (`Echo`) answers a round that the leader of its term has sent."""
         return not self.reads or all(
             self.started(m.term)
             and all(
@@ -72,7 +73,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("reads")
     def stale_reads_have_lost_a_quorum(self) -> bool:
-        """If a leader's read is stale, the electors of its successor had left when it arrived."""
+        """If a read is stale, the next leader's voters were in a later term when it arrived."""
         return not self.reads or all(
             v in self.departed[n]
             for n in Node
@@ -84,7 +85,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("reads")
     def departed_nodes_confirm_nothing(self) -> bool:
-        """A node that had left the leader's term when a read arrived never confirms that read."""
+        """A node with a later term on its disk when a read arrived never confirms that read."""
         return not self.reads or all(
             self.current_term[n] < self.disk_term[v]
             and v not in self.confirmed[n]
@@ -98,7 +99,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("clocks")
     def moments_have_come(self) -> bool:
-        """No lease begins in the future, and the present moment is not old."""
+        """No lease begins in the future, and `old_before` is not in the future either."""
         return not self.leases or (
             self.old_before <= self.true_time
             and all(self.lease_began[n, i] <= self.true_time for n in Node for i in Index)
@@ -106,12 +107,12 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("clocks")
     def old_leases_are_expired(self) -> bool:
-        """A lease from an old moment has ended on its leader's clock."""
+        """A lease that began before `old_before` has expired on its leader's clock."""
         return not self.leases or self.leases_have_ended_before(self.old_before)
 
     @lemma("clocks")
     def noticed_entries_exist(self) -> bool:
-        """A leader has made the entry for which a node waits."""
+        """If a node waits for an entry's lease to expire, a leader has created that entry."""
         return not self.leases or all(
             self.started(u) and self.noticed_index[n] <= self.leader_log[u].last
             for n in Node
@@ -122,10 +123,10 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("clocks")
     def waits_begin_after_leases(self) -> bool:
-        """A wait began after the leases of all entries up to the noticed one.
+        """A node's wait began after the leases of all entries up to its `noticed_index`.
 
-        The index and the term of that entry determine those before it. So the wait still serves
-        if the node loses these entries and gets them back.
+        The index and the term of that entry determine those before it. So the wait remains valid if
+        the node loses these entries and gets them back.
         """
         return not self.leases or all(
             self.lease_began[p, i] <= self.wait_began[n]
@@ -156,7 +157,7 @@ class DurableReads(DurableLogs, chapter=True):
 
     @lemma("clocks")
     def waits_outlast_leases(self) -> bool:
-        """Once a leader's wait is over, its log gives no lease to an earlier leader.
+        """Once a leader's wait is over, the leases of earlier leaders in its log have expired.
 
         DeployedRaft has no clocks, and requires this in a guard.
         """

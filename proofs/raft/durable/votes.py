@@ -1,4 +1,4 @@
-"""Why a term has one leader, although a crash takes back the votes that were not written."""
+"""Why a term has one leader, although a crash undoes the votes that were not written."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def terms_reach_the_disk_in_order(self) -> bool:
-        """The disk follows the Ready, and the Ready follows the memory.
+        """A new term is first in memory, then in a Ready, and then on the disk.
 
-        The last part follows from the others only where a step names the Ready's term.
+        The last conjunct is redundant, but Z3 can derive it only if a step names the Ready's term.
         """
         return (
             all(self.disk_term[n] <= self.ready_term[n] for n in Node)
@@ -27,7 +27,7 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def votes_reach_the_disk_in_order(self) -> bool:
-        """Within a term, a younger copy has the vote of an older one."""
+        """Within a term, a vote on disk is also in the Ready, and one in the Ready is in memory."""
         return (
             all(
                 self.in_ready(self.disk_term[n], n, c)
@@ -51,7 +51,7 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def candidates_vote_in_each_copy(self) -> bool:
-        """Each copy that has a candidate's term also has its vote for itself."""
+        """In memory, in a Ready and on disk, a candidate's term comes with its vote for itself."""
         return all(
             self.voted_for[n] == n
             and (self.ready_term[n] < self.current_term[n] or self.ready_vote[n] == n)
@@ -62,7 +62,7 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def messages_were_made(self) -> bool:
-        """A released message was in a Ready, and one in a Ready was made."""
+        """A sent message was in a Ready, and a message in a Ready was created by its node."""
         return (
             self.released_requests <= self.ready_requests
             and self.ready_requests <= self.vote_requests
@@ -74,14 +74,20 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def requests_wait(self) -> bool:
-        """A request for votes is no further on its way than the candidate's term."""
+        """A RequestVote is sent only after the candidate's term is on the disk.
+
+        Likewise, it enters a Ready no earlier than that term does.
+        """
         return all(m.term <= self.ready_term[m.candidate] for m in self.ready_requests) and all(
             m.term <= self.disk_term[m.candidate] for m in self.released_requests
         )
 
     @lemma("disk: terms and votes")
     def votes_wait(self) -> bool:
-        """A vote is no further on its way than its record."""
+        """A reply that grants a vote is sent only after the vote is on the disk.
+
+        Likewise, it enters a Ready no earlier than the vote does.
+        """
         return all(
             self.in_ready(m.term, m.voter, m.candidate) for m in self.ready_votes if m.vote_granted
         ) and all(
@@ -92,7 +98,7 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def candidates_of_others_are_on_disk(self) -> bool:
-        """A candidate with the vote of another node cannot lose its term."""
+        """A candidate with another node's vote has its term on disk, so a crash cannot undo it."""
         return all(
             x.term <= self.disk_term[x.candidate] for x in self.votes if x.voter != x.candidate
         )
@@ -110,17 +116,17 @@ class DurableVotes(DurableHistory, chapter=True):
 
     @lemma("disk: terms and votes")
     def electors_are_on_disk(self) -> bool:
-        """The electors of a term have written their votes."""
+        """The nodes that elected a leader have written their votes to disk."""
         return all(
             self.on_disk(x.term, v, x.node) for x in self.leaders for v in self.electors[x.term]
         )
 
     @lemma("disk: terms and votes")
     def leaders_are_on_disk(self) -> bool:
-        """A node that was elected in a term cannot lose that term."""
+        """A node that was elected in a term has that term, or a later one, on its disk."""
         return all(x.term <= self.disk_term[x.node] for x in self.leaders)
 
     @lemma("disk: terms and votes")
     def requests_are_of_later_terms(self) -> bool:
-        """The entries of a candidate are older than the term of its request for votes."""
+        """A candidate's last entry has a lower term than its RequestVote."""
         return all(m.last_log_term < m.term for m in self.vote_requests)

@@ -3,11 +3,12 @@
 `live` is a quorum of nodes that stay up and reach each other. `old` is their highest term at the
 time when faults end. The other nodes are down or cut off. They may do anything among themselves.
 
-The spec has no clock. So the two assumptions about time speak of the order of steps:
+The spec has no clock. So the two assumptions about time restrict the order of steps:
 
-- Timers are slower than messages. No live node stands while a live node leads, or while the
-  votes of an election are still on their way. And no deciding vote and no entry outlasts a timeout.
-- Timers do fire. Nothing says whose fires first, or that this node has the best log.
+- Timers are slower than messages. No live node starts an election while a live node leads, or while
+  the votes of an election are still in flight. And no deciding vote and no entry is delayed beyond
+  a timeout.
+- Timers do fire. Any live node may time out first, even if its log is stale.
 """
 
 from __future__ import annotations
@@ -81,7 +82,7 @@ class RaftAssumptions(RaftCommit):
         return self.role[c] == Role.CANDIDATE and old < self.current_term[c]
 
     def is_election_under_way(self, old: Term, live: Quorum[Node]) -> bool:
-        """Whether there is such a live candidate, and the votes to come would elect it."""
+        """Whether a live node is a new candidate, and the outstanding votes would elect it."""
         return any(self.is_new_candidate(old, c) for c in live) and any(
             all(self.would_elect(q, live, c) for c in live if self.is_new_candidate(old, c))
             for q in quorums(Node)
@@ -93,7 +94,7 @@ class RaftAssumptions(RaftCommit):
 
     @steps_of(Raft.timeout)
     def early_timeout(self, old: Term, live: Quorum[Node], n: Node) -> bool:
-        """A live node stands while a live node leads, or only waits for its votes to arrive."""
+        """A live node starts an election while a live node leads or is about to be elected."""
         has_leader = any(self.role[p] == Role.LEADER for p in live)
         return n in live and (has_leader or self.is_election_under_way(old, live))
 
@@ -113,7 +114,7 @@ class RaftAssumptions(RaftCommit):
 
     BAD_TIMING = (early_timeout, late_victory, late_entries)
 
-    # --- Timers fire, and elections go on
+    # --- Timers fire, and elections proceed
 
     @steps_of(RaftWithPreVote.refuse_pre_vote, each=("n", "voter"))
     def asking(self, live: Quorum[Node], n: Node, voter: Node) -> bool:
@@ -122,21 +123,21 @@ class RaftAssumptions(RaftCommit):
 
     @steps_of(Raft.timeout)
     def standing(self, old: Term, live: Quorum[Node], n: Node) -> bool:
-        """Without a leader or an election, some live node that gets the pre-votes stands."""
+        """Without a leader or an election, a live node with the pre-votes starts an election."""
         is_supported = self.has_live_pre_votes(live, n)
         return n in live and is_supported and not self.early_timeout(old, live, n)
 
     @steps_of(Raft.handle_request_vote, each=("n",))
     def voting(self, old: Term, live: Quorum[Node], n: Node, m: RequestVote) -> bool:
-        """Its RequestVote reaches each live node."""
+        """A live candidate's RequestVote reaches each live node."""
         return n in live and m.candidate in live and old < m.term
 
     @steps_of(Raft.handle_vote_reply, each=("n", "m"))
     def counting(self, old: Term, live: Quorum[Node], n: Node, m: VoteReply) -> bool:
-        """Their votes arrive."""
+        """The votes of live nodes reach the candidate."""
         return n in live and m.voter in live and old < m.term
 
     @steps_of(Raft.become_leader, each=("n",))
     def winning(self, old: Term, live: Quorum[Node], n: Node) -> bool:
-        """It becomes leader once it has a quorum of votes."""
+        """A live candidate becomes leader once it has a quorum of votes."""
         return n in live and old < self.current_term[n]

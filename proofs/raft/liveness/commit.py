@@ -1,4 +1,4 @@
-"""A leader that stays commits its log. Followers may restart, and clients write, without end."""
+"""A stable leader commits its log, even if followers keep restarting and clients keep writing."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class RaftCommit(RaftFigure2):
 
     @steps_of(Raft.timeout)
     def live_timeout(self, live: Quorum[Node], n: Node) -> bool:
-        """A live node stands for election."""
+        """A live node starts an election."""
         return n in live
 
     @steps_of(Raft.handle_request_vote)
@@ -57,14 +57,14 @@ class RaftCommit(RaftFigure2):
 
     @steps_of(Raft.handle_append_entries, each=("n", "m"))
     def storing(self, live: Quorum[Node], n: Node, m: AppendEntries) -> bool:
-        """Such a request arrives once after it was last sent."""
+        """An AppendEntries arrives once after it was last sent."""
         # Entries of an earlier term may get lost, unless their refusal would depose the sender.
         matters = self.is_highest(m.term, live) or m.term < self.current_term[n]
         return n in live and m.leader in live and self.is_due(n, m) and matters
 
     @steps_of(Raft.handle_append_reply, each=("n", "m"))
     def learning(self, live: Quorum[Node], n: Node, m: AppendReply) -> bool:
-        """Its reply arrives once after it was last sent."""
+        """An AppendEntries reply arrives once after it was last sent."""
         is_between_live = n in live and m.follower in live
         return is_between_live and self.role[n] == Role.LEADER and m in self.due_replies
 
@@ -136,7 +136,7 @@ class RaftCommit(RaftFigure2):
         return not any(self.tells_news(leader, term, p, leader, m) for m in self.append_replies)
 
     def lacks_both(self, leader: Node, term: Term, p: Node) -> bool:
-        """No useful request is in flight either."""
+        """Neither a useful request nor a useful reply is in flight."""
         has_request = any(self.asks_news(leader, term, p, m) for m in self.append_requests)
         return not has_request and self.lacks_reply(leader, term, p)
 
@@ -149,7 +149,7 @@ class RaftCommit(RaftFigure2):
         return n == leader and is_from_p and m in self.due_replies and is_news
 
     def asks_news(self, leader: Node, term: Term, p: Node, m: AppendEntries) -> bool:
-        """A request is in flight whose reply will tell news."""
+        """A request is in flight whose reply will raise `match_index` or lower `next_index`."""
         return (
             m.term == term
             and self.is_due(p, m)

@@ -24,7 +24,7 @@ class RaftFigure2(RaftLemmas):
 
     @steps_of(Raft.client_request)
     def old_command(self, term: Term, live: Quorum[Node], n: Node) -> bool:
-        """A live leader of an earlier term takes a command."""
+        """A live leader of an earlier term accepts a command."""
         return n in live and self.current_term[n] < term
 
     @steps_of(RaftWithPreVote.open_term)
@@ -98,7 +98,7 @@ class RaftFigure2(RaftLemmas):
 
     @steps_of(Raft.timeout)
     def retry(self, leader: Node, live: Quorum[Node], n: Node) -> bool:
-        """This node times out when it follows, or when a live vote is lost."""
+        """This node times out when it is a follower, or cannot get some live node's vote."""
         return n == leader and self.is_lost(leader, live)
 
     @steps_of(Raft.timeout)
@@ -108,7 +108,7 @@ class RaftFigure2(RaftLemmas):
 
     @steps_of(Raft.client_request)
     def any_command(self, live: Quorum[Node], n: Node) -> bool:
-        """A live leader takes a command."""
+        """A live leader accepts a command."""
         return n in live
 
     @steps_of(Raft.handle_append_entries)
@@ -134,7 +134,7 @@ class RaftFigure2(RaftLemmas):
 
     @meanwhile(perfect_timers)
     def is_first_to_the_top(self, leader: Node, term: Term, live: Quorum[Node]) -> bool:
-        """The node keeps the best log. If any node is in `term`, this one stands alone there."""
+        """The node keeps the best log, and is the only candidate that `term` can have."""
         is_best = leader in live and self.has_best_log(leader, live)
         is_there = self.current_term[leader] == term and self.role[leader] != Role.FOLLOWER
         is_first = is_there or all(self.current_term[p] < term for p in Node)
@@ -162,11 +162,11 @@ class RaftFigure2(RaftLemmas):
         return live - self.votes_granted[leader]
 
     def may_ask(self, leader: Node, live: Quorum[Node], n: Node) -> bool:
-        """The vote of n is still to be had."""
+        """Node n has not voted yet, and still can."""
         return self.is_hopeful(leader, live) and n in self.unanswered(leader, live)
 
     def may_count(self, leader: Node, live: Quorum[Node], n: Node, m: VoteReply) -> bool:
-        """A vote is on its way."""
+        """A vote is in flight."""
         is_vote = self.own_vote(leader, live, n, m) and m.vote_granted and m.candidate == leader
         return self.is_hopeful(leader, live) and is_vote and m.voter in self.uncounted(leader, live)
 

@@ -1,4 +1,4 @@
-"""What progress needs beyond the safety proof of Raft: messages in flight, and further lemmas.
+"""What liveness needs beyond the safety proof of Raft: messages in flight, and further lemmas.
 
 The spec keeps each message for ever. Fairness for such a message would deliver it again and again,
 so a single refusal would do the whole back-off. Here a message is due once for each time it is
@@ -36,7 +36,7 @@ ABOUT_ENTRIES = (
 
 @record
 class Sending:
-    """That the leader of a term has sent its entries after `prev`, up to `last`, to a peer."""
+    """The leader of a term has sent its entries after `prev`, up to `last`, to a peer."""
 
     term: Term
     peer: Node
@@ -45,7 +45,7 @@ class Sending:
 
 
 class RaftLemmas(RaftProof, RaftWithPreVote):
-    """Raft with the history and the lemmas for its proofs of progress."""
+    """Raft with the history and the lemmas for its liveness proofs."""
 
     theorems = (  # type: ignore[assignment]  # a longer tuple than that of the base class
         *RaftProof.theorems,
@@ -108,7 +108,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         return all(self.current_term[p] <= t for p in q)
 
     def prefers_other(self, p: Node, n: Node) -> bool:
-        """Whether p has voted for another node than n."""
+        """Whether p has voted for a node other than n."""
         return self.voted_for[p] is not None and self.voted_for[p] != n
 
     def is_free(self, p: Node, n: Node) -> bool:

@@ -2,7 +2,7 @@
 
 The proof is a chain of four theorems. `recovery` leads from any state to a leader, or to a
 candidate that cannot lose. `election` makes that candidate the leader. `first_entry` and `commit`
-stand in `commit.py`. `assumptions.py` says what is assumed.
+are in `commit.py`. `assumptions.py` says what is assumed.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ _ENTRIES = (Given.sending, Given.storing, Given.learning)
 
 
 class RaftLiveness(Given):
-    """Raft with all its theorems of progress."""
+    """Raft with all its liveness theorems."""
 
     default_scope = Scope(node=2, term=1, index=1, value=1, pre_vote=1)
 
@@ -29,7 +29,7 @@ class RaftLiveness(Given):
     def is_favourite(
         self, leader: Node, term: Term, voters: Quorum[Node], old: Term, live: Quorum[Node]
     ) -> bool:
-        """The node stands alone in the term after `old`, and a live quorum will vote for it."""
+        """The node is the only candidate of the term after `old`; a live quorum will elect it."""
         return (
             leader in live
             and self.role[leader] == Role.CANDIDATE
@@ -52,7 +52,7 @@ class RaftLiveness(Given):
         uses=(*ABOUT_VOTES, *ABOUT_ENTRIES),
     )
     def recovery(self, old: Term, ahead: Node, live: Quorum[Node]) -> tuple[bool, bool]:
-        """From any state, the live nodes come to a leader, or to a candidate that cannot lose.
+        """From any state, the live nodes get a leader, or a candidate that cannot lose.
 
         `ahead` is a live node in the highest live term.
         """
@@ -61,11 +61,11 @@ class RaftLiveness(Given):
         return start, self.is_settled(old, live)
 
     def is_last_term(self, old: Term, live: Quorum[Node]) -> bool:
-        """No live node is beyond this term, and a further one exists. Only a scope may lack it."""
+        """No live node is beyond this term, and the bounds of the scope allow a next term."""
         return self.is_highest(old, live) and any(old < t for t in Term)
 
     def is_settled(self, old: Term, live: Quorum[Node]) -> bool:
-        """The term `old` has a live leader, or the one live node beyond it is a favourite."""
+        """The term `old` has a live leader, or the one live node beyond it is sure to win."""
         if self.is_highest(old, live):
             return any(self.leads(n, old) for n in live)
         # With `any` over the nodes, Z3 would look for a rival of each rival, without end.
@@ -98,7 +98,7 @@ class RaftLiveness(Given):
         return self.role[n] == Role.LEADER and is_news and m in self.due_replies
 
     def lacks_refusal(self, old: Term, ahead: Node, n: Node) -> bool:
-        """No such reply is in flight."""
+        """No reply with the highest term is in flight."""
         return not any(self.is_refusal(old, ahead, n, m) for m in self.append_replies)
 
     def is_heartbeat(self, old: Term, ahead: Node, n: Node, to: Node, m: AppendEntries) -> bool:
@@ -107,7 +107,7 @@ class RaftLiveness(Given):
         return self.role[n] == Role.LEADER and is_request and self.lacks_refusal(old, ahead, n)
 
     def lacks_heartbeat(self, old: Term, ahead: Node, n: Node) -> bool:
-        """No such request is in flight either."""
+        """Neither a request to the node that is ahead, nor its refusal, is in flight."""
         is_sent = any(self.is_heartbeat(old, ahead, n, ahead, m) for m in self.append_requests)
         return not is_sent and self.lacks_refusal(old, ahead, n)
 
@@ -143,9 +143,10 @@ class RaftLiveness(Given):
     def has_moved_on(self, old: Term, live: Quorum[Node]) -> bool:
         """A live node has won the highest term, or has begun the next one.
 
-        The live node with the best log would get all live pre-votes, so some node can stand. It
-        may be another one. But whoever stands has the pre-votes of a live quorum, and will get
-        their votes. Without PreVote, a node with a stale log could stand again and again.
+        The live node with the best log would get all live pre-votes, so some node can start an
+        election. Another node may do so first. But any candidate has the pre-votes of a live
+        quorum, and will get their votes. Without PreVote, a node with a stale log could start one
+        election after another.
         """
         return any(self.role[n] == Role.LEADER or old < self.current_term[n] for n in live)
 
@@ -155,7 +156,7 @@ class RaftLiveness(Given):
     def election(
         self, leader: Node, term: Term, voters: Quorum[Node], old: Term, live: Quorum[Node]
     ) -> tuple[bool, bool]:
-        """A candidate that stands alone, with the pre-votes of a live quorum, becomes leader."""
+        """A candidate with no rival, and with the pre-votes of a live quorum, becomes leader."""
         start = self.is_favourite(leader, term, voters, old, live)
         return start, self.is_in_charge(leader, term, live)
 
@@ -170,7 +171,7 @@ class RaftLiveness(Given):
 
     @stage(election, by={Given.counting: Given.brings_vote})
     def is_received(self, leader: Node, voters: Quorum[Node], p: Node) -> bool:
-        """The candidate has counted that vote."""
+        """The candidate has counted the vote of a node that gave its pre-vote."""
         return self.is_counted(leader, voters, p)
 
     @stage(election, by={Given.winning: Given.is_own})
@@ -178,7 +179,7 @@ class RaftLiveness(Given):
         """The candidate is leader."""
         return self.has_won(leader)
 
-    # --- The whole
+    # --- The main theorem
 
     @liveness(
         never=_NEVER,
@@ -192,18 +193,18 @@ class RaftLiveness(Given):
         An opening entry is the one with which a leader begins its term.
 
         The theorem holds for each index, and from each state. So it also covers a command that the
-        leader takes later.
+        leader accepts later.
         """
         is_reached = any(self.current_term[n] == old for n in live)
         start = self.pre_vote and is_reached and self.is_last_term(old, live)
         return start, any(self.has_done(n, t, index, live) for n in live for t in Term)
 
     def has_done(self, n: Node, t: Term, index: Index, live: Quorum[Node]) -> bool:
-        """Whether n is in charge, has entries, and has committed the one at the index, if any."""
+        """Whether n is leader, has entries, and has committed the one at the index, if any."""
         is_pending = self.commit_index[n] < index <= self.log[n].last
         return self.is_in_charge(n, t, live) and self.log[n].last > 0 and not is_pending
 
     @meanwhile(once_faults_end)
     def is_switched_on(self) -> bool:
-        """The switch is on."""
+        """The switch `pre_vote` is on."""
         return self.pre_vote

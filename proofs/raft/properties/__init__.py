@@ -1,6 +1,6 @@
-"""One record for each property of Figure 3. Tests hold them against the ledger and the runs.
+"""The argument for each property of Figure 3. Tests compare it with the hints and the runs.
 
-- `arguments.py`: the records, and the paper's words.
+- `arguments.py`: the arguments, and the paper's terms.
 - `counterexamples.py`: the runs that break each property.
-- `mutant.py`: a wrong variant, for the property that needs no rule.
+- `mutant.py`: a variant with an injected bug, for the property that needs no rule.
 """

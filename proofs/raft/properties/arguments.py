@@ -44,7 +44,7 @@ LEADER_APPEND_ONLY = Property(
     says="A leader never overwrites or deletes entries in its log; it only appends.",
     paper="Raft, Figure 3 and section 5.3",
     idea=(
-        "Only two actions change a log. Both keep the property from any state, so it needs no "
+        "Only two actions change a log. Both preserve the property in any state, so it needs no "
         "lemma and none of the removable rules."
     ),
     argument=(
@@ -79,19 +79,19 @@ LOG_MATCHING = Property(
             rules=(rules.MAJORITY_OF_VOTES.name,),
         ),
         Claim(
-            "An AppendEntries has a slice of that log, and the index and term of the entry before "
-            "the slice.",
+            "An AppendEntries carries a slice of that log, and the index and term of the entry "
+            "before the slice.",
             paper="5.3",
             lemmas=("append_entries_are_slices",),
             helped_by=("append_entries_show_the_entry_before",),
         ),
         Claim(
-            "A follower accepts only if it has that entry. By induction, its log is a copy up to "
-            "there. The slice replaces what conflicts with it, so the copy grows.",
+            "A follower accepts only if it has that previous entry. By induction, its log is a "
+            "copy up to there. The slice replaces conflicting entries, so the copy grows.",
             paper="5.3",
             lemmas=("logs_follow_leaders",),
             rules=(rules.CONSISTENCY_CHECK.name, rules.TRUNCATE.name),
-            detail="A slice may have entries of earlier terms. Up to these, it is a copy, too.",
+            detail="For older entries in the slice, the leader's log is itself such a copy.",
             helped_by=("leader_logs_follow_leaders",),
         ),
     ),
@@ -119,11 +119,11 @@ LEADER_COMPLETENESS = Property(
             helped_by=("matches_are_acknowledged",),
         ),
         Claim(
-            "A node that stored it keeps it: all later leaders so far have it.",
+            "A node that stored the entry keeps it, as later leaders so far have it.",
             paper="5.4.3, no. 4",
             lemmas=("choosable_stays_in_logs",),
             rules=(rules.IGNORE_STALE_TERMS.name,),
-            detail="This is an induction over the elections. The node refuses earlier leaders.",
+            detail="This is an induction over the elections. The node rejects earlier leaders.",
             helped_by=("append_entries_keep_choosable",),
         ),
         Claim(
@@ -144,11 +144,11 @@ LEADER_COMPLETENESS = Property(
             paper="5.4.3, no. 2-3",
             lemmas=("choosable_is_in_later_leaders",),
             rules=(rules.MAJORITY_OF_VOTES.name,),
-            detail="The shared node has left the entry's term, so it stored the entry before.",
+            detail="The common voter is now in a later term, so it stored the entry before voting.",
             helped_by=("leaders_were_elected", "winner_has_choosable"),
         ),
         Claim(
-            "By log matching, the winner has all that was committed with it.",
+            "By Log Matching, the winner also has all entries before that entry.",
             paper="5.4.3, no. 8-9",
             lemmas=("leaders_have_what_is_committed",),
             helped_by=("winner_has_committed", "counted_entries_are_agreed"),
@@ -169,7 +169,7 @@ STATE_MACHINE_SAFETY = Property(
     ),
     argument=(
         Claim(
-            "A leader has all that is committed, so it commits no other entry at the same index.",
+            "A leader has all committed entries, so it commits no other entry at the same index.",
             paper="5.4.3",
             lemmas=("leaders_have_what_is_committed", "counted_entries_match_committed"),
         ),
@@ -181,8 +181,8 @@ STATE_MACHINE_SAFETY = Property(
             rules=(rules.CONSISTENCY_CHECK.name, rules.TRUNCATE.name),
         ),
         Claim(
-            "It commits only that far, and no further than the leader. It refuses earlier "
-            "leaders, which may lack these entries.",
+            "The follower commits only that far, and no further than the leader. It rejects "
+            "earlier leaders, which may lack these entries.",
             paper="Figure 2",
             lemmas=("state_machine_safety", "nodes_know_commit_points"),
             rules=(rules.CLAMP_COMMIT.name, rules.IGNORE_STALE_TERMS.name),
@@ -244,7 +244,7 @@ SYNONYMS = {
     "prevLogTerm": (rules.CONSISTENCY_CHECK.name,),
     "leaderCommit": (rules.CLAMP_COMMIT.name,),
 }
-"""The paper's words, where they are not just another spelling of a name in the proof."""
+"""The paper's terms, where they differ from the names in the proof."""
 
 DEPLOYED_SYNONYMS = {
     "joint consensus": (
@@ -256,4 +256,4 @@ DEPLOYED_SYNONYMS = {
     "InstallSnapshot": ("send_snapshot",),
     "ReadIndex": ("begin_read", "confirm_read", "answer_read"),
 }
-"""The words for what `deployed-raft` adds."""
+"""The terms for what `deployed-raft` adds."""

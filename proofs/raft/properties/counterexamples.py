@@ -59,7 +59,7 @@ _N2_LEADS = Phase("n2 wins, appends another", _elected("n2", 2) + _appends("n2",
 SECOND_VOTE = Scenario(
     ONE_TERM,
     (
-        Phase("n1 and n2 stand in term 1", _stands("n1") + _stands("n2")),
+        Phase("n1 and n2 campaign in term 1", _stands("n1") + _stands("n2")),
         Phase("n1 wins with n3's vote", _votes("n3", "n1", 1) + _wins("n1", 1)),
         Phase("n3 votes again, for n2", _votes("n3", "n2", 1)),
         Phase("n2 wins the same term", _wins("n2", 1)),
@@ -75,7 +75,7 @@ CANCELLED_REQUEST = Scenario(
         Phase("n1 deletes the entry", ("cancel_request(n=n1)",)),
     ),
     mistake="ionian.proofs.raft.properties.mutant:Cancelling",
-    moral="n1's next entry would have the index and the term of n3's entry, but another command.",
+    moral="n1's next entry would have the same index and term as n3's, but a different command.",
 )
 
 UNCHECKED_APPEND = Scenario(
@@ -86,7 +86,7 @@ UNCHECKED_APPEND = Scenario(
         Phase("n3 stores n2's entry", _sends("n2", "n3", 2, after=0, last=1) + _hears("n2", 2)),
         Phase("n2 appends entry 2", _appends("n2", "v2")),
         Phase(
-            "n1 accepts entry 2 alone",
+            "n1 accepts only entry 2",
             ("append_entries(n=n2, peer=n3, last=2)", *_gets("n1", "n2", 2, after=1)),
         ),
     ),
@@ -145,7 +145,7 @@ FIGURE_8 = Scenario(
     without=rules.COMMIT_OWN_TERM.name,
     title="Figure 8",
     moral=(
-        "n1 is the paper's S1, n2 is S5, and n3 stands for the others. n3 stored the entry of "
+        "n1 is the paper's S1, n2 is S5, and n3 represents the others. n3 stored the entry of "
         "term 1 only in term 3, so the entry was not choosable. With the rule, n1 first copies an "
         "entry of term 3 to a majority, as in (e). Then n2 cannot win."
     ),

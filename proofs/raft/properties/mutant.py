@@ -1,4 +1,4 @@
-"""A wrong Raft. No removed rule breaks Leader Append-Only, but this new action does."""
+"""Raft with a bug. No removed rule breaks Leader Append-Only, but this new action does."""
 
 from __future__ import annotations
 

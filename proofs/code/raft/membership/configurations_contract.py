@@ -1,4 +1,4 @@
-"""The obligation that the real `Configurations`, with lists of any length, does as `configurations_summary.py`."""
+"""The obligation that the real `Configurations`, with lists of any length, matches its summary."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ _FIELDS: Table = {
     "voters": Scalar(Voters),
 }
 _ANSWERS = "`Configurations` answers by the last configuration up to an index."
-_KEEPS = "`Configurations` keeps just the configurations that were added and not deleted."
+_KEEPS = "`Configurations` keeps exactly the configurations that were added and not deleted."
 
 
 class _Table:
@@ -72,7 +72,7 @@ class _Table:
             self.assume(rows)
 
     def has(self, rows: Rows) -> Facts:
-        """That the lists hold just these rows, and that the other fields repeat the last."""
+        """Whether the lists hold exactly these rows, and the other fields repeat the last."""
         real, agree = self.real, self.encoding.agree
         indexes, members = items_of(real._indexes), items_of(real._members)
         size, index = indexes.size, indexes.read
@@ -131,7 +131,7 @@ def _any_fields(name: str) -> dict[str, object]:
 
 
 class _Storing(Frame):
-    """The rounds so far have added a row for each configuration in their entries, and no other."""
+    """The iterations so far have added exactly one row for each configuration in their entries."""
 
     def __init__(self, table: _Table, before: Rows, entries: Entries) -> None:
         self._table, self._before = table, before

@@ -1,7 +1,9 @@
-"""What stands for `Configurations`: a log with gaps. `configurations_contract.py` checks the real class.
+"""The summary of `Configurations`: a log with gaps.
 
-The real class has two sorted lists. Facts about them speak of each position together with each
-index, and would cost Z3 seconds for each claim. A log with gaps needs only the index.
+`configurations_contract.py` checks it against the real class.
+
+The real class has two sorted lists. Facts about them quantify over both positions and indexes, and
+would cost Z3 seconds for each claim. A log with gaps needs only the index.
 """
 
 from __future__ import annotations
@@ -156,14 +158,14 @@ def checked_rows(table: Configurations | AnyConfigurations) -> Rows:
 
 
 def set_rows(table: AnyConfigurations, rows: Rows) -> None:
-    """Replace them, without a note for joins and loops."""
+    """Replace the rows, without recording the write for joins and loops."""
     latest = AnyMembers.of(rows.read(rows.last))
     setattr(table, _FIELD, (*_as_field(rows), latest))
     vars(table)["voters"] = AnyVoters.of(latest)
 
 
 def _as_field(rows: Rows) -> tuple[bytes, int, int]:
-    """Only terms, so that a join can blend them."""
+    """The rows as plain terms, so that a join can merge them."""
     path = now.path
     points, path.points = path.points, {}  # that variable is no point
     try:
@@ -173,7 +175,7 @@ def _as_field(rows: Rows) -> tuple[bytes, int, int]:
 
 
 class AnyConfigurations(hooks.Trusted):
-    """Stands for `Configurations`. A method that `Methods` lacks runs as it is."""
+    """The summary of `Configurations`. A method that `Methods` lacks runs unchanged."""
 
     def __init__(self, rows: Rows) -> None:
         set_rows(self, rows)
@@ -197,7 +199,7 @@ class AnyConfigurations(hooks.Trusted):
 
 
 def new_configurations(first_voters: tuple[int, ...]) -> AnyConfigurations:
-    """Stands for the constructor."""
+    """The summary of the constructor."""
     first = string_of(hooks.callee(Members)(first_voters))
     return AnyConfigurations(Rows(lambda _: first, 0, 0))
 
@@ -241,7 +243,7 @@ class Methods(hooks.Trusted):
         set_rows(self._table, rows)
 
     def at(self, index: int) -> Members:
-        """Those of the row in force."""
+        """The members of the row that is in effect at an index."""
         rows = checked_rows(self._table)
         return AnyMembers.of(rows.read(rows.in_force(_of(int, index))))
 
@@ -251,7 +253,7 @@ class Methods(hooks.Trusted):
         return all_of(found > 0, found <= index)
 
     def replaced_by(self, index: int) -> int:
-        """Any number that is 0 just if the first row is in force."""
+        """Any number that is 0 exactly if the first row is in effect."""
         rows = checked_rows(self._table)
         return ite(rows.in_force(_of(int, index)) == rows.first, 0, number("replaced rows", 1))
 
@@ -268,11 +270,11 @@ class Methods(hooks.Trusted):
         self._set(rows.with_commands(*commands_of(entries)))
 
     def truncate(self, index: int) -> None:
-        """For any index."""
+        """Delete the rows from an index on. The index may be any number."""
         self._set(checked_rows(self._table).before(_of(int, index)))
 
     def forget_compacted(self, snapshot: Snapshot) -> None:
-        """For any snapshot."""
+        """Delete the rows that a snapshot has replaced."""
         rows, snapshot = checked_rows(self._table), _of(Snapshot, snapshot)
         kept = rows.since(snapshot.last_index)
         if all_of(kept.first != rows.first, not_(is_marked(snapshot.data))):

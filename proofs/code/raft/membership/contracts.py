@@ -1,4 +1,4 @@
-"""The obligations that the real `Members`, `Voters` and their encoding do as `summaries.py`."""
+"""The obligations that the real `Members`, `Voters` and their encoding match `summaries.py`."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def _holds_just(ids: Sequence[int], found: tuple[int, ...], wanted: Flags) -> bo
 
 
 def _show(thing: object) -> None:
-    """The text of a summary runs no code. So the real one must raise and change nothing."""
+    """Printing a summary runs no code. So printing the real object must have no effect."""
     for show in (repr, str):
         result(show, thing)
 
@@ -122,7 +122,7 @@ def _reached_by_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> 
 def _claim_majorities(
     claim: Claim, ids: tuple[int, ...], groups: Groups, nodes: Flags, when: bool = True
 ) -> None:
-    """A count that does not show its group is taken for the voters', if it is the last one."""
+    """A count whose group is unknown is taken to be that of the voters, if it is the last one."""
     tallies = now.path.tallies
     guesses = [groups.old_voters] * (len(tallies) - 1) + [groups.voters]
     tallies = [replace(t, among=t.among or g) for t, g in zip(tallies, guesses, strict=False)]
@@ -155,7 +155,7 @@ def encoding(nodes: int) -> None:
 
 
 def _test_true_as_an_id() -> None:
-    """True is an integer, and equals the id 1. But as a string it is no number."""
+    """True is an integer, and equals the id 1. But as a string it is not a number."""
     for first, voters, learners in ((2, [True], []), (2, [2], [True]), (True, [2], [])):
         try:
             found = _after_a_change(first, voters, learners)

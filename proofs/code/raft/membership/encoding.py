@@ -190,7 +190,7 @@ class Encoding:
         return are_equal(self.groups(a), self.groups(b))
 
     def in_force(self, data: bytes) -> bytes:
-        """A marked string itself. Any other stands for the first members."""
+        """The string itself if it is marked, or else the initial members."""
         return ite(is_marked(data), data, self.first)
 
     def begin_alike(self, a: bytes, b: bytes) -> bool:

@@ -1,4 +1,4 @@
-"""What else holds between two calls if the members may change.
+"""The clauses that the invariant has in addition if the membership may change.
 
 The first clauses say that `Configurations.at` gives the configuration of the spec's log.
 """
@@ -47,7 +47,7 @@ def _is_in_force(w: World, row: int, index: int) -> bool:
 
 
 def _was_seen(w: World, index: int) -> bool:
-    """Whether no snapshot stands for an entry. One that waits hides only those not yet applied."""
+    """Whether no snapshot covers an entry. A waiting one hides only entries not yet applied."""
     is_applied = all_of(w.stored_snapshot_index < index, index <= w.applied)
     return any_of(is_applied, w.node.handed_index < index)
 

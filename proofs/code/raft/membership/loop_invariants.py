@@ -1,6 +1,6 @@
-"""The loops that only a change of members reaches, and what holds between their rounds.
+"""The invariants of the loops that only a membership change reaches.
 
-Which loop is which is a guess from its local names. A wrong guess fails a claim.
+A loop is recognized by its local names. A wrong guess can only fail a claim.
 """
 
 from __future__ import annotations
@@ -46,7 +46,7 @@ class Starting(Frame):
 
 
 class _Loading(Frame):
-    """The rounds so far have added a row for each configuration in their batches, and no other."""
+    """The iterations so far have added exactly one row for each configuration in their batches."""
 
     def __init__(self, w: World, table: AnyConfigurations, starts: Items[int]) -> None:
         self._w, self._table, self._starts = w, table, starts
@@ -96,7 +96,7 @@ class ChangingAndSending(Changing, Sending):
 
 
 class _ReadingAgain(Answering):
-    """Each round gives a waiting read a round of heartbeats that was not sent yet."""
+    """Each iteration gives a waiting read a round of heartbeats that was not sent yet."""
 
     def check(self) -> None:
         super().check()
@@ -112,4 +112,4 @@ class _ReadingAgain(Answering):
         return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
 
     def begin_round(self, position: int) -> None:
-        now.path.frame = Answering(self.judge)  # for a loop over the followers within the round
+        now.path.frame = Answering(self.judge)  # for a loop over the followers nested in this one

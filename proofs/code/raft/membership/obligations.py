@@ -133,7 +133,7 @@ def _questions(w: World, judge: MembershipRefinement) -> None:
     now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
     now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))
     stays = all_of(groups.nodes[0], not_(_lacks_its_removal(w)))
-    sentence = "A node in `members` leaves just if its log is behind a notice of its removal."
+    sentence = "A node in `members` leaves exactly if its log is behind a notice of its removal."
     now.run.claim(sentence, is_member == stays)
 
 
@@ -152,7 +152,7 @@ def start(nodes: int) -> None:
 
 
 def latest_members(nodes: int) -> None:
-    """What each call may assume beside the clauses."""
+    """What each call may assume in addition to the clauses."""
     w = MembershipPreState(nodes, leads=bool(flag("leads"))).assume_clauses()
     now.run.claim("The node uses the latest configuration in its log.", uses_the_latest(w))
 
@@ -168,7 +168,7 @@ def one_call(make: Call, leads: bool, nodes: int) -> None:
     try:
         make(w, judge)
     except Undecided:
-        now.run.settle()  # code that has outgrown a summary may have broken a claim before
+        now.run.settle()  # code that no longer fits a summary may have broken a claim already
         raise
     judge.finish()
 
@@ -181,10 +181,13 @@ _WITHOUT_A_CALL: dict[str, Body] = {
 DEFAULT_IDS = 3
 """For `--membership-changes` without `--nodes`."""
 _ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
-"""A Config may list fewer voters than a path watches. Only given ids show that a no is right."""
+"""A Config may list fewer voters than a path watches.
+
+Only a fixed number of ids can show that the code misses no quorum.
+"""
 _OF_CHANGES = [f"{SCOPE.package}.{name}" for name in ("membership", "members", "removal")]
 SUFFIX = ", with changes"
-"""For a given number of ids, it tells an obligation from that for fixed members."""
+"""Distinguishes an obligation for a given number of ids from that for fixed members."""
 
 
 def _bodies(kind: str) -> dict[str, Body]:
@@ -200,13 +203,13 @@ def _bodies(kind: str) -> dict[str, Body]:
 
 
 def subject(nodes: int) -> ProofTarget:
-    """The proof of `impl/raft` with changes of members among so many ids."""
+    """The proof of `impl/raft` with membership changes among this number of ids."""
     ids = nodes or DEFAULT_IDS
     return replace(obligations.subject_for(ids, SCOPE, _bodies), has_changes=True)
 
 
 def whole() -> ProofTarget:
-    """The proof for any number of ids. Given numbers serve for counterexamples and a fallback."""
+    """The proof for any number of ids. Fixed sizes provide counterexamples and a fallback."""
 
     def bodies(kind: str) -> dict[str, Body]:
         return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}

@@ -1,4 +1,4 @@
-"""Makes any world in which the members may have changed."""
+"""The symbolic pre-state of a call in a cluster whose membership may have changed."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ class _Start:
     ends: Mapping[Any, int]
 
     def stays_up_to(self, end: int, rows: Rows, log: Log) -> bool | Fact:
-        """That a beginning of the rows and of the commands is as it was."""
+        """Whether a prefix of the rows and of the commands is unchanged."""
 
         def stays(i: int) -> bool:
             has_the_command = any_of(i == 0, command_at(log, i) == command_at(self.log, i))
@@ -64,7 +64,7 @@ class _Start:
 
 
 class MembershipPreState(PreState):
-    """`voters` are all ids that the cluster ever has, or the watched ones. The own is the first."""
+    """`voters` are all ids that the cluster ever has, or the watched ones; the node's is first."""
 
     def __init__(self, nodes: int, leads: bool, lowest: int | None = 1) -> None:
         """With None as the lowest id, the peers are any integers."""

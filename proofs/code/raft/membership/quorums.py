@@ -1,7 +1,7 @@
 """What the methods of `Voters` compute, as formulas. `contracts.py` checks the real methods.
 
 For a given number of ids, the formulas are exact. For any number, they say only what safety needs:
-a yes rests on both majorities. The nodes of each majority are left as a tally for the spec.
+a quorum has both majorities. The nodes of each majority are left as a tally for the spec.
 """
 
 from __future__ import annotations
@@ -63,12 +63,12 @@ def _has_both_majorities(groups: Groups, nodes: Flags) -> bool:
 
 
 def is_quorum(groups: Groups, nodes: Flags) -> bool:
-    """Whether they are a majority of the voters, and of the old voters if there are any."""
+    """Whether the nodes are a majority of the voters, and of the old voters if there are any."""
     return all_of(is_exact(groups) or flag("sees a quorum"), _has_both_majorities(groups, nodes))
 
 
 def is_veto(groups: Groups, nodes: Flags) -> bool:
-    """Whether they are a majority of the voters, or of the old voters."""
+    """Whether the nodes are a majority of the voters, or of the old voters."""
     if not is_exact(groups):
         return flag("sees a veto")
     return any_of(_is_majority(nodes, groups.voters), _is_majority(nodes, groups.old_voters))

@@ -1,4 +1,4 @@
-"""Takes the spec's steps for a change of members."""
+"""Takes the spec's steps for a membership change."""
 
 from __future__ import annotations
 
@@ -24,11 +24,11 @@ from ionian.proofs.code.raft.world import term_at
 
 T = TypeVar("T")
 _MOST_CHANGES = 3
-"""In one call. The spec refuses the second change of voters anyway."""
+"""The limit for one call. The spec refuses a second change of voters anyway."""
 
 
 class MembershipRefinement(Refinement):
-    """Judges a call at a node whose members may change."""
+    """Checks a call at a node whose membership may change."""
 
     scene: MembershipPreState
     goal: Goal | None = None
@@ -48,7 +48,7 @@ class MembershipRefinement(Refinement):
         super().before(arrival)
 
     def approach(self) -> None:
-        """A leader also forgets the nodes that are no followers."""
+        """A leader also forgets the nodes that are not its followers."""
         super().approach()
         w = self.w
         if w.has_role(Role.LEADER):
@@ -82,7 +82,7 @@ class MembershipRefinement(Refinement):
             reads.answer(self.w, m.receiver, m.context, m.read_index)
 
     def _removal(self, m: messages.ReadReply) -> None:
-        """The receiver may stop for good."""
+        """Check a notice of removal, after which the receiver may stop permanently."""
         mine, encoding, index = self.w.mine, self.scene.encoding, m.read_index
         sentence = "A node is told of its removal only by a committed entry that leaves it out."
         now.run.claim(sentence, all_of(index > 0, index <= mine.commit_index))
@@ -92,24 +92,24 @@ class MembershipRefinement(Refinement):
         now.run.claim(sentence, not_(is_member))
 
     def finish(self) -> None:
-        """What the sender has shown of a notice holds only for exactly its index and its term."""
+        """The sender's claim about a notice of removal holds only for its exact index and term."""
         super().finish()
         allowed = [self._notice, (0, 0)]
         m = self.arrival.message if self.arrival and self.arrival.is_from_a_peer else None
         if type(m) is messages.ReadReply and m.context == removal.ANSWER:
             allowed.append((m.read_index, m.term))
         noted = self.w.node.removed_index, self.w.node.removed_term
-        sentence = "A node takes itself for removed only at the entry that a notice has named."
+        sentence = "A node considers itself removed only at the entry that a notice has named."
         now.run.claim(sentence, holds_item(allowed, noted))
 
     # --- What the state machine gets
 
     def for_the_machine(self, data: bytes) -> bytes:
-        """It gets no configuration."""
+        """The state machine gets no configuration."""
         return rest_of(data)
 
     def state_after(self, index: int) -> bytes:
-        """The next call must make the data of the snapshot from it."""
+        """The state after an entry. The next call must make the snapshot's data from it."""
         define_snapshot(self.w, index)
         self._snapshot = self.w.state_after(index)
         return rest_of(self._snapshot)

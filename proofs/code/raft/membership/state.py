@@ -31,7 +31,7 @@ def command_at(log: Log, index: int) -> bytes:
 
 
 class StateWithMembers(State):
-    """Its variable `configuration` is a view of the own log."""
+    """The spec's state, whose variable `configuration` is a view of the node's log."""
 
     def __init__(self, spec: Spec, encoding: Encoding) -> None:
         ids = tuple(encoding.ids) if is_zero(unseen_in(encoding.ids)) else encoding.ids

@@ -1,4 +1,4 @@
-"""What stands for `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
+"""Summaries of `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
 
 Each object is the rank of a string with its groups, so lists and joins can hold it.
 """
@@ -48,7 +48,7 @@ from ionian.proofs.code.raft.membership.quorums import (
 
 
 def summaries() -> OfMembers:
-    """Those of the present path."""
+    """The summaries of the current path."""
     return cast("OfMembers", now.path.summaries)
 
 
@@ -110,7 +110,7 @@ def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: 
 
 
 class AnyMembers(Term):
-    """`Members`, with the ids of a group in any order. Other methods than these run as they are."""
+    """The summary of `Members`, with a group's ids in any order. Other methods run unchanged."""
 
     __slots__ = ()
     stands_for = Members
@@ -138,7 +138,7 @@ class AnyMembers(Term):
 
 
 class AnyVoters(Term):
-    """Stands for `Voters`. Its methods are those of that class."""
+    """The summary of `Voters`. Its methods are those of that class."""
 
     __slots__ = ()
     stands_for = Voters
@@ -150,24 +150,24 @@ class AnyVoters(Term):
 
     @property
     def nodes(self) -> tuple[int, ...]:
-        """In an order that the proof does not know."""
+        """The voters and the old voters, in an unknown order."""
         return _group(_encoding().union(string_in(self), 2))
 
     @property
     def majority(self) -> int:
-        """Of the voters."""
+        """The size of a majority of the voters."""
         return _groups(self).voters.size() // 2 + 1
 
     def is_quorum(self, nodes: Collection[int]) -> bool:
-        """For a set or a list."""
+        """Whether a set or a list of ids is a majority of the voters, or of the old voters."""
         return is_quorum(_groups(self), _supporters(nodes))
 
     def is_veto(self, nodes: Collection[int]) -> bool:
-        """For a set or a list."""
+        """Whether a set or a list of ids is a majority of the voters, or of the old voters."""
         return is_veto(_groups(self), _supporters(nodes))
 
     def reached_by_quorum(self, reached: Mapping[int, int]) -> int:
-        """For a dict with a number for each voter."""
+        """The highest number that a quorum has reached, given a dict with each voter's."""
         ids, groups = _encoding().ids, _groups(self)
         _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
         has_all = all_of(*map(implies, groups.deciding, flags_of(ids, reached)))
@@ -252,7 +252,7 @@ def _has_members(commands: list[bytes]) -> bool:
 
 
 class _Match(terms.Opaque):
-    """The code may only test it."""
+    """The result of matching a pattern. The code may only test its truth."""
 
     __slots__ = ()
 
@@ -276,7 +276,7 @@ class OfMembers(Summaries):
         }
 
     def instead_of(self, function: object) -> Callable[..., Any] | None:
-        """A method of a pattern is made anew for each use, so it has no lasting id."""
+        """A method of a pattern is created again for each use, so it has no lasting id."""
         if isinstance(function, BuiltinMethodType) and function == members._ENCODED.match:
             return lambda data, /: _Match() if is_marked(_string(data)) else None
         real = Members if function is AnyMembers else function  # for `dataclasses.replace`
@@ -304,7 +304,7 @@ class OfMembers(Summaries):
 
 
 def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
-    """Choose the ids, the own one first, and the first members. The path gets its summaries."""
+    """Choose the ids, the node's first, and the initial members. The path gets its summaries."""
     encoding = Encoding(any_cluster(ROLE, nodes, lowest))
     if now.is_symbolic:
         now.path.summaries = OfMembers(encoding)
