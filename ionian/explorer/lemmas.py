@@ -104,11 +104,11 @@ class Lemmas:
         found = find_broken_lemmas(
             self.proof, Trace(Origin.of(protocol), initial, steps, broken), ledger
         )
-        if found is None or not found.falls:
+        if found is None or not found.broken:
             return None
-        at = found.falls[0].step
+        at = found.broken[0].step
         docs = {stated.name: summary_of(stated.doc) for stated in self.proof.ir.properties}
-        names = [fall.lemma for fall in found.falls if fall.step == at]
+        names = [fall.lemma for fall in found.broken if fall.step == at]
         states = found.run.states[: at + 1]
         false = (FalseLemma(n, docs[n], *where_false(found.proof, n, states)) for n in names)
         later = {step: fallen for step, fallen in found.by_step().items() if step > at}

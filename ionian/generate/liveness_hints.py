@@ -112,7 +112,7 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
         record_lemmas(claims.spec)
     if asks_cvc5:
         for name in SHIPPED:
-            write_row(f"progress of {name}", second_opinions(find_liveness_proof(name)))
+            write_row(f"liveness of {name}", second_opinions(find_liveness_proof(name)))
 
 
 if __name__ == "__main__":

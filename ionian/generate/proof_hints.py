@@ -169,7 +169,7 @@ def find_steps(needs: Needs, minimizer: Minimizer, may_drop: bool) -> Iterator[s
     Yields the name of each part that is done.
     """
     examples = {name: needs.example(name) for name in needs.stated}
-    for number, sizes in enumerate(minimizer.ladder):
+    for number, sizes in enumerate(minimizer.scopes):
         for link in all_links(needs):
             minimizer.show(link.obligation, link.lemma, [sizes])
         yield ", ".join(f"{name}={size}" for name, size in sizes.items())

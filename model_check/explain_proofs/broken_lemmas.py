@@ -41,41 +41,48 @@ class BrokenLemmas:
     proof: Protocol
     run: Trace
     """The run with the proof's history variables."""
-    falls: tuple[BrokenLemma, ...]
+    broken: tuple[BrokenLemma, ...]
     is_whole: bool = True
     """False if the proof could not take the step after the end of `run`."""
 
-    def fall_of(self, lemma: str) -> BrokenLemma | None:
+    def of_lemma(self, lemma: str) -> BrokenLemma | None:
         """When and why a lemma breaks. None if it holds throughout the run."""
-        return next((fall for fall in self.falls if fall.lemma == lemma), None)
+        return next(
+            (lemma_break for lemma_break in self.broken if lemma_break.lemma == lemma), None
+        )
 
     def effects_of(self, lemma: str) -> list[BrokenLemma]:
         """The broken lemmas that have this lemma among their causes."""
-        return [fall for fall in self.falls if lemma in fall.causes]
+        return [lemma_break for lemma_break in self.broken if lemma in lemma_break.causes]
 
     def chain(self) -> list[str]:
         """The longest chain of causes that ends with the violated property."""
         chains: dict[str, list[str]] = {}
-        for fall in self.falls:
-            longest = max((chains[cause] for cause in fall.causes), key=len, default=[])
-            chains[fall.lemma] = [*longest, fall.lemma]
+        for lemma_break in self.broken:
+            longest = max((chains[cause] for cause in lemma_break.causes), key=len, default=[])
+            chains[lemma_break.lemma] = [*longest, lemma_break.lemma]
         return chains.get(self.run.violates, [])
 
     def first(self) -> BrokenLemma:
         """The first broken lemma. Within a step, one that leads to the property is preferred."""
         leading = self.chain()[:-1]
-        return min(self.falls, key=lambda fall: (fall.step, fall.lemma not in leading))
+        return min(
+            self.broken,
+            key=lambda lemma_break: (lemma_break.step, lemma_break.lemma not in leading),
+        )
 
     def by_step(self) -> dict[int, list[str]]:
         """The names that break in each step. The violated property is the last of its step."""
         found: dict[int, list[str]] = {}
-        for fall in sorted(self.falls, key=lambda f: (f.step, f.lemma == self.run.violates)):
-            found.setdefault(fall.step, []).append(fall.lemma)
+        for lemma_break in sorted(
+            self.broken, key=lambda f: (f.step, f.lemma == self.run.violates)
+        ):
+            found.setdefault(lemma_break.step, []).append(lemma_break.lemma)
         return found
 
     def to_json(self) -> list[dict[str, Any]]:
         """The broken lemmas as JSON values."""
-        return [{"step": f.step, "lemma": f.lemma, "causes": list(f.causes)} for f in self.falls]
+        return [{"step": f.step, "lemma": f.lemma, "causes": list(f.causes)} for f in self.broken]
 
     def run_as_json(self) -> dict[str, Any]:
         """The run and its broken lemmas as JSON values."""
@@ -87,9 +94,7 @@ class BrokenLemmas:
         }
 
 
-def find_broken_lemmas(
-    proof: type[Protocol], run: Trace, ledger: ProofHints
-) -> BrokenLemmas | None:
+def find_broken_lemmas(proof: type[Protocol], run: Trace, hints: ProofHints) -> BrokenLemmas | None:
     """The lemmas that break along a run of a proof, or of the spec that it extends.
 
     None if the proof has no initial state that fits the run.
@@ -98,8 +103,8 @@ def find_broken_lemmas(
     if taken is None or taken.origin.protocol is None:
         return None
     cluster = taken.origin.protocol
-    falls = tuple(_broken_along(cluster, taken, ledger))
-    return BrokenLemmas(cluster, taken, falls, len(taken.steps) == len(run.steps))
+    broken = tuple(_broken_along(cluster, taken, hints))
+    return BrokenLemmas(cluster, taken, broken, len(taken.steps) == len(run.steps))
 
 
 def _with_history(proof: type[Protocol], run: Trace) -> Trace | None:
@@ -124,24 +129,24 @@ def _extends(state: State, part: State) -> bool:
     return all(values.get(name, value) == value for name, value in part.items())
 
 
-def _broken_along(proof: Protocol, run: Trace, ledger: ProofHints) -> Iterator[BrokenLemma]:
+def _broken_along(proof: Protocol, run: Trace, hints: ProofHints) -> Iterator[BrokenLemma]:
     # A theorem may follow from the theorems before it.
     ranks = {name: rank for rank, name in enumerate(proof.theorems, start=1)}
     stated = sorted(proof.ir.safety_properties, key=lambda p: (ranks.get(p.name, 0), not p.topic))
     actions = [INITIATION, *(step.action for step, _ in run.steps)]
-    fallen: set[str] = set()
+    already_false: set[str] = set()
     before: list[str] = []
     for number, action in enumerate(actions):
         now: list[str] = []
         for name in (p.name for p in stated if _is_false(proof, p, run, number)):
-            if name not in fallen:
+            if name not in already_false:
                 # A theorem follows from lemmas in its own state, a lemma from those before.
                 source, false = (IMPLICATION, now) if name in ranks else (action, before)
-                known = ledger.get(Obligation(source, name))
+                known = hints.get(Obligation(source, name))
                 assumed = {lemma for path in known.support for lemma in path} if known else set()
                 yield BrokenLemma(number, name, tuple(lemma for lemma in false if lemma in assumed))
             now.append(name)
-        fallen.update(now)
+        already_false.update(now)
         before = now
 
 
@@ -160,12 +165,12 @@ def first_false(run: Trace, name: str) -> int | None:
     return next((n for p in stated for n in numbers if _is_false(proof, p, run, n)), None)
 
 
-def most_informative(runs: Iterable[Trace], name: str, ledger: ProofHints) -> BrokenLemmas | None:
+def most_informative(runs: Iterable[Trace], name: str, hints: ProofHints) -> BrokenLemmas | None:
     """The first run in which a broken lemma causes another failure, or else the first run."""
     first = None
     for run in runs:
         assert run.origin.protocol is not None, "CPython has taken the run"
-        found = find_broken_lemmas(type(run.origin.protocol), run, ledger)
+        found = find_broken_lemmas(type(run.origin.protocol), run, hints)
         if found and (found.effects_of(name) or run.violates == name):
             return found
         first = first or found

@@ -61,11 +61,11 @@ class Section:
     def _run(self, run: ScenarioRun) -> Iterator[str]:
         yield f"### {run.heading}"
         rows = []
-        for scene in run.scenes:
-            cells = (f"`{cell}`" if cell else "" for cell in scene.cells)
-            rows.append([str(scene.step), *cells, scene.says, scene.turns_false])
+        for phase_end in run.phase_ends:
+            cells = (f"`{cell}`" if cell else "" for cell in phase_end.cells)
+            rows.append([str(phase_end.step), *cells, phase_end.says, phase_end.turns_false])
         yield _table(["step", *run.columns, "what happens", "what turns false"], rows)
-        yield _wrapped(run.story.moral)
+        yield _wrapped(run.scenario.comment)
 
     def _lemma(self, name: str) -> str:
         return f"[`{name}`](lemmas.md#{name})"

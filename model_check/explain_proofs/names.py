@@ -149,9 +149,9 @@ def _statements(proof: type[Protocol], records: Sequence[Property]) -> Iterator[
     for mapping in proof.ir.refinements:
         yield Meaning("property", mapping.name, summary_of(mapping.doc))
     for record in records:
-        for story in record.stories:
-            if story.title:
-                yield Meaning("run", story.title, f"A run that breaks {record.name}.")
+        for scenario in record.scenarios:
+            if scenario.title:
+                yield Meaning("run", scenario.title, f"A run that breaks {record.name}.")
 
 
 def _rules(proof: type[Protocol]) -> Iterator[Meaning]:

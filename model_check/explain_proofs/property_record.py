@@ -37,21 +37,21 @@ class Scenario:
     """A run from the initial state that breaks a property, in the order that teaches best."""
 
     scope: Scope
-    moments: tuple[Phase, ...]
+    phases: tuple[Phase, ...]
     without: str = ""
     """The removed rule."""
-    mistake: str = ""
+    mutant: str = ""
     """If no removed rule breaks the property: a mutant of the spec, as `module:Class`."""
     title: str = ""
     """The run's name in the paper."""
-    moral: str = ""
+    comment: str = ""
     explains_rule: bool = False
     """Whether the rule's summary shows this run instead of the shortest one."""
 
     @property
     def steps(self) -> list[str]:
         """The steps of all phases."""
-        return [step for moment in self.moments for step in moment.steps]
+        return [step for phase in self.phases for step in phase.steps]
 
 
 @dataclass(frozen=True)
@@ -74,7 +74,7 @@ class Property:
     idea: str
     """What a reader must know before the argument."""
     argument: tuple[Claim, ...]
-    stories: tuple[Scenario, ...]
+    scenarios: tuple[Scenario, ...]
     builds_on: tuple[str, ...] = ()
     """The properties whose arguments, and so whose rules, this one builds on."""
     in_code: CodeNote | None = None

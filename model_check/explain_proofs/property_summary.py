@@ -43,12 +43,12 @@ class PhaseEnd:
 class ScenarioRun:
     """A scenario whose run breaks its property."""
 
-    story: Scenario
+    scenario: Scenario
     heading: str
-    lanes: tuple[str, ...]
+    columns: tuple[str, ...]
     legend: str
-    scenes: list[PhaseEnd]
-    dominoes: BrokenLemmas
+    phase_ends: list[PhaseEnd]
+    broken_lemmas: BrokenLemmas
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class PropertyCard:
     spec: str
     proof: type[Protocol]
     record: Property
-    ledger: ProofHints
+    hints: ProofHints
     places_of: Callable[[str], Places]
 
     @property
@@ -68,43 +68,45 @@ class PropertyCard:
 
     def runs(self) -> Iterator[ScenarioRun]:
         """The scenarios that still break the property. Each is replayed when it is asked for."""
-        return filter(None, map(self.run, self.record.stories))
+        return filter(None, map(self.run, self.record.scenarios))
 
-    def run(self, story: Scenario) -> ScenarioRun | None:
+    def run(self, scenario: Scenario) -> ScenarioRun | None:
         """The run of a scenario. None if the spec has changed, and the property survives it."""
-        run = run_of(self.proof, story)
+        run = run_of(self.proof, scenario)
         if run is None or run.origin.protocol is None:
             return None
         cluster, name = run.origin.protocol, self.record.name
-        found = find_broken_lemmas(type(cluster), replace(run, violates=name), self.ledger)
-        if found is None or found.fall_of(name) is None:
+        found = find_broken_lemmas(type(cluster), replace(run, violates=name), self.hints)
+        if found is None or found.of_lemma(name) is None:
             return None
-        heading = f'Without "{story.without}"'
-        if story.title:
-            heading = f'{story.title}, without "{story.without}"'
-        if story.mistake:
+        heading = f'Without "{scenario.without}"'
+        if scenario.title:
+            heading = f'{scenario.title}, without "{scenario.without}"'
+        if scenario.mutant:
             heading = summary_of(type(cluster).__doc__ or "").removesuffix(".")
-        lanes = Columns(cluster)
-        names, scenes = (
-            tuple(map(show, lanes.elements)),
-            list(self._phase_ends(story, found, lanes)),
+        columns = Columns(cluster)
+        names, phase_ends = (
+            tuple(map(show, columns.elements)),
+            list(self._phase_ends(scenario, found, columns)),
         )
-        return ScenarioRun(story, heading, names, legend(cluster), scenes, found)
+        return ScenarioRun(scenario, heading, names, legend(cluster), phase_ends, found)
 
     def _phase_ends(
-        self, story: Scenario, found: BrokenLemmas, lanes: Columns
+        self, scenario: Scenario, found: BrokenLemmas, columns: Columns
     ) -> Iterator[PhaseEnd]:
-        standing = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
-        standing["the property"] = (self.record.name,)
+        holding = {f"claim {n}": c.lemmas for n, c in enumerate(self.record.argument, start=1)}
+        holding["the property"] = (self.record.name,)
         step = 0
-        for moment in story.moments:
-            step += len(moment.steps)
-            false = {fall.lemma for fall in found.falls if fall.step <= step}
-            fallen = [claim for claim, lemmas in standing.items() if false.intersection(lemmas)]
-            for claim in fallen:
-                del standing[claim]
-            cells = lanes.cells(found.run.initial, found.run.states[step])
-            yield PhaseEnd(step, cells, moment.says, ", ".join(fallen))
+        for phase in scenario.phases:
+            step += len(phase.steps)
+            false = {lemma_break.lemma for lemma_break in found.broken if lemma_break.step <= step}
+            already_false = [
+                claim for claim, lemmas in holding.items() if false.intersection(lemmas)
+            ]
+            for claim in already_false:
+                del holding[claim]
+            cells = columns.cells(found.run.initial, found.run.states[step])
+            yield PhaseEnd(step, cells, phase.says, ", ".join(already_false))
 
     def to_json(self) -> dict[str, Any]:
         """The summary as JSON values."""
@@ -118,7 +120,7 @@ class PropertyCard:
             "argument": [asdict(claim) for claim in record.argument],
             "builds_on": list(record.builds_on),
             "rules": {rule: _as_json(self.places_of(rule)) for rule in record.rules},
-            "runs": [run.dominoes.run_as_json() for run in self.runs()],
+            "runs": [run.broken_lemmas.run_as_json() for run in self.runs()],
         }
 
 

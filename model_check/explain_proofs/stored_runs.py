@@ -39,14 +39,14 @@ def after(protocol: Protocol, state: State, step: Step) -> State | None:
     return None
 
 
-def run_of(spec: type[Protocol], story: Scenario) -> Trace | None:
+def run_of(spec: type[Protocol], scenario: Scenario) -> Trace | None:
     """The run of a scenario in a spec or its proof.
 
     None if the spec has changed, and refuses it.
     """
-    if story.mistake:
-        protocol = pkgutil.resolve_name(story.mistake)(story.scope)
+    if scenario.mutant:
+        protocol = pkgutil.resolve_name(scenario.mutant)(scenario.scope)
     else:
-        protocol = spec(story.scope, without=(story.without,))
-    run = take(protocol, story.steps)
-    return run if len(run.steps) == len(story.steps) else None
+        protocol = spec(scenario.scope, without=(scenario.without,))
+    run = take(protocol, scenario.steps)
+    return run if len(run.steps) == len(scenario.steps) else None

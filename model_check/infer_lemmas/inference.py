@@ -97,15 +97,15 @@ def infer(
 
     The further invariants and lemmas of `candidates`, a subclass, are tried first, together with
     simple templates. For a spec with very large sets, that is all. Within `max_seconds` and two
-    more, or at Ctrl-C, the search ends with what it can prove so far.
-    Raises SpecError for a spec that has no unbounded form, or an expression without a value.
+    more, or at Ctrl-C, the search ends with what it can prove so far. Raises SpecError for a spec
+    that the prover cannot translate, or an expression without a value.
     """
     began = time.perf_counter()
     part = provable_part(lambda: protocol)
     check_provable(part)
     encoding = Encoding(part)
     for action in part.ir.actions:
-        encoding.paths(action.name)  # refuses what has no unbounded form, before the search
+        encoding.paths(action.name)  # rejects unsupported constructs before the search
     search = _Search(protocol, limits, began + _FOR_SEARCH * max_seconds, progress)
     found = _in_time(search, candidates, began + max_seconds)
     tested = [level.tested for level in search.levels]
@@ -192,7 +192,9 @@ class _Search:
                 larger = []
             if level == _LEVEL_OF_DOUBT and (violation := self._violation()):
                 return Inference(Draft(self.spec), cross_check=violation)
-        raise _GiveUpError(self._undecided or "no clause within the search space completes the proof")
+        raise _GiveUpError(
+            self._undecided or "no clause within the search space completes the proof"
+        )
 
     def partial(self, reason: str) -> Inference:
         """A violation if CPython finds one. Else the lemmas and properties that can be proved."""

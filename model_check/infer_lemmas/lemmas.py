@@ -188,7 +188,7 @@ def _breaks(text: str, depth: int, words: str = "for|if|or|and") -> list[int]:
 
 
 def _wrapped(text: str, indent: str) -> list[str]:
-    """Lines for a text within brackets. It breaks before its outermost, weakest keywords."""
+    """Wrap bracketed source into lines, before its outermost, weakest keywords."""
     if len(indent + text) <= _WIDTH:
         return [indent + text]
     for words in ("for|if", "or", "and"):

@@ -50,7 +50,7 @@ def proved_beside(
         prover, idle = Prover(spec, protocol.without, Limits()), untouched(spec)
         return tuple(p.name for p in wanted if p in claims and _holds(prover, p, idle))
     except SpecError:
-        return ()  # some construct has no unbounded form
+        return ()  # some construct cannot be translated
 
 
 def _suits(whole: ir.ProtocolIR, claim: ir.Property) -> bool:

@@ -69,26 +69,26 @@ def sample_fair_runs(
     of the scope.
     """
     try:
-        return _play(scopes, theorem, runs, seed, for_proof)
+        return _sample(scopes, theorem, runs, seed, for_proof)
     except HistoryOverflow:
         smaller = [with_least_history(protocol, theorem) for protocol in scopes]
-    found = _play(smaller, theorem, runs, seed, for_proof)
+    found = _sample(smaller, theorem, runs, seed, for_proof)
     return found.with_trace(partial(with_all_history, scopes))
 
 
-def _play(
+def _sample(
     scopes: Sequence[Protocol], theorem: Theorem, runs: int, seed: int, for_proof: bool
 ) -> FairRuns:
     dice = random.Random(seed)
     players = [_Sampler(with_all_variables(protocol), theorem, dice) for protocol in scopes]
     started = reached = 0
-    for walk, player in zip(range(runs * _WALKS_FOR_A_RUN), itertools.cycle(players)):
+    for walk, sampler in zip(range(runs * _WALKS_FOR_A_RUN), itertools.cycle(players)):
         if reached and walk >= runs * _USUAL_WALKS:
             break
-        for instance, run in player.starts():
+        for instance, run in sampler.starts():
             started += 1
             before = [step for step, _ in run.steps]
-            found = player.finish(instance, run)
+            found = sampler.finish(instance, run)
             if isinstance(found, Lasso):
                 return FairRuns(started, reached, found)
             if found and for_proof and not reached:
@@ -172,7 +172,9 @@ class _Sampler:
                     yield run.state
             for step in self._shuffled(action, run.state):
                 before, after = run.state, self._after(run.state, step, instance)
-                if after is not None and not done.issuperset(due := instance.duties(before, step)):
+                if after is not None and not done.issuperset(
+                    due := instance.fairness_of(before, step)
+                ):
                     done.update(due)
                     run.steps.append((step, after))
                     yield after

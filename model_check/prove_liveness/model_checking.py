@@ -218,14 +218,14 @@ class _Search:
         self.waiting: nx.DiGraph[int] = nx.DiGraph()
         self.waiting.add_nodes_from(self.starts)
         self.allowed: set[_Edge] = set()
-        self.duties: dict[_Edge, list[FairnessCondition]] = {}
+        self.fairness_of: dict[_Edge, list[FairnessCondition]] = {}
         unseen = list(self.starts)
         while unseen:
             for edge in graph.edges[unseen.pop()]:
                 state, is_new = states[edge.source], edge.target not in self.waiting
-                self.duties[edge] = instance.duties(state, edge.step)
+                self.fairness_of[edge] = instance.fairness_of(state, edge.step)
                 if edge.target == _OUTSIDE or not instance.allows(state, edge.step):
-                    if self.duties[edge] and edge.target != _OUTSIDE:
+                    if self.fairness_of[edge] and edge.target != _OUTSIDE:
                         found = f"the step {edge.step} is both fair and forbidden"
                         raise instance.theorem.stated.place.error(f"{found}; narrow one assumption")
                 elif not (is_new and instance.is_reached(states[edge.target])):
@@ -235,7 +235,7 @@ class _Search:
 
     def _possible(self, state: int, beyond_scope: bool = True) -> set[FairnessCondition]:
         edges = (e for e in self.graph.edges[state] if beyond_scope or e.target != _OUTSIDE)
-        return {duty for edge in edges for duty in self.duties[edge]}
+        return {condition for edge in edges for condition in self.fairness_of[edge]}
 
     def _inner(self, component: set[int]) -> list[_Edge]:
         edges = (edge for state in sorted(component) for edge in self.graph.edges[state])
@@ -245,11 +245,13 @@ class _Search:
         """The sets of states that a fair loop can visit in full."""
         for component in nx.strongly_connected_components(self.waiting.subgraph(region)):
             possible = {state: self._possible(state, beyond_scope) for state in component}
-            done = {duty for edge in self._inner(component) for duty in self.duties[edge]}
+            done = {
+                condition for edge in self._inner(component) for condition in self.fairness_of[edge]
+            }
             missed = neglected(list(possible.values()), done)
             if not missed:
                 yield component
-            elif all(duty.strong for duty in missed):
+            elif all(condition.strong for condition in missed):
                 rest = {state for state in component if missed.isdisjoint(possible[state])}
                 yield from self.fair_components(rest, beyond_scope)
 
@@ -271,14 +273,16 @@ class _Search:
         inside, loop = self.waiting.subgraph(component), list[_Edge]()
         while True:
             possible = [self._possible(state) for state in (entry, *(e.target for e in loop))]
-            missed = neglected(possible, {duty for edge in loop for duty in self.duties[edge]})
+            missed = neglected(
+                possible, {condition for edge in loop for condition in self.fairness_of[edge]}
+            )
             if not missed:
                 return loop
-            weak = {duty for duty in missed if not duty.strong}
+            weak = {condition for condition in missed if not condition.strong}
             edge = next(
                 edge
                 for edge in self._inner(component)
-                if missed.intersection(self.duties[edge]) or weak - self._possible(edge.target)
+                if missed.intersection(self.fairness_of[edge]) or weak - self._possible(edge.target)
             )
             loop += [*self._way(inside, entry, edge.source), edge]
             loop += self._way(inside, edge.target, entry)

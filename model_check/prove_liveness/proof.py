@@ -211,7 +211,7 @@ def prove_liveness(
         refuse_unsound(spec.ir, theorem)
         proof.claims[name] = [Outcome.untried(theorem, c) for c in claims_of(spec.ir, theorem)]
     try:
-        _play(proof, show)
+        _sample(proof, show)
         if proof.lasso is None:
             _prove_claims(proof, Task(part, removed, {}, limits), jobs, show)
         if not proof.open and proof.needed:
@@ -251,7 +251,7 @@ def _with_their_needs(spec: type[Protocol], lemmas: Collection[str]) -> set[str]
     return found - {DEFINED} | set(lemmas)
 
 
-def _play(proof: LivenessProof, show: Callable[[str], None]) -> None:
+def _sample(proof: LivenessProof, show: Callable[[str], None]) -> None:
     spec = proof.protocol
     scopes = [
         spec(scope, without=tuple(proof.without))

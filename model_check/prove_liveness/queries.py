@@ -146,7 +146,7 @@ class Queries:
     def _disabled(
         self, steps: Steps, fixed: Mapping[str, str], known: Sequence[ir.Binder], names: Names
     ) -> Iterator[z3.BoolRef]:
-        """The fact that each choice of the other arguments is refused, or is not among the fair steps.
+        """The fact that each choice of the other arguments is disabled, or is not a fair step.
 
         The instances for the claim's own parameters say nothing new, but Z3 may not find them.
         """

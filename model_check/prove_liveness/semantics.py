@@ -87,8 +87,12 @@ def neglected(
     possible: Sequence[Collection[FairnessCondition]], done: Collection[FairnessCondition]
 ) -> set[FairnessCondition]:
     """The fairness conditions that a loop violates, given what is enabled in each of its states."""
-    undone = {duty for here in possible for duty in here}.difference(done)
-    return {duty for duty in undone if duty.strong or all(duty in here for here in possible)}
+    undone = {condition for here in possible for condition in here}.difference(done)
+    return {
+        condition
+        for condition in undone
+        if condition.strong or all(condition in here for here in possible)
+    }
 
 
 @dataclass(frozen=True)
@@ -130,7 +134,7 @@ class Instance:
         parts = (part for never in self.theorem.never for part in never.parts)
         return not any(self.selects(part, state, step) for part in parts)
 
-    def duties(self, state: State, step: Step) -> list[FairnessCondition]:
+    def fairness_of(self, state: State, step: Step) -> list[FairnessCondition]:
         """The fairness conditions that a step satisfies."""
         return [
             FairnessCondition(
@@ -147,10 +151,14 @@ class Instance:
         states = trace.states
         taken = [(state, step) for state, (step, _) in zip(states, trace.steps, strict=False)]
         possible = [
-            {d for move in moves_from(self.protocol, state) for d in self.duties(state, move.step)}
+            {
+                d
+                for move in moves_from(self.protocol, state)
+                for d in self.fairness_of(state, move.step)
+            }
             for state in states[trace.loop :]
         ]
-        done = {duty for each in taken[trace.loop :] for duty in self.duties(*each)}
+        done = {condition for each in taken[trace.loop :] for condition in self.fairness_of(*each)}
         refutes = (
             states[trace.loop] == states[-1]
             and not neglected(possible, done)

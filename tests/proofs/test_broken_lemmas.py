@@ -40,7 +40,7 @@ def test_the_causes_follow_the_papers_argument():
     found = broken_lemmas_along(
         runs.counterexample(Raft, "candidate's log must be up to date").replay()
     )
-    assert [(found.fall_of(name).step, name) for name in found.chain()] == [
+    assert [(found.of_lemma(name).step, name) for name in found.chain()] == [
         (9, "choosable_is_in_candidates"),
         (11, "choosable_is_in_later_leaders"),
         (11, "later_leaders_agree"),
@@ -54,7 +54,7 @@ def test_nothing_falls_in_a_run_with_all_rules():
     stored = runs.counterexample(Raft, "commit only entries of the current term")
     trace = take(Raft(Scope(**stored.scope)), stored.steps)
     found = broken_lemmas_along(trace)
-    assert (len(trace.steps), found.falls, found.is_whole) == (25, (), True)
+    assert (len(trace.steps), found.broken, found.is_whole) == (25, (), True)
     assert not broken_lemmas_along(replace(trace, steps=trace.steps[1:])).is_whole
 
 

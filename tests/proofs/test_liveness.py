@@ -8,7 +8,7 @@ import pytest
 
 from ionian import Scope
 from ionian.cli.main import run
-from ionian.generate import liveness_hints as record
+from ionian.generate import liveness_hints
 from ionian.generate.second_solver import PAGE
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_liveness.cross_check import sample_fair_runs
@@ -196,8 +196,8 @@ def test_the_switch_changes_nothing_while_it_is_off():
 @pytest.mark.parametrize("name", SHIPPED)
 def test_cvc5_contradicts_no_query(name):
     pytest.importorskip("cvc5", reason="pip install -e '.[second-solver]'")
-    answers = list(record.second_opinions(find_liveness_proof(name)))
+    answers = list(liveness_hints.second_opinions(find_liveness_proof(name)))
     assert "sat" not in answers
     assert answers.count("unsat") >= 0.95 * len(answers)
     page = PAGE.read_text(encoding="utf-8")
-    assert f"| progress of {name} | {len(answers)} |" in page
+    assert f"| liveness of {name} | {len(answers)} |" in page

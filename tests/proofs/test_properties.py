@@ -16,7 +16,7 @@ from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.proofs import shipped_proof
 from ionian.proofs.paxos.properties import arguments as paxos
 from ionian.proofs.raft.properties import arguments as raft
-from ionian.proofs.raft.properties import counterexamples as raft_stories
+from ionian.proofs.raft.properties import counterexamples
 from ionian.shipped_proofs.properties import BY_SPEC, names_of
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs
@@ -80,16 +80,18 @@ def test_each_rule_is_in_the_argument_of_the_property_that_its_run_breaks(spec):
 @each_record
 def test_each_story_breaks_this_very_property_and_only_by_its_mistake(spec, record):
     found = list(cards_of(spec)[record.name].runs())
-    assert [run.story for run in found] == list(record.stories)
+    assert [run.scenario for run in found] == list(record.scenarios)
     for run in found:
-        story, plain = run.story, run_of(SPECS[spec], run.story)
+        scenario, plain = run.scenario, run_of(SPECS[spec], run.scenario)
         assert len(run.columns) == 3
         assert violation(plain.origin.protocol, record.name, plain) is not None
-        whole = SPECS[spec](story.scope)
-        assert violation(whole, record.name, take(whole, story.steps)) is None
-        if not story.mistake:
-            first = next(scene.turns_false for scene in run.scenes if scene.turns_false)
-            assert [int(first.removeprefix("claim ")[0])] == record.claims_with(story.without)
+        whole = SPECS[spec](scenario.scope)
+        assert violation(whole, record.name, take(whole, scenario.steps)) is None
+        if not scenario.mutant:
+            first = next(
+                phase_end.turns_false for phase_end in run.phase_ends if phase_end.turns_false
+            )
+            assert [int(first.removeprefix("claim ")[0])] == record.claims_with(scenario.without)
 
 
 def test_the_arguments_without_lemmas_name_all_actions_that_matter():
@@ -101,16 +103,16 @@ def test_the_arguments_without_lemmas_name_all_actions_that_matter():
 
 
 def test_a_story_that_no_longer_breaks_its_property_is_not_shown():
-    shown, story = cards_of("paxos")["agreement"], paxos.IGNORED_REPORT
-    assert shown.run(replace(story, moments=story.moments[:-1])) is None
-    assert shown.run(replace(story, without="keep the promise")) is None
-    assert cards_of("paxos")["validity"].run(story) is None
+    shown, scenario = cards_of("paxos")["agreement"], paxos.IGNORED_REPORT
+    assert shown.run(replace(scenario, phases=scenario.phases[:-1])) is None
+    assert shown.run(replace(scenario, without="keep the promise")) is None
+    assert cards_of("paxos")["validity"].run(scenario) is None
 
 
 def test_figure_8_commits_before_the_election_and_loses_the_entry():
-    story = raft_stories.FIGURE_8
-    run = cards_of("raft")["leader_completeness"].run(story)
-    assert [s.turns_false for s in run.scenes] == [
+    scenario = counterexamples.FIGURE_8
+    run = cards_of("raft")["leader_completeness"].run(scenario)
+    assert [s.turns_false for s in run.phase_ends] == [
         "",
         "",
         "",
@@ -119,12 +121,12 @@ def test_figure_8_commits_before_the_election_and_loses_the_entry():
         "claim 5, the property",
         "",
     ]
-    assert run.scenes[3].cells == ("L3 [1] c1", "F2 [2]", "F3 [1]")
-    assert run.scenes[-1].cells == ("F4 [2]", "L4 [2]", "F4 [2]")
-    assert [entry.term for entry in run.dominoes.run.states[-1].committed.entries] == [1]
-    with_the_rule = take(Raft(story.scope), story.steps)
-    assert story.steps[len(with_the_rule.steps)] == "advance_commit(n=n1, i=1)"
-    assert len(card(needs_of("raft"), story.without).run.steps) == len(story.steps)
+    assert run.phase_ends[3].cells == ("L3 [1] c1", "F2 [2]", "F3 [1]")
+    assert run.phase_ends[-1].cells == ("F4 [2]", "L4 [2]", "F4 [2]")
+    assert [entry.term for entry in run.broken_lemmas.run.states[-1].committed.entries] == [1]
+    with_the_rule = take(Raft(scenario.scope), scenario.steps)
+    assert scenario.steps[len(with_the_rule.steps)] == "advance_commit(n=n1, i=1)"
+    assert len(card(needs_of("raft"), scenario.without).run.steps) == len(scenario.steps)
 
 
 @pytest.mark.slow

@@ -11,7 +11,7 @@ import pytest
 import z3
 
 from ionian.cli.main import run
-from ionian.generate import proof_hints as ledger
+from ionian.generate import proof_hints
 from ionian.model_check.prove.counterexamples.cti_records import Question, own_steps
 from ionian.model_check.prove.counterexamples.third_node import voters_in, with_third_node
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
@@ -239,7 +239,7 @@ def test_an_open_proof_says_that_its_lists_may_lack_lemmas(capsys, lock):
 
 @pytest.mark.slow
 def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock):
-    ledger.main([str(lock)], standalone_mode=False)
+    proof_hints.main([str(lock)], standalone_mode=False)
     file = lock.with_suffix(".ledger.json")
     entries = json.loads(file.read_text())
     for entry in entries["obligations"]:
@@ -249,7 +249,7 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
     assert "uses (no step shows that this is needed): holders_asked" in says(
         capsys, lock, "--why", "mutex"
     )
-    ledger.main([str(lock)], standalone_mode=False)
+    proof_hints.main([str(lock)], standalone_mode=False)
     assert (
         "redundant (no obligation of another lemma uses them): holders_asked"
         in capsys.readouterr().out

@@ -128,7 +128,7 @@ class Explainer:
         found = self._why(name)
         breaking = runs.breaking(self.proof, name) if self._is_shipped else {}
         found = replace(found, rules=tuple(dict.fromkeys((*found.rules, *map(rule_id, breaking)))))
-        run = most_informative(breaking.values(), name, found.ledger)
+        run = most_informative(breaking.values(), name, found.hints)
         self._write({**found.to_json(), "run": run and run.run_as_json()})
         if self.brief:
             print_why_briefly(self.out, found, records_of(self.proof))
@@ -154,11 +154,11 @@ class Explainer:
     def _story(self, title: str) -> int:
         out = self.out
         for shown in property_cards(self.proof).values():
-            for story in shown.record.stories:
+            for story in shown.record.scenarios:
                 if story.title == title and (run := shown.run(story)):
-                    self._write(run.dominoes.run_as_json())
+                    self._write(run.broken_lemmas.run_as_json())
                     if not self.brief:
-                        print_broken_lemmas(out, run.dominoes)
+                        print_broken_lemmas(out, run.broken_lemmas)
                         out.print()
                     print_scenario(out, run, with_claims=False)
                     print_next_why(out, shown.spec, rule_id(story.without))

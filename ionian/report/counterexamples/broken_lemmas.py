@@ -14,7 +14,7 @@ _MOST_ASIDE = 2
 
 def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
     """Print a line for each step with a fall. The lemmas that lead to the property come first."""
-    if found.falls:
+    if found.broken:
         put(out, "The lemmas turn false in this order:", 0, style="bold")
     elif found.is_whole:
         put(out, "No lemma turns false in this run.", 0)
@@ -31,7 +31,7 @@ def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
 
 def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
     """Print the first step that breaks a lemma, and what that lemma says."""
-    if not found.falls:
+    if not found.broken:
         return
     first = found.first()
     where = "The initial state is wrong already"

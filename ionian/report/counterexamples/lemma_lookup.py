@@ -31,7 +31,7 @@ def print_lemmas_along(out: Console, trace: Trace | None, asked: bool | None = N
         return
     from ionian.report.counterexamples import broken_lemmas as report  # noqa: PLC0415  # imports Z3
 
-    if asked or any(fall.lemma != trace.violates for fall in found.falls):
+    if asked or any(fall.lemma != trace.violates for fall in found.broken):
         report.print_broken_lemmas(out, found)
         report.print_first_broken_lemma(out, found)
 

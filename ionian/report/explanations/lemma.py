@@ -94,7 +94,7 @@ def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> N
 def _print_run(out: Console, found: Why, run: BrokenLemmas) -> None:
     """Print a run from the initial state, up to the first effect of the lemma's fall."""
     name, trace = found.stated.name, run.run
-    fall, effects = run.fall_of(name), run.effects_of(name)
+    fall, effects = run.of_lemma(name), run.effects_of(name)
     assert fall is not None, "the run was chosen because the lemma falls in it"
     effect = next((e for e in effects if e.lemma in run.chain()), effects[0] if effects else fall)
     rules = [f'"{_written(found, rule)}"' for rule in trace.origin.without]
@@ -120,7 +120,7 @@ def print_place_in_proof(out: Console, found: Why) -> None:
     """Print what a lemma needs and what needs it, and where these lists come from."""
     _print_links(out, found)
     _print_open(out, found)
-    if found.from_ledger and not found.open:
+    if found.from_hints and not found.open:
         source = f"The lists are from {hints_file_of(found.protocol).name}."
         put(out, f"{source} `ionian prove` checks the proof with Z3.", 0, style="dim")
 

@@ -49,7 +49,7 @@ def print_property(out: Console, card: PropertyCard, *, details: bool = False) -
         _print_details(out, card)
     out.print()
     _print_rules(out, card)
-    for story in record.stories if details else record.stories[:1]:
+    for story in record.scenarios if details else record.scenarios[:1]:
         if run := card.run(story):
             out.print()
             print_scenario(out, run)
@@ -109,20 +109,20 @@ def print_scenario(out: Console, run: ScenarioRun, *, with_claims: bool = True) 
     """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
     rows = [["step", *run.columns, "what happens", "what turns false"]]
-    for scene in run.scenes:
+    for scene in run.phase_ends:
         false = scene.turns_false.replace(", ", ",\n")
         rows.append([f"{scene.step:>4}", *scene.cells, scene.says, false])
     _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.columns) + 1)
     put(out, f"key: {run.legend}", 0, style="dim")
-    if run.story.moral:
-        print_paragraph(out, run.story.moral)
+    if run.scenario.comment:
+        print_paragraph(out, run.scenario.comment)
 
 
 def _print_next(out: Console, card: PropertyCard) -> None:
     record = card.record
-    removed = record.stories[0].without
+    removed = record.scenarios[0].without
     names = [claim.lemmas[0] for claim in record.argument if removed in claim.rules]
-    names += [story.title or rule_id(story.without) for story in record.stories[1:]]
+    names += [story.title or rule_id(story.without) for story in record.scenarios[1:]]
     others = [name for name in names if name != record.name] or [rule_id(removed)]
     for name in filter(None, others):
         print_next_why(out, card.spec, name)

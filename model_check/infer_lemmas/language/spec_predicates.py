@@ -29,14 +29,14 @@ def predicates_of_text(protocol: ir.ProtocolIR) -> list[Predicate]:
     phrases: list[ir.Expr] = []
     for action in protocol.actions:
         guards = list(_conditions(action.body, {}))
-        phrases += [part for guard in guards for part in _phrases(guard)]
+        phrases += [part for guard in guards for part in _subformulas(guard)]
         for binder in action.parameters:
             asked = [guard for guard in guards if binder.name in names_in(guard)]
             if isinstance(binder.domain, ir.QuorumDomain) and asked:
                 phrases.append(quantified("any", [binder], joined("and", asked)))
     for prop in protocol.of_kind("invariant"):
-        phrases += [part for part in _phrases(prop.body) if part is not prop.body]
-    found = (_abstracted(phrase) for phrase in phrases)
+        phrases += [part for part in _subformulas(prop.body) if part is not prop.body]
+    found = (_abstracted(subformula) for subformula in phrases)
     return list({p.body: p for p in found if p is not None}.values())
 
 
@@ -58,7 +58,7 @@ def _conditions(body: Sequence[ir.Statement], names: Mapping[str, ir.Expr]) -> I
                 yield from _conditions(procedure.body, {name: v for (name, _), v in values})
 
 
-def _phrases(expr: ir.Expr) -> Iterator[ir.Expr]:
+def _subformulas(expr: ir.Expr) -> Iterator[ir.Expr]:
     """The conditions within an expression that no predicate of a type can express."""
     for node in ir.walk(expr, into_helpers=False):
         match node:
@@ -80,12 +80,12 @@ def _root(expr: ir.Expr) -> str:
     return expr.name if isinstance(expr, ir.Name) else ""
 
 
-def _abstracted(phrase: ir.Expr) -> Predicate | None:
+def _abstracted(subformula: ir.Expr) -> Predicate | None:
     """The subformula with a parameter for each element that it takes from outside.
 
     None if it takes anything else from there, such as a whole message.
     """
-    nodes = ir.walk(phrase, into_helpers=False)
+    nodes = ir.walk(subformula, into_helpers=False)
     bound = {node.name for node in nodes if isinstance(node, (ir.Binder, ir.LetIn))}
     parameters: dict[ir.Expr, ir.Name] = {}
 
@@ -94,7 +94,7 @@ def _abstracted(phrase: ir.Expr) -> Predicate | None:
             return None
         return parameters.setdefault(expr, parameter(len(parameters), expr.type))
 
-    body = rewritten(phrase, abstract)
+    body = rewritten(subformula, abstract)
     known = bound | {name.name for name in parameters.values()}
     if not known.issuperset(names_in(body)) or len(parameters) > _MOST_PARAMETERS:
         return None

@@ -61,16 +61,16 @@ class BitSlices:
 
     def choose(self, dice: random.Random, available: Sequence[int]) -> list[int]:
         """For each option, a mask of the states that take it. Each takes one available option."""
-        order = [i for i, lanes in enumerate(available) if lanes]
+        order = [i for i, mask in enumerate(available) if mask]
         dice.shuffle(order)
         taken, waiting = [0] * len(available), self.everywhere
         # Small chances come first, so that the order of the options matters little.
         for coins in (*range(len(order).bit_length(), 0, -2), 0):
             for i in order:
-                if lanes := available[i] & waiting:
-                    lanes &= self.coins(dice, coins)
-                    taken[i] |= lanes
-                    waiting ^= lanes
+                if mask := available[i] & waiting:
+                    mask &= self.coins(dice, coins)
+                    taken[i] |= mask
+                    waiting ^= mask
         return taken
 
 

@@ -122,10 +122,10 @@ class Instance:
 
     def facts_in(self, states: Bits) -> list[int]:
         """For each fact, the states in which it is true, as the bits of a number."""
-        lanes = BitSlices(len(states))
-        lanes.set(self.bits, to_numbers(states))
-        lanes.compute(self._gates)
-        return lanes.get(self.facts)
+        slices = BitSlices(len(states))
+        slices.set(self.bits, to_numbers(states))
+        slices.compute(self._gates)
+        return slices.get(self.facts)
 
     def initial_states(self) -> Bits:
         """The initial states, as CPython computes them."""

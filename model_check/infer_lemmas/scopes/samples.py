@@ -100,9 +100,9 @@ class Samples:
 
     def _point(self, block: Block, clause: Clause, failures: Words, place: int) -> Point:
         *elements, word = map(int, np.unravel_index(place, failures.shape))
-        lanes = int(failures.flat[place])
-        lane = np.uint64(lanes & -lanes)
-        facts = block.facts[:, word] & lane != 0
+        mask = int(failures.flat[place])
+        state_bit = np.uint64(mask & -mask)
+        facts = block.facts[:, word] & state_bit != 0
         return Point(block.instance, facts, dict(zip(clause.variables, elements, strict=True)))
 
     def some_points(self, count: int) -> Iterator[Point]:
@@ -110,5 +110,5 @@ class Samples:
         for _ in range(count):
             block = self.blocks[self.dice.integers(len(self.blocks))]
             word = self.dice.integers(block.facts.shape[1])
-            lane = np.uint64(1 << int(self.dice.integers(64)))
-            yield Point(block.instance, block.facts[:, word] & lane != 0, {})
+            state_bit = np.uint64(1 << int(self.dice.integers(64)))
+            yield Point(block.instance, block.facts[:, word] & state_bit != 0, {})

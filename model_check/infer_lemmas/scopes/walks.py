@@ -42,7 +42,7 @@ class Walker:
         Each round begins in states that the last one has discovered. Plain walks would soon take
         the last ballot or term, and miss what happens in the earlier ones.
         """
-        lanes = BitSlices(walks)
+        slices = BitSlices(walks)
         seen: set[bytes] = set()
         frontier = _unseen(starts, seen)
         found = [frontier]
@@ -53,9 +53,9 @@ class Walker:
                 frontier = np.concatenate([frontier, self._some(known, walks // 16)])
             state = to_numbers(self._some(frontier, walks))
             # Each walk takes some actions less often, so that rare ones are taken too.
-            liked = [lanes.coins(self.dice, 1) for _ in self._enabled]
+            liked = [slices.coins(self.dice, 1) for _ in self._enabled]
             for _ in range(_STEPS):
-                state = self._step(lanes, state, liked)
+                state = self._step(slices, state, liked)
             frontier = _unseen(to_states(state, walks), seen)
             found.append(frontier)
         return self._draws.permutation(np.concatenate(found))
@@ -66,22 +66,22 @@ class Walker:
         rarity = np.where(states, 1 / (share + 1e-9), 0).max(axis=1, initial=1)
         return states[self._draws.choice(len(states), count, p=rarity / rarity.sum())]
 
-    def _step(self, lanes: BitSlices, state: list[int], liked: list[int]) -> list[int]:
-        lanes.set(self.instance.bits, state)
+    def _step(self, slices: BitSlices, state: list[int], liked: list[int]) -> list[int]:
+        slices.set(self.instance.bits, state)
         for options, gates in self._options:
-            lanes.compute(gates)
-            lanes.set(options.taken, lanes.choose(self.dice, lanes.get(options.offered)))
-        lanes.compute(self._guards)
+            slices.compute(gates)
+            slices.set(options.taken, slices.choose(self.dice, slices.get(options.offered)))
+        slices.compute(self._guards)
         available = [
-            enabled & (likes | lanes.coins(self.dice, 3))
-            for enabled, likes in zip(lanes.get(self._enabled), liked, strict=True)
+            enabled & (likes | slices.coins(self.dice, 3))
+            for enabled, likes in zip(slices.get(self._enabled), liked, strict=True)
         ]
-        taken = lanes.choose(self.dice, available)
-        lanes.set((action.literal for action in self.instance.move.actions), taken)
-        lanes.compute(self._effects)
+        taken = slices.choose(self.dice, available)
+        slices.set((action.literal for action in self.instance.move.actions), taken)
+        slices.compute(self._effects)
         moved = sum(taken)
-        stayed = moved ^ lanes.everywhere
-        after = lanes.get(self._after)
+        stayed = moved ^ slices.everywhere
+        after = slices.get(self._after)
         return [new & moved | old & stayed for old, new in zip(state, after, strict=True)]
 
 

@@ -24,7 +24,7 @@ def _replaced(argument: Argument, should_stop: Callable[[], bool]) -> Argument:
         tried.add(clause)
         shorter = argument.copy()
         shorter.drop(clause)
-        if _settle(shorter, keep_goals=True) and _cost(shorter) < _cost(argument):
+        if _drop_failing(shorter, keep_goals=True) and _cost(shorter) < _cost(argument):
             argument = shorter
     return argument
 
@@ -33,11 +33,11 @@ def inductive_part(argument: Argument) -> Argument:
     """The goals and needed clauses that are inductive without those that stay open."""
     part = argument.copy()
     part.goals += part.lemmas()
-    _settle(part, keep_goals=False)
+    _drop_failing(part, keep_goals=False)
     return part
 
 
-def _settle(argument: Argument, keep_goals: bool) -> bool:
+def _drop_failing(argument: Argument, keep_goals: bool) -> bool:
     """Drop whatever has a counterexample, until the rest is inductive (Houdini)."""
 
     def drop(scope: SmallScope, goal: Goal, step: Counterexample) -> bool:

@@ -81,7 +81,8 @@ class Formulas(Comparisons):
     def refuse(self, expr: ir.Expr | ir.Statement, what: str) -> NoReturn:
         """Raise SpecError: the unbounded encoding does not support this."""
         raise expr.place.error(
-            f"{what} has no unbounded form; see docs/how-to/prove-a-spec.md for what has one"
+            f"`prove` cannot translate {what} for clusters of any size; "
+            "docs/reference/proof-language.md lists what it supports"
         )
 
     # --- Truth
@@ -196,7 +197,7 @@ class Formulas(Comparisons):
             case ir.IsMajority():
                 # This would need counting. A proof knows that quorums intersect, but nothing about
                 # majorities of other sets.
-                self.refuse(expr, "`is_majority`, of a set that the state holds,")
+                self.refuse(expr, "`is_majority` of a set in the state")
             case _:
                 self.refuse(expr, f"`{type(expr).__name__}`")
 
@@ -301,7 +302,7 @@ class Formulas(Comparisons):
                     for shape, columns in self.shapes(type_)
                 ]
             case _:
-                raise SpecError(f"a name that ranges over {type_} has no unbounded form")
+                raise SpecError(f"`prove` cannot translate a name that ranges over {type_}")
 
     def _from_members(
         self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame

@@ -270,10 +270,10 @@ class Steps:
         if isinstance(expr.type, SetType | MapType) or expr.type == BOOL:
             return Later(expr, path.frame)
         naming = Naming(self.universe, path.ground)
-        return self._settled(self.formulas.value(expr, path.frame, naming), naming)
+        return self._with_names(self.formulas.value(expr, path.frame, naming), naming)
 
     @staticmethod
-    def _settled(value: Value, naming: Naming) -> Value:
+    def _with_names(value: Value, naming: Naming) -> Value:
         """The value with names for its related elements, so that it means the same everywhere."""
         return Scalar(value.type, naming.term(value)) if isinstance(value, Related) else value
 
@@ -333,12 +333,12 @@ class Steps:
         keys = tuple(formulas.term(k, frame, naming) for k in statement.keys)
         old = frame.state.get(statement.variable)
         if isinstance(statement, ir.Store):
-            new = self._settled_parts(formulas.value(statement.value, frame, naming), naming)
+            new = self._with_named_parts(formulas.value(statement.value, frame, naming), naming)
         else:
             assert old is not None
             element, held = formulas.value(statement.element, frame, naming), old(keys)
             assert isinstance(held, Members)
-            settled = self._settled_parts(element, naming)
+            named_element = self._with_named_parts(element, naming)
             join = (
                 fold_or
                 if isinstance(statement, ir.Insert)
@@ -347,7 +347,7 @@ class Steps:
             new = Members(
                 held.type,
                 lambda shape, columns: join(
-                    [held.has(shape, columns), formulas.matches(settled, shape, columns)]
+                    [held.has(shape, columns), formulas.matches(named_element, shape, columns)]
                 ),
             )
 
@@ -357,17 +357,17 @@ class Steps:
 
         return {statement.variable: at}
 
-    def _settled_parts(self, value: Value, naming: Naming) -> Value:
+    def _with_named_parts(self, value: Value, naming: Naming) -> Value:
         """The value with a name for each related element in it."""
         match value:
             case Optional(type=type_, none=none, value=inner) if not z3.is_true(none):
-                return Optional(type_, none, self._settled_parts(inner, naming))
+                return Optional(type_, none, self._with_named_parts(inner, naming))
             case Record(type=record, fields=fields):
                 return Record(
-                    record, {n: self._settled_parts(v, naming) for n, v in fields.items()}
+                    record, {n: self._with_named_parts(v, naming) for n, v in fields.items()}
                 )
             case _:
-                return self._settled(value, naming)
+                return self._with_names(value, naming)
 
     def _whole_map(self, expr: ir.MapComprehension, frame: Frame, ground: Ground) -> _Entries:
         """The entries of a new map."""

@@ -56,7 +56,7 @@ def refuse_unknown(protocol: ir.ProtocolIR) -> None:
 def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
     """Raise SpecError if a protocol has a meaning only at a fixed scope.
 
-    This is so if its state holds maps that have no unbounded form, or if the steps or properties to
+    This is so if its state holds maps that cannot be translated, or if the steps or properties to
     be proved count something.
     """
     _refuse_maps(protocol)
@@ -129,7 +129,7 @@ def _refuse_counting(nodes: list[object]) -> None:
 def _refuse_tables(protocol: ir.ProtocolIR) -> None:
     for table in protocol.tables:
         sort = next(key for key in table.keys if isinstance(key, SortType))
-        _refuse(f"{table.name} lists the elements of {sort}, so it", table.place)
+        _refuse(f"{table.name}, which lists the elements of {sort},", table.place)
 
 
 def _is_over_subsets(node: object) -> bool:
@@ -137,6 +137,8 @@ def _is_over_subsets(node: object) -> bool:
 
 
 def _refuse(found: str, place: ir.Place) -> None:
-    checked = "`ionian bmc` and `ionian check` have one, at a scope"
+    checked = "`ionian bmc` and `ionian check` support it in a fixed scope"
     instead = f". For a proof, {_INSTEAD[found]}" if found in _INSTEAD else ""
-    raise place.error(f"{found} has no unbounded form; {checked}{instead}")
+    raise place.error(
+        f"`prove` cannot translate {found} for clusters of any size; {checked}{instead}"
+    )

@@ -135,7 +135,7 @@ def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
             return found
         case _:
             raise SpecError(
-                f"a {type_} within a set has no unbounded form; make it a field of a record, "
+                f"`prove` cannot translate a {type_} within a set; make it a field of a record, "
                 "without an Option"
             )
 

@@ -38,13 +38,13 @@ class Minimizer:
         self, needs: Needs, prover: Prover, is_late: Callable[[], bool], seeds: int = 1
     ) -> None:
         self.needs, self.prover, self.is_late, self.seeds = needs, prover, is_late, seeds
-        self.ladder = search_scopes(needs.protocol)
+        self.scopes = search_scopes(needs.protocol)
         self._searches: dict[tuple[frozenset[tuple[str, int]], str], StepSearch] = {}
 
     def decide(self, obligation: Obligation, lemma: str) -> None:
         """Find a counterexample that shows a lemma to be needed, or else leave the lemma out."""
-        if not self.show(obligation, lemma, self.ladder[:1]) and not self.drop(obligation, lemma):
-            self.show(obligation, lemma, self.ladder[1:])
+        if not self.show(obligation, lemma, self.scopes[:1]) and not self.drop(obligation, lemma):
+            self.show(obligation, lemma, self.scopes[1:])
 
     def show(self, obligation: Obligation, lemma: str, scopes: list[dict[str, int]]) -> bool:
         """Whether there is a counterexample without the lemma. Searches if none is known."""
@@ -118,7 +118,7 @@ class Minimizer:
         asked = [o for o in obligations_of(protocol) if o not in needless and o.lemma != DEFINED]
         actions = [action.name for action in protocol.ir.actions if rule in rules_in(action)]
         broken: set[str] = set()
-        for search in self._each_search(self.ladder, rule):
+        for search in self._each_search(self.scopes, rule):
             for action in [name for name in actions if name not in broken]:
                 for found in search.broken(rule, [o for o in asked if o.action == action]):
                     self.needs.add(self._shrunk(found))

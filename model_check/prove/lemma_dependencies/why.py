@@ -38,7 +38,7 @@ class Why:
         example: A counterexample to induction without it. If nothing uses it, a step that breaks
             it.
         open: The obligations that Z3 did not discharge. What they use is not known.
-        from_ledger: Whether the supports come from the proof hints, and were not checked again.
+        from_hints: Whether the supports come from the proof hints, and were not checked again.
     """
 
     protocol: type[Protocol]
@@ -48,8 +48,8 @@ class Why:
     rules: tuple[str, ...]
     example: Confirmed | None
     open: tuple[Obligation, ...]
-    from_ledger: bool
-    ledger: Mapping[Obligation, Discharge] = field(default_factory=dict)
+    from_hints: bool
+    hints: Mapping[Obligation, Discharge] = field(default_factory=dict)
 
     def to_json(self) -> dict[str, Any]:
         """The answer as JSON data."""
@@ -98,8 +98,8 @@ def why(
         instead = nearest_or(name, needs.stated, f"write one of {', '.join(needs.stated)}")
         raise SpecError(f"{protocol.ir.name} has no lemma or safety property `{name}`; {instead}")
     still_open: list[Obligation] = []
-    from_ledger = is_shipped or is_complete(needs)
-    if not from_ledger:
+    from_hints = is_shipped or is_complete(needs)
+    if not from_hints:
         check_provable(protocol)
         prover = Prover(protocol, frozenset(), limits)
         still_open = _discharge(needs, prover, name)
@@ -113,7 +113,7 @@ def why(
         tuple(dict.fromkeys(step.question.rule for step in needs.without_rules(name))),
         example and with_third_node(needs.clusters, example, needs.assumed(example.question)),
         tuple(still_open),
-        from_ledger,
+        from_hints,
         needs.outcomes,
     )
 

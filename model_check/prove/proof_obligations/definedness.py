@@ -91,16 +91,16 @@ class Definedness:
                 return fold_or([*parts, self._itself(expr, frame, ground)])
 
     def _in_turn(
-        self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, going_on: bool
+        self, operands: Sequence[ir.Expr], frame: Frame, ground: Ground, continues_if: bool
     ) -> z3.BoolRef:
         """The claim that one of some operands has no value when its turn comes.
 
-        Each is evaluated only if all before it had the truth value `going_on`.
+        Each is evaluated only if all before it had the truth value `continues_if`.
         """
         parts, before = [], list[z3.BoolRef]()
         for operand in operands:
             parts.append(fold_and([*before, self.undefined(operand, frame, ground)]))
-            before.append(self.formulas.holds(operand, frame, going_on, ground))
+            before.append(self.formulas.holds(operand, frame, continues_if, ground))
         return fold_or(parts)
 
     def _over(

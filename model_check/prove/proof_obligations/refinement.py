@@ -123,7 +123,7 @@ class Abstraction:
         ground = Ground()
         value = self.concrete.value(expr, frame, Naming(self.universe, ground))
         if ground.facts:
-            self.concrete.refuse(expr, "a value that must be named in a refinement mapping")
+            self.concrete.refuse(expr, "this computed value in a refinement mapping")
         return value
 
     def _differ(self, a: State, b: State, ground: Ground | None) -> z3.BoolRef:
@@ -259,30 +259,32 @@ class Abstraction:
         ground: Ground | None,
         then: Callable[[Frame], z3.BoolRef],
     ) -> z3.BoolRef:
-        """The same claim, apart from the bound of a sort within a first statement that is a loop."""
+        """The same claim, ignoring the bound of a sort within a first statement that is a loop."""
         statement, *rest = statements
 
-        def go_on(end: Frame) -> z3.BoolRef:
+        def proceed(end: Frame) -> z3.BoolRef:
             return self._refused(rest, replace(frame, state=end.state), ground, then)
 
         match statement:
             case ir.Require(condition=condition) | ir.Within(condition=condition):
-                return fold_or([self.formulas.holds(condition, frame, False, ground), go_on(frame)])
+                return fold_or(
+                    [self.formulas.holds(condition, frame, False, ground), proceed(frame)]
+                )
             case ir.If(condition=condition, then=block, otherwise=otherwise):
                 fails, applies = (
                     self.formulas.holds(condition, frame, truth, ground) for truth in (False, True)
                 )
                 return fold_and(
                     [
-                        fold_or([fails, self._refused(block, frame, ground, go_on)]),
-                        fold_or([applies, self._refused(otherwise, frame, ground, go_on)]),
+                        fold_or([fails, self._refused(block, frame, ground, proceed)]),
+                        fold_or([applies, self._refused(otherwise, frame, ground, proceed)]),
                     ]
                 )
             case ir.Let(name=name, value=value) if not isinstance(value, ir.First):
                 return self._refused(rest, frame.bind(name, Later(value, frame)), ground, then)
             case ir.Perform(procedure=procedure, arguments=arguments):
                 return self._refused(
-                    procedure.body, frame.enter(procedure, arguments), ground, go_on
+                    procedure.body, frame.enter(procedure, arguments), ground, proceed
                 )
             case ir.Store() | ir.Insert() | ir.Remove() | ir.ForEach():
                 known = ground if ground is not None else Ground()
@@ -292,9 +294,9 @@ class Abstraction:
                 if ground is None and known.facts:
                     self.formulas.refuse(
                         statement,
-                        "a value that must be named for any parameters of an abstract action",
+                        "a value that an abstract action computes from arbitrary parameters",
                     )
-                return go_on(end.frame)
+                return proceed(end.frame)
         self.formulas.refuse(
             statement, f"`{type(statement).__name__}` in an action of an abstract protocol"
         )

@@ -124,7 +124,7 @@ class PreState(Frame):
         self.take_steps: Callable[[], None] = lambda: None
         """Takes the spec's steps that lead to the machine's present state."""
         self.claim_between_rounds: Callable[[], None] = lambda: None
-        """The path after a loop omits the steps of its iterations, so those must change no variable."""
+        """The path after a loop omits its iterations' steps, so they must change no variable."""
 
     def any_machine(self, **given: Any) -> Any:
         """Make an arbitrary state machine, and store it in the world."""
@@ -266,7 +266,7 @@ class PreState(Frame):
         """Between the iterations of a loop, the spec has all messages so far."""
         self._objects.check(Shaped(self.w.machine, self._table, self._first))
         self.take_steps()
-        self.judge_output()
+        self.check_output()
         self.claim_between_rounds()
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
@@ -276,7 +276,7 @@ class PreState(Frame):
             self.box.forget("_outbox")
         return lambda thing, name: thing is self.box or (id(thing), name) in free
 
-    def judge_output(self) -> None:
+    def check_output(self) -> None:
         """Claim that the spec has sent each new message."""
         w = self.w
         for m in self.sent():
@@ -296,7 +296,7 @@ class PreState(Frame):
         vote = m.highest_vote if isinstance(m, Promise) else None
         return all_of(*map(shapes.ballot.fits, (m.ballot, promised)), shapes.vote.fits(vote))
 
-    def judge_chosen(self, before: Proposal | None) -> None:
+    def check_chosen(self, before: Proposal | None) -> None:
         """Claim that a value which the machine considers chosen is chosen."""
         w, chosen = self.w, self.w.machine.chosen
         for when, found in cases_of(chosen) if chosen is not before else ():

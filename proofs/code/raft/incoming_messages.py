@@ -66,20 +66,20 @@ def reserved_contexts() -> list[bytes]:
     return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
 
 
-def from_a_peer(scene: PreState, kind: type[Message], sender: int) -> Arrival:
+def from_a_peer(pre_state: PreState, kind: type[Message], sender: int) -> Arrival:
     """Any message of a kind that a peer has sent. `refinement.py` claims all this of the sender."""
-    given: dict[str, object] = {"sender": sender, "receiver": scene.world.me}
+    given: dict[str, object] = {"sender": sender, "receiver": pre_state.world.me}
     if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
         given["context"], _ = reserved_contexts()
-    m = _any_message(scene, kind, given)
+    m = _any_message(pre_state, kind, given)
     now.run.assume(_has_usual_numbers(m))
-    return _arrival_of(scene, m)
+    return _arrival_of(pre_state, m)
 
 
-def from_outside(scene: PreState, kind: type[Message]) -> Arrival:
+def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     """Any other message of a kind: from a non-member, for another node, or malformed."""
-    w, m = scene.world, _any_message(scene, kind, {})
-    now.run.assume(not_(is_unseen(scene.voters, m.sender)))  # a member that sends is watched
+    w, m = pre_state.world, _any_message(pre_state, kind, {})
+    now.run.assume(not_(is_unseen(pre_state.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
     now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
     # A node whose members may change answers each valid id. So each such sender is a peer.
@@ -93,10 +93,10 @@ def from_outside(scene: PreState, kind: type[Message]) -> Arrival:
     return Arrival(m, is_from_a_peer=False)
 
 
-def _any_message(scene: PreState, kind: type[Message], values: dict[str, Any]) -> Message:
+def _any_message(pre_state: PreState, kind: type[Message], values: dict[str, Any]) -> Message:
     for name, field in kind.__dataclass_fields__.items():
         if name not in values:
-            values[name] = _any_field(scene, kind, name, str(field.type), values)
+            values[name] = _any_field(pre_state, kind, name, str(field.type), values)
     return build(kind, **values)
 
 
@@ -108,14 +108,14 @@ def _has_usual_numbers(m: Message) -> bool:
 
 
 def _any_field(
-    scene: PreState, kind: type, name: str, type_: str, before: dict[str, Any]
+    pre_state: PreState, kind: type, name: str, type_: str, before: dict[str, Any]
 ) -> object:
     if type_ == "int":
         return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
     if type_ == "Entries":
         return _any_entries(before["prev_log_index"])
     if type_ == "Snapshot":
-        return scene.any_snapshot("m.snapshot")
+        return pre_state.any_snapshot("m.snapshot")
     shapes = {
         "bool": FLAG,
         "bytes": BYTES,
@@ -138,8 +138,8 @@ def _any_entries(previous: int) -> Entries:
     return build(Entries, first_index=first, terms=terms, commands=commands)
 
 
-def _arrival_of(scene: PreState, m: Message) -> Arrival:
-    spec, probe = scene.spec, None
+def _arrival_of(pre_state: PreState, m: Message) -> Arrival:
+    spec, probe = pre_state.spec, None
     if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
         probe = Probe(m.term, m.sender, m.read_round)
         now.run.assume(spec.contains("probes", probe))

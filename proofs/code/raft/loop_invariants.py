@@ -29,24 +29,24 @@ class Answering(Frame):
     It may also change the fields that no table lists, such as a new counter.
     """
 
-    def __init__(self, judge: Refinement) -> None:
-        self.judge = judge
-        self.w = judge.w
+    def __init__(self, refinement: Refinement) -> None:
+        self.refinement = refinement
+        self.w = refinement.w
 
     def check(self) -> None:
         """The spec has all output so far, and the cache is right."""
-        judge = self.judge
-        if judge.forwards():  # `propose` counts them, and would miss those of other iterations
+        refinement = self.refinement
+        if refinement.forwards():  # `propose` counts them, and would miss those of other iterations
             raise Undecided("forwarding commands before or within a loop has no model")
-        judge.scene.check_shapes()
-        judge.approach()
+        refinement.pre_state.check_shapes()
+        refinement.approach()
         sent_round = self.w.mine.sent_round
-        judge.judge_output()
+        refinement.check_output()
         self.check_rounds(sent_round)
         INVARIANT.claim(self.w, only=[cached_run_is_the_tail])
         if self._pops_reads():
             INVARIANT.claim(self.w, only=[waiting_reads_need_later_rounds])
-        judge.lists.judge()
+        refinement.lists.check()
 
     def check_rounds(self, before: int) -> None:
         """No new round of reads was sent."""
@@ -54,21 +54,23 @@ class Answering(Frame):
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         """The cache may have been filled, and so may the outboxes."""
-        log, judge = self.w.node.log, self.judge
+        log, refinement = self.w.node.log, self.refinement
         was_empty = is_none(log._run)
         log._run = any_cache(log)
         now.run.define(implies(is_none(log._run), was_empty))
-        judge.lists.share_the_tail()
-        boxes: list[Any] = [judge.early, judge.late, judge.answers]
+        refinement.lists.share_the_tail()
+        boxes: list[Any] = [refinement.early, refinement.late, refinement.answers]
         for name, box in zip(("outbox", "outbox_after_write", "read_states"), boxes, strict=True):
             box.forget(name)
         free = {(id(log), "_run"), *[(id(box), "") for box in boxes]}
-        for prefix, shaped in judge.scene.shaped().items():
+        for prefix, shaped in refinement.pre_state.shaped().items():
             listed = shaped.table if shaped.table is fields.PROGRESS else ()
             names = [name for name in listed if self.frees(name, is_while)]
-            free |= judge.scene.objects.forget(shaped, prefix, names)
+            free |= refinement.pre_state.objects.forget(shaped, prefix, names)
         if is_while and self._pops_reads():
-            free |= judge.scene.objects.forget(judge.scene.shaped()[""], "", ["reads"])
+            free |= refinement.pre_state.objects.forget(
+                refinement.pre_state.shaped()[""], "", ["reads"]
+            )
             INVARIANT.assume(self.w, only=[waiting_reads_need_later_rounds])
         return lambda thing, name: (id(thing), name) in free
 

@@ -101,7 +101,7 @@ class Reader(hooks.Trusted):
     """The storage, as the node gets it. During a write, the node may read only stable entries."""
 
     def __init__(self) -> None:
-        self.scene: PreState
+        self.pre_state: PreState
         self.write: _Write
         self.is_starting = False
         self.has_lacked_its_snapshot = False
@@ -126,7 +126,7 @@ class _Reading(hooks.Trusted):
         self._name = name
 
     def __call__(self, *indexes: int) -> Any:
-        w, name = self._reader.scene.world, self._name
+        w, name = self._reader.pre_state.world, self._name
         now.run.claim("The node only reads its storage.", name in _READERS)
         if not self._reader.is_starting:
             write = self._reader.write
@@ -159,7 +159,7 @@ class PreState:
         self.templates = constant("node", lambda: Templates.of(config, self.peers))
         self.objects = Objects(self.voters)
         self.reader = Reader()
-        self.reader.scene = self
+        self.reader.pre_state = self
         self._state_after = now.run.function("state after", bytes, "snapshots")
         self._log = any_log("log", 0, number("last_index"))
         storage = self._any_storage()

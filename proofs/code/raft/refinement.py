@@ -43,11 +43,11 @@ _WAITS = {
 
 
 class Refinement:
-    """Records a node's state before a call, and checks afterwards that the call refines the spec."""
+    """Records a node's state before a call, and checks afterwards that it refines the spec."""
 
-    def __init__(self, scene: PreState) -> None:
-        self.scene = scene
-        self.w = scene.world
+    def __init__(self, pre_state: PreState) -> None:
+        self.pre_state = pre_state
+        self.w = pre_state.world
         node = self.w.node
         self.early, self.late, self.answers = node.outbox, node.outbox_after_write, node.read_states
         self.arrival: Arrival | None = None
@@ -55,9 +55,9 @@ class Refinement:
         """What clients propose in this call."""
         self.context: bytes | None = None
         """The read that a client begins in this call."""
-        self._judged = {id(box): 0 for box in (self.early, self.late, self.answers)}
+        self._checked = {id(box): 0 for box in (self.early, self.late, self.answers)}
         self._refusals: list[bool] = []
-        self.lists = Ownership(scene)
+        self.lists = Ownership(pre_state)
 
     def call(
         self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
@@ -187,7 +187,7 @@ class Refinement:
 
     # --- What the node sends
 
-    def judge_output(self) -> None:
+    def check_output(self) -> None:
         """Claim that the spec sends each new message and answers each read, and none too early."""
         w = self.w
         for box in (self.early, self.late):
@@ -210,7 +210,7 @@ class Refinement:
 
     def _new_in(self, box: list[Any]) -> list[Any]:
         added = added_to(box)
-        count, self._judged[id(box)] = self._judged[id(box)], len(added)
+        count, self._checked[id(box)] = self._checked[id(box)], len(added)
         new = [resolve(item) for item in added[count:]]
         for item in new if now.run.is_symbolic else ():  # each is checked once, maybe in a loop
             for part in (item, *fields_of(item).values()):
@@ -285,7 +285,7 @@ class Refinement:
         """The state machine's state after an applied entry."""
         return self.w.state_after(index)
 
-    def judge_members(self, work: Ready) -> None:
+    def check_members(self, work: Ready) -> None:
         """Claim that a Ready names the right members."""
         now.run.claim("A Ready has members only after a change.", is_none(work.members))
 
@@ -296,11 +296,11 @@ class Refinement:
         w = self.w
         now.run.show("after", lambda: describe(w))
         now.run.observe(w.node, w.storage)
-        self.scene.check_shapes()
+        self.pre_state.check_shapes()
         self.approach()
-        self.judge_output()
-        self.lists.judge()
-        self.scene.claim_invariant()
+        self.check_output()
+        self.lists.check()
+        self.pre_state.claim_invariant()
         now.run.claim("A refused call has no effect.", all_of(*self._refusals))
 
 

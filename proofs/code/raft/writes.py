@@ -38,29 +38,29 @@ _HAS_LOG = Claim("A Ready brings the log to the storage.", "a write ends with th
 _APPLIES = Claim("A Ready hands out the committed entries that follow the last ones.")
 
 
-def ready(w: World, judge: Refinement, frame: type[Sending] = Sending) -> None:
+def ready(w: World, refinement: Refinement, frame: type[Sending] = Sending) -> None:
     """The caller takes a Ready, and writes it in the order of requirement 1 of its contract."""
     now.run.assume(w.is_idle)
     if now.run.is_symbolic:
-        now.path.frame = frame(judge)
+        now.path.frame = frame(refinement)
     work = result(w.node.ready, quietly=False)
     now.run.observe(work)
     claim_declared(work, Ready)
-    judge.scene.check_shapes()
-    judge.approach()
-    judge.judge_output()
+    refinement.pre_state.check_shapes()
+    refinement.approach()
+    refinement.check_output()
     waiting = _any_waiting_messages(w)
     w.spec.take("begin_write", w.me)
-    _hands_over_the_outboxes(w, judge, work)
-    _hands_out_committed_entries(w, judge, work)
+    _hands_over_the_outboxes(w, refinement, work)
+    _hands_out_committed_entries(w, refinement, work)
     _tells_the_role(w, work)
-    judge.judge_members(work)
+    refinement.check_members(work)
     now.run.claim("After `ready`, a write is in flight.", not_(w.is_idle))
 
     # Calls of the node come between these steps. They commute: each side reads and writes only its
     # own variables, and `write_goes_on` shows that the invariant holds in between.
     disk = replace(w, spec=w.spec.copy())
-    _write(disk, judge, work)
+    _write(disk, refinement, work)
     disk.spec.take("finish_write", w.me)
     now.run.claim(_HAS_LOG, write_has_ended(disk))
     for variable, message in waiting.items():
@@ -82,15 +82,15 @@ def _any_waiting_messages(w: World) -> dict[str, object]:
     return found
 
 
-def _hands_over_the_outboxes(w: World, judge: Refinement, work: Ready) -> None:
+def _hands_over_the_outboxes(w: World, refinement: Refinement, work: Ready) -> None:
     node = w.node
-    old = judge.early, judge.late, judge.answers
+    old = refinement.early, refinement.late, refinement.answers
     handed = work.messages, work.messages_after_write, work.read_states
     new = node.outbox, node.outbox_after_write, node.read_states
     is_right = all(a is b for a, b in zip(old, handed, strict=True))
     now.run.claim("A Ready has the node's outboxes, each in its own place.", is_right)
     now.run.claim("After a Ready, the outboxes are new and empty.", all_of(*map(is_empty, new)))
-    judge.lists.leave_to_the_caller(work, *old)
+    refinement.lists.leave_to_the_caller(work, *old)
 
 
 def _tells_the_role(w: World, work: Ready) -> None:
@@ -99,27 +99,29 @@ def _tells_the_role(w: World, work: Ready) -> None:
     now.run.claim("A Ready's soft state has the node's role and leader.", is_true)
 
 
-def _hands_out_committed_entries(w: World, judge: Refinement, work: Ready) -> None:
+def _hands_out_committed_entries(w: World, refinement: Refinement, work: Ready) -> None:
     snapshot, committed = resolve(work.snapshot), resolve(work.committed)
     if snapshot is not None:
         now.run.claim("A snapshot never replaces a later state.", w.applied <= snapshot.last_index)
         w.applied = snapshot.last_index
-        is_whole = snapshot.state == judge.for_the_machine(w.state_after(w.applied))
+        is_whole = snapshot.state == refinement.for_the_machine(w.state_after(w.applied))
         now.run.claim("The state machine gets the state of the snapshot.", is_whole)
     if committed is not None:
-        judge.lists.share(committed.terms, committed.commands)
+        refinement.lists.share(committed.terms, committed.commands)
         run = as_log(committed.first_index, committed.terms, committed.commands)
         is_even = length(committed.terms) == length(committed.commands)
         now.run.claim(
             _APPLIES, all_of(is_even, run.after == w.applied, run.last <= w.mine.ready_commit)
         )
         at: Any = w.mine.ready_log.at
-        wanted = replace(run, at=lambda i: entry(at(i).term, judge.for_the_machine(at(i).value)))
+        wanted = replace(
+            run, at=lambda i: entry(at(i).term, refinement.for_the_machine(at(i).value))
+        )
         now.run.claim(_APPLIES, agree(run, wanted, run.after + 1, run.last))
         w.applied = run.last
 
 
-def _write(w: World, judge: Refinement, work: Ready) -> None:
+def _write(w: World, refinement: Refinement, work: Ready) -> None:
     storage, mine = w.storage, w.mine
 
     def write_hard_state() -> None:
@@ -135,7 +137,7 @@ def _write(w: World, judge: Refinement, work: Ready) -> None:
         w.spec.take("write_log", w.me, snapshot.last_index, snapshot.last_index)
         _claim_storage_is_the_disk(w)
     if entries is not None:
-        judge.lists.share(entries.terms, entries.commands)
+        refinement.lists.share(entries.terms, entries.commands)
         _tear(w, entries)
         call(storage.append, entries)
     w.spec.take("write_log", w.me, mine.ready_log.last, mine.snapshot_index)
@@ -168,7 +170,7 @@ def _claim_storage_is_the_disk(w: World) -> None:
         now.run.claim(claim, fact)
 
 
-def write_goes_on(w: World, judge: Refinement) -> None:
+def write_goes_on(w: World, refinement: Refinement) -> None:
     """The write in flight takes any of its steps. Replies to it may arrive before `advance`."""
     now.run.assume(not_(w.is_idle))
     step = resolve(one_of("step", "write_hard_state", "write_log", "finish_write"))
@@ -178,38 +180,38 @@ def write_goes_on(w: World, judge: Refinement) -> None:
     w.spec.suppose(step, w.me, *ends)
 
 
-def advance(w: World, judge: Refinement) -> None:
+def advance(w: World, refinement: Refinement) -> None:
     """The caller confirms a Ready. By requirement 4 of its contract, the write has ended."""
     now.run.assume(all_of(not_(w.is_idle), write_has_ended(w)))
-    judge.call(w.node.advance, may_raise=(TermsExhausted,))
+    refinement.call(w.node.advance, may_raise=(TermsExhausted,))
 
 
-def compact(w: World, judge: Refinement) -> None:
+def compact(w: World, refinement: Refinement) -> None:
     """The caller replaces applied entries by a snapshot, as requirement 7 allows."""
     index = number("compacted")
     is_new = all_of(w.storage._first <= index, w.stored_snapshot_index <= index)
     now.run.assume(all_of(w.is_idle, is_new, index <= w.applied))
-    data = judge.call(w.node.snapshot_data, index, judge.state_after(index))
+    data = refinement.call(w.node.snapshot_data, index, refinement.state_after(index))
     made = call(w.storage.compact, index, data)
     now.run.claim("`compact` returns the stored snapshot.", same(made, w.storage._snapshot))
     w.spec.take("write_log", w.me, w.mine.ready_log.last, index)
     _claim_storage_is_the_disk(w)
 
 
-def new_storage(scene: PreState) -> None:
+def new_storage(pre_state: PreState) -> None:
     """A new storage is the spec's initial disk. `start` continues from there."""
-    w, made = scene.world, scene.templates
+    w, made = pre_state.world, pre_state.templates
     spec = DurableRaft(DurableRaft.default_scope)
     w.spec.begin_as(spec, "disk_term", "disk_vote", "disk_log", "snapshot_index")
     storage = result(MemoryStorage, quietly=False)
     now.run.observe(storage)
-    scene.objects.check(Shaped(storage, scene.fields.storage, made.storage))
+    pre_state.objects.check(Shaped(storage, pre_state.fields.storage, made.storage))
     _claim_storage_is_the_disk(replace(w, storage=storage))
 
 
-def start(scene: PreState) -> None:
+def start(pre_state: PreState) -> None:
     """A node starts from any storage that is the spec's disk."""
-    w, mine = scene.world, scene.world.mine
+    w, mine = pre_state.world, pre_state.world.mine
     mine.disk_log = mine.ready_log  # the storage is a view of it
     for _, fact in _storage_is_the_disk(w):
         if not isinstance(fact, Fact):
@@ -221,18 +223,18 @@ def start(scene: PreState) -> None:
         "state",
         lambda: f"{w.storage._hard_state}, stored from {w.storage._first}: {w.storage._terms}",
     )
-    scene.reader.is_starting = True
-    made = scene.templates
-    node = call(Raft, made.config, scene.reader, made.random, may_raise=(StorageError,))
+    pre_state.reader.is_starting = True
+    made = pre_state.templates
+    node = call(Raft, made.config, pre_state.reader, made.random, may_raise=(StorageError,))
     if isinstance(node, Refused):
         sentence = "A node starts from each storage whose snapshot is available."
-        now.run.claim(sentence, scene.reader.has_lacked_its_snapshot)
+        now.run.claim(sentence, pre_state.reader.has_lacked_its_snapshot)
         return
     w.node = node
     now.run.show("after", lambda: describe(w))
     now.run.observe(node)
-    scene.check_shapes()
+    pre_state.check_shapes()
     boxes = node.outbox, node.outbox_after_write, node.read_states
     now.run.claim("A node starts with empty outboxes.", all_of(*map(is_empty, boxes)))
     now.run.claim("A node starts without a notice of its removal.", node.removed_index == 0)
-    scene.claim_invariant()
+    pre_state.claim_invariant()

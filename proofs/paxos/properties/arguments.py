@@ -45,7 +45,7 @@ UNASKED_VOTES = Scenario(
         Phase("a1 votes without a proposal", ("vote_unasked(a=a1, b=0, v=v1)",)),
         Phase("a2 too, so v1 is chosen", ("vote_unasked(a=a2, b=0, v=v1)",)),
     ),
-    mistake="ionian.proofs.paxos.properties.mutant:Impatient",
+    mutant="ionian.proofs.paxos.properties.mutant:Impatient",
 )
 
 AGREEMENT = Property(
@@ -93,7 +93,7 @@ AGREEMENT = Property(
             ),
         ),
     ),
-    stories=(IGNORED_REPORT,),
+    scenarios=(IGNORED_REPORT,),
 )
 
 VALIDITY = Property(
@@ -112,7 +112,7 @@ VALIDITY = Property(
         ),
         Claim("A chosen value has the votes of a quorum, so it was proposed.", paper="2.2"),
     ),
-    stories=(UNASKED_VOTES,),
+    scenarios=(UNASKED_VOTES,),
     in_code=CodeNote(
         "An acceptor votes only when it handles an Accept, and for that message's value",
         near=rules.KEEP_THE_PROMISE.name,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from ionian.model_check.explain_proofs.property_record import Claim, CodeNote, Property
-from ionian.proofs.raft.properties import counterexamples as stories
+from ionian.proofs.raft.properties import counterexamples
 from ionian.spec.rules import raft as rules
 
 ELECTION_SAFETY = Property(
@@ -35,7 +35,7 @@ ELECTION_SAFETY = Property(
             rules=(rules.MAJORITY_OF_VOTES.name,),
         ),
     ),
-    stories=(stories.SECOND_VOTE,),
+    scenarios=(counterexamples.SECOND_VOTE,),
 )
 
 LEADER_APPEND_ONLY = Property(
@@ -55,7 +55,7 @@ LEADER_APPEND_ONLY = Property(
             paper="5.1, 5.3",
         ),
     ),
-    stories=(stories.CANCELLED_REQUEST,),
+    scenarios=(counterexamples.CANCELLED_REQUEST,),
     in_code=CodeNote(
         "A node becomes a follower before it reaches the line that replaces entries",
         near=rules.TRUNCATE.name,
@@ -95,7 +95,7 @@ LOG_MATCHING = Property(
             helped_by=("leader_logs_follow_leaders",),
         ),
     ),
-    stories=(stories.UNCHECKED_APPEND, stories.KEPT_CONFLICT),
+    scenarios=(counterexamples.UNCHECKED_APPEND, counterexamples.KEPT_CONFLICT),
     builds_on=(ELECTION_SAFETY.name,),
 )
 
@@ -154,7 +154,7 @@ LEADER_COMPLETENESS = Property(
             helped_by=("winner_has_committed", "counted_entries_are_agreed"),
         ),
     ),
-    stories=(stories.STALE_WINNER, stories.FIGURE_8),
+    scenarios=(counterexamples.STALE_WINNER, counterexamples.FIGURE_8),
     builds_on=(ELECTION_SAFETY.name, LOG_MATCHING.name),
 )
 
@@ -190,7 +190,7 @@ STATE_MACHINE_SAFETY = Property(
             helped_by=("append_entries_keep_committed",),
         ),
     ),
-    stories=(stories.BLIND_COMMIT,),
+    scenarios=(counterexamples.BLIND_COMMIT,),
     builds_on=(ELECTION_SAFETY.name, LOG_MATCHING.name, LEADER_COMPLETENESS.name),
 )
 

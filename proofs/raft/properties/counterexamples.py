@@ -9,7 +9,7 @@ from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
 Steps = tuple[str, ...]
 
 
-def _stands(node: str) -> Steps:
+def _times_out(node: str) -> Steps:
     return (f"timeout(n={node})",)
 
 
@@ -22,7 +22,7 @@ def _wins(node: str, term: int) -> Steps:
 
 
 def _elected(node: str, term: int, voter: str = "n3") -> Steps:
-    return _stands(node) + _votes(voter, node, term) + _wins(node, term)
+    return _times_out(node) + _votes(voter, node, term) + _wins(node, term)
 
 
 def _appends(node: str, value: str) -> Steps:
@@ -59,7 +59,7 @@ _N2_LEADS = Phase("n2 wins, appends another", _elected("n2", 2) + _appends("n2",
 SECOND_VOTE = Scenario(
     ONE_TERM,
     (
-        Phase("n1 and n2 campaign in term 1", _stands("n1") + _stands("n2")),
+        Phase("n1 and n2 campaign in term 1", _times_out("n1") + _times_out("n2")),
         Phase("n1 wins with n3's vote", _votes("n3", "n1", 1) + _wins("n1", 1)),
         Phase("n3 votes again, for n2", _votes("n3", "n2", 1)),
         Phase("n2 wins the same term", _wins("n2", 1)),
@@ -74,8 +74,8 @@ CANCELLED_REQUEST = Scenario(
         Phase("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
         Phase("n1 deletes the entry", ("cancel_request(n=n1)",)),
     ),
-    mistake="ionian.proofs.raft.properties.mutant:Cancelling",
-    moral="n1's next entry would have the same index and term as n3's, but a different command.",
+    mutant="ionian.proofs.raft.properties.mutant:Cancelling",
+    comment="n1's next entry would have the same index and term as n3's, but a different command.",
 )
 
 UNCHECKED_APPEND = Scenario(
@@ -91,7 +91,7 @@ UNCHECKED_APPEND = Scenario(
         ),
     ),
     without=rules.CONSISTENCY_CHECK.name,
-    moral="n1 and n2 have the same entry at index 2, but different entries before it.",
+    comment="n1 and n2 have the same entry at index 2, but different entries before it.",
     explains_rule=True,
 )
 
@@ -112,7 +112,7 @@ STALE_WINNER = Scenario(
     (
         _N1_LEADS,
         Phase("n3 stores the entry", _sends("n1", "n3", 1, after=0, last=1)),
-        Phase("n3 votes for n2", _stands("n2") + _votes("n3", "n2", 2)),
+        Phase("n3 votes for n2", _times_out("n2") + _votes("n3", "n2", 2)),
         Phase("n2 wins without the entry", _wins("n2", 2)),
         Phase("n1 commits the entry", _commits("n1", 1)),
     ),
@@ -129,12 +129,12 @@ FIGURE_8 = Scenario(
         ),
         Phase(
             "(c) n2 crashes; n1 wins term 3, and copies its old entry to n3",
-            ("restart(n=n2)", *_stands("n1"), *_elected("n1", 3), *_repairs_n3("n1", 3)),
+            ("restart(n=n2)", *_times_out("n1"), *_elected("n1", 3), *_repairs_n3("n1", 3)),
         ),
         Phase("n1 commits that entry: a majority has it", _commits("n1", 3)),
         Phase(
             "(d) n1 crashes; n2 gets n3's vote, because its last term is later",
-            ("restart(n=n1)", *_stands("n2"), *_elected("n2", 4)[:-1]),
+            ("restart(n=n1)", *_times_out("n2"), *_elected("n2", 4)[:-1]),
         ),
         Phase("n2 wins term 4 without the entry", ("become_leader(n=n2)",)),
         Phase(
@@ -144,7 +144,7 @@ FIGURE_8 = Scenario(
     ),
     without=rules.COMMIT_OWN_TERM.name,
     title="Figure 8",
-    moral=(
+    comment=(
         "n1 is the paper's S1, n2 is S5, and n3 represents the others. n3 stored the entry of "
         "term 1 only in term 3, so the entry was not choosable. With the rule, n1 first copies an "
         "entry of term 3 to a majority, as in (e). Then n2 cannot win."

@@ -18,8 +18,7 @@ from ionian.model_check.symbolic.values.signals import Claim
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.paxos import invariant as of_paxos
 from ionian.proofs.code.raft import invariant as of_raft
-from ionian.proofs.code.raft import reads, writes
-from ionian.proofs.code.raft import refinement as judge
+from ionian.proofs.code.raft import reads, refinement, writes
 from ionian.report.implementations.code_proof import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
@@ -203,12 +202,12 @@ def test_the_imported_facts_are_those_that_the_proof_of_the_spec_shows(name, cal
 def test_a_claim_names_only_rules_of_its_spec():
     written = [
         v
-        for module in (judge, reads, writes)
+        for module in (refinement, reads, writes)
         for v in vars(module).values()
         if isinstance(v, Claim)
     ]
     claims = {
-        "raft": [*of_raft.INVARIANT.clauses.values(), *judge._WAITS.values(), *written],
+        "raft": [*of_raft.INVARIANT.clauses.values(), *refinement._WAITS.values(), *written],
         "paxos": [
             c
             for invariant in (of_paxos.ACCEPTOR, of_paxos.PROPOSER, of_paxos.LEARNER)

@@ -87,7 +87,9 @@ class Changing(Answering):
         """A loop may also go through reads that it has taken away."""
         has_no_reads = content_of(self.w.node.reads) == []
         return (
-            _ReadingAgain(self.judge) if has_no_reads and type(items.read(INDEX)) is tuple else self
+            _ReadingAgain(self.refinement)
+            if has_no_reads and type(items.read(INDEX)) is tuple
+            else self
         )
 
 
@@ -105,11 +107,13 @@ class _ReadingAgain(Answering):
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         node, may_change = self.w.node, super().forget(is_while)
-        scene, names = self.judge.scene, ("reads", "read_round", "read_round_open")
-        free = scene.objects.forget(scene.shaped()[""], "later ", names)
+        pre_state, names = self.refinement.pre_state, ("reads", "read_round", "read_round_open")
+        free = pre_state.objects.forget(pre_state.shaped()[""], "later ", names)
         free.add(renew(node, "to_replicate", True))
         invariant.INVARIANT.assume(self.w, only=_OF_READS)
         return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
 
     def begin_round(self, position: int) -> None:
-        now.path.frame = Answering(self.judge)  # for a loop over the followers nested in this one
+        now.path.frame = Answering(
+            self.refinement
+        )  # for a loop over the followers nested in this one

@@ -52,15 +52,15 @@ from ionian.proofs.code.raft.world import World
 Call = Callable[[World, MembershipRefinement], None]
 
 
-def change_members(w: World, judge: MembershipRefinement) -> None:
+def change_members(w: World, refinement: MembershipRefinement) -> None:
     """The caller names any integers as voters and learners, in any kind of collection."""
-    ids, before = judge.scene.voters, w.mine.log.last
+    ids, before = refinement.pre_state.voters, w.mine.log.last
     # As in all other calls, the node knows only valid ids. The claim below keeps it so.
-    members = judge.scene.encoding.groups(w.node.log.configurations.latest).nodes
+    members = refinement.pre_state.encoding.groups(w.node.log.configurations.latest).nodes
     known = map(any_of, members, flags_of(ids, w.node.progress))
     now.run.assume(all_of(*map(implies, known, map(is_valid, ids))))
     voters, learners = Listed.any(ids, "voters"), Listed.any(ids, "learners")
-    judge.goal = Goal(voters.nodes.flags, learners.nodes.flags)
+    refinement.goal = Goal(voters.nodes.flags, learners.nodes.flags)
     now.run.show("named", lambda: f"voters {voters.as_list()}, learners {learners.as_list()}")
     given = [voters.as_any_iterable()]
     if flag("omits the learners"):
@@ -68,21 +68,21 @@ def change_members(w: World, judge: MembershipRefinement) -> None:
     else:
         given.append(learners.as_any_iterable())
     refusals = ProposalRefused, UsageError
-    index = resolve(judge.call(w.node.change_members, *given, may_raise=refusals))
+    index = resolve(refinement.call(w.node.change_members, *given, may_raise=refusals))
     if isinstance(index, Refused):
         return
-    are_valid = map(implies, map(any_of, *judge.goal), map(is_valid, ids))
+    are_valid = map(implies, map(any_of, *refinement.goal), map(is_valid, ids))
     now.run.claim("`change_members` refuses an invalid id.", all_of(*are_valid))
     now.run.claim("Fixed members never change.", w.node.config.dynamic_members)
     is_right = all_of(index == before + 1, w.node.log.last_index == index)
     now.run.claim("`change_members` returns the index of its entry.", is_right)
 
 
-def ready(w: World, judge: MembershipRefinement) -> None:
+def ready(w: World, refinement: MembershipRefinement) -> None:
     """A leader may also append the next entry of a change, or complete it."""
     node = w.node
     now.run.assume(w.is_idle)
-    judge.goal = judge.scene.encoding.groups(node.log.configurations.latest).goal
+    refinement.goal = refinement.pre_state.encoding.groups(node.log.configurations.latest).goal
     last_index, to_replicate = node.log.last_index, node.to_replicate
 
     def has_changed() -> bool:
@@ -90,41 +90,45 @@ def ready(w: World, judge: MembershipRefinement) -> None:
 
     def finish() -> None:
         boxes = node.outbox, node.outbox_after_write, node.read_states
-        are_kept = [*map(id, boxes)] == [*map(id, (judge.early, judge.late, judge.answers))]
+        are_kept = [*map(id, boxes)] == [
+            *map(id, (refinement.early, refinement.late, refinement.answers))
+        ]
         now.run.claim("Only a Ready empties an outbox.", all_of(are_kept, w.is_idle))
-        judge.finish()
+        refinement.finish()
 
     if now.is_symbolic and to_replicate:
-        cast("Cluster", judge.scene.voters).has_a_spare = True  # for the successor of a leader
+        cast(
+            "Cluster", refinement.pre_state.voters
+        ).has_a_spare = True  # for the successor of a leader
         now.path.after_if = Restart(cast("MethodType", node.ready), has_changed, finish)
-    writes.ready(w, judge, ChangingAndSending)
+    writes.ready(w, refinement, ChangingAndSending)
 
 
-def out_of_turn(w: World, judge: MembershipRefinement) -> None:
+def out_of_turn(w: World, refinement: MembershipRefinement) -> None:
     """The caller asks a question, or makes a call that the node must refuse."""
     node = w.node
     which = resolve(one_of("call", "has_ready", "ready or advance", "snapshot_data", "others"))
     if which == "has_ready":
-        judge.call(node.has_ready)
+        refinement.call(node.has_ready)
     elif which == "ready or advance":
         method: Callable[[], object] = node.advance if w.is_idle else node.ready
-        found = judge.call(method, may_raise=(UsageError,))
+        found = refinement.call(method, may_raise=(UsageError,))
         now.run.claim("The node refuses a call that is out of turn.", isinstance(found, Refused))
     elif which == "snapshot_data":
         index = number("asked index", 1)
         now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
-        judge.call(node.snapshot_data, index, judge.state_after(index))
+        refinement.call(node.snapshot_data, index, refinement.state_after(index))
     else:
-        _questions(w, judge)
+        _questions(w, refinement)
 
 
-def _questions(w: World, judge: MembershipRefinement) -> None:
+def _questions(w: World, refinement: MembershipRefinement) -> None:
     for show in (repr, str):
-        judge.call(show, w.node)
+        refinement.call(show, w.node)
     names = "members", "voters", "quorum", "is_member"
-    told: list[Any] = [judge.call(getattr, w.node, name) for name in names]
+    told: list[Any] = [refinement.call(getattr, w.node, name) for name in names]
     members, voters, quorum, is_member = told
-    encoding = judge.scene.encoding
+    encoding = refinement.pre_state.encoding
     is_right = encoding.agree(members, spec_of(w).members_at(w.mine.log.last))
     now.run.claim("`members` is the latest configuration in the log.", is_right)
     groups = encoding.groups(members)
@@ -145,10 +149,10 @@ def _lacks_its_removal(w: World) -> bool:
 
 def start(nodes: int) -> None:
     """A node finds its configurations in any storage."""
-    scene = MembershipPreState(nodes, leads=False)
+    pre_state = MembershipPreState(nodes, leads=False)
     if now.is_symbolic:
-        now.path.frame = Starting(scene.world)
-    writes.start(scene)
+        now.path.frame = Starting(pre_state.world)
+    writes.start(pre_state)
 
 
 def latest_members(nodes: int) -> None:
@@ -159,18 +163,18 @@ def latest_members(nodes: int) -> None:
 
 def one_call(make: Call, leads: bool, nodes: int) -> None:
     """One path of a call."""
-    scene = MembershipPreState(nodes, leads, lowest=None if make is change_members else 1)
-    w = scene.assume_invariant()
+    pre_state = MembershipPreState(nodes, leads, lowest=None if make is change_members else 1)
+    w = pre_state.assume_invariant()
     now.run.show("state", lambda: describe(w))
-    judge = MembershipRefinement(scene)
+    refinement = MembershipRefinement(pre_state)
     if now.is_symbolic:
-        now.path.frame = Changing(judge)
+        now.path.frame = Changing(refinement)
     try:
-        make(w, judge)
+        make(w, refinement)
     except Undecided:
         now.run.settle()  # code that no longer fits a summary may have broken a claim already
         raise
-    judge.finish()
+    refinement.finish()
 
 
 _AT_A_NODE: dict[str, Call] = {f.__name__: f for f in (change_members, ready, out_of_turn)}

@@ -124,9 +124,9 @@ class MembershipPreState(PreState):
             node.followers = [p for stays, p in peers if stays]
             node.progress = {p.id: p for p in node.followers}
         elif peers:
-            self._hold_as_crowd(ids, peers)
+            self._hold_per_node(ids, peers)
 
-    def _hold_as_crowd(self, ids: Cluster, peers: list[Case[Progress]]) -> None:
+    def _hold_per_node(self, ids: Cluster, peers: list[Case[Progress]]) -> None:
         node = self.world.node
         unseen, which = at_most("unseen followers", ids.unseen), now.run.new("followers", int)
         rows = NodeRows(ids, ((False, None), *peers), unseen, which=which)

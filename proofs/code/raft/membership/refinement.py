@@ -30,13 +30,13 @@ _MOST_CHANGES = 3
 class MembershipRefinement(Refinement):
     """Checks a call at a node whose membership may change."""
 
-    scene: MembershipPreState
+    pre_state: MembershipPreState
     goal: Goal | None = None
     """If this call may append a configuration: the voters and learners that it must lead to."""
     _snapshot: bytes | None = None
 
-    def __init__(self, scene: MembershipPreState) -> None:
-        super().__init__(scene)
+    def __init__(self, pre_state: MembershipPreState) -> None:
+        super().__init__(pre_state)
         self._notice = self.w.node.removed_index, self.w.node.removed_term
 
     def before(self, arrival: Arrival) -> None:
@@ -56,7 +56,7 @@ class MembershipRefinement(Refinement):
                 w.spec.take("forget_follower", w.me, peer, when=not_(stays))
 
     def _append(self) -> None:
-        w, encoding = self.w, self.scene.encoding
+        w, encoding = self.w, self.pre_state.encoding
         for _ in range(_MOST_CHANGES):
             index = w.mine.log.last + 1
             if self.goal is None or w.tail.last < index:
@@ -83,7 +83,7 @@ class MembershipRefinement(Refinement):
 
     def _removal(self, m: messages.ReadReply) -> None:
         """Check a notice of removal, after which the receiver may stop permanently."""
-        mine, encoding, index = self.w.mine, self.scene.encoding, m.read_index
+        mine, encoding, index = self.w.mine, self.pre_state.encoding, m.read_index
         sentence = "A node is told of its removal only by a committed entry that leaves it out."
         now.run.claim(sentence, all_of(index > 0, index <= mine.commit_index))
         now.run.claim(sentence, m.term == term_at(mine.log, index))
@@ -121,7 +121,7 @@ class MembershipRefinement(Refinement):
         found: Any = super().call(method, *given, may_raise=may_raise)
         wanted, self._snapshot = self._snapshot, None
         if wanted is not None:
-            begins = self.scene.encoding.begin_alike(found, wanted)
+            begins = self.pre_state.encoding.begin_alike(found, wanted)
             is_right = all_of(begins, rest_of(found) == rest_of(wanted))
             now.run.claim(
                 "A snapshot has the members and the state after its last entry.", is_right
@@ -129,7 +129,7 @@ class MembershipRefinement(Refinement):
             now.run.assume(implies(is_right, same(found, wanted)))
         return found  # type: ignore[no-any-return]  # what the base class has returned
 
-    def judge_members(self, work: Ready) -> None:
+    def check_members(self, work: Ready) -> None:
         """If the committed entries hold configurations, the Ready names the last."""
         w, sentence = self.w, "A Ready has the members after its entries, if these change them."
         run, members = resolve(work.committed), resolve(work.members)
@@ -141,4 +141,6 @@ class MembershipRefinement(Refinement):
             has_none = now.run.for_all(first, last, lambda i: not_(is_marked(command_at(log, i))))
             now.run.claim(sentence, has_none)
         else:
-            now.run.claim(sentence, self.scene.encoding.agree(members, spec_of(w).members_at(last)))
+            now.run.claim(
+                sentence, self.pre_state.encoding.agree(members, spec_of(w).members_at(last))
+            )
