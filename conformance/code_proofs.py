@@ -46,9 +46,9 @@ def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
             changing = import_module("ionian.proofs.code.raft.membership.obligations")
-            found: ProofTarget = changing.subject(nodes) if members else changing.whole()
+            found: ProofTarget = changing.proof_target(nodes) if members else changing.whole()
         else:
-            found = import_module(f"ionian.proofs.code.{name}.obligations").subject(nodes)
+            found = import_module(f"ionian.proofs.code.{name}.obligations").proof_target(nodes)
     except (ImportError, AttributeError, NameError, TypeError) as error:
         return _unreadable(name, nodes, unfit(error))
     return found

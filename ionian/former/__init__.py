@@ -6,6 +6,7 @@ Help hides these names; docs/how-to/upgrade.md lists them.
 - `checkers.py`: a former method of the refinement checkers.
 - `options.py`: former options of present commands.
 - `graph.py`, `proof_files.py`, `dot.py`: `ionian graph`, and further files of `ionian prove`.
+- `ledger.py`, `progress_ledger.py`: write proof hints under their former file names.
 - `json_keys.py`: former keys in the files of `--json`.
 - `runs.py`, `simulated_runs.py`: the separate kinds of run of `refine impl`.
 - `latency.py`, `native.py`, `suggestion.py`: what three former modules held.

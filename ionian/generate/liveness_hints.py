@@ -13,7 +13,7 @@ from dataclasses import replace
 import click
 
 from ionian.generate.clone import require_clone
-from ionian.generate.proof_hints import worth_keeping
+from ionian.generate.proof_hints import FileOf, worth_keeping
 from ionian.generate.second_solver import decide, write_row
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, hints_text, read_hints
 from ionian.model_check.prove.proof import prove
@@ -34,7 +34,7 @@ _SECONDS, _CVC5_SECONDS = 5.0, 1.0
 """The time limit for one query: for Z3, and for each strategy of cvc5."""
 
 
-def record_claims(claims: ClaimProver) -> None:
+def record_claims(claims: ClaimProver, file_of: FileOf = proof_hints.hints_file_of) -> None:
     """Write the hints of the claims. A support that is new is made as small as possible."""
     spec, prover, hints = claims.spec, claims.prover, dict[str, tuple[Support, ...]]()
     for theorem in selected(spec):
@@ -49,7 +49,7 @@ def record_claims(claims: ClaimProver) -> None:
                 support if support in (*known, ()) else prover.minimal(query, support, 0.1)
                 for query, support in zip(asked, found.support, strict=True)
             )
-    write_file(proof_hints.hints_file_of(spec), proof_hints.hints_text(hints))
+    write_file(file_of(spec), proof_hints.hints_text(hints))
 
 
 def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
@@ -67,7 +67,7 @@ def _proof_of_lemmas(spec: type[Protocol]) -> tuple[Discharge, ...]:
     return found.outcomes
 
 
-def record_lemmas(spec: type[Protocol]) -> None:
+def record_lemmas(spec: type[Protocol], file_of: FileOf = hints_file_of) -> None:
     """Write the hints of the lemmas, without what the class inherits."""
     prover, hints, kept = Prover(spec, frozenset(), Limits()), read_hints(spec), []
     for found in worth_keeping(spec, list(_proof_of_lemmas(spec))):
@@ -76,7 +76,7 @@ def record_lemmas(spec: type[Protocol]) -> None:
             pairs = zip(prover.encoding.queries(found.obligation), support, strict=True)
             support = tuple(prover.core(query, used, _SECONDS) for query, used in pairs)
         kept.append(replace(found, support=support))
-    write_file(hints_file_of(spec), hints_text(spec, kept, seed=0))
+    write_file(file_of(spec), hints_text(spec, kept, seed=0))
 
 
 def second_opinions(spec: type[Protocol]) -> Iterator[str]:
@@ -100,7 +100,12 @@ def second_opinions(spec: type[Protocol]) -> Iterator[str]:
 @click.command()
 @click.argument("specs", nargs=-1)
 @click.option("--cvc5", "asks_cvc5", is_flag=True, help="Ask cvc5 about the shipped proofs.")
-def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
+def main(
+    specs: tuple[str, ...],
+    asks_cvc5: bool,
+    claims_file_of: FileOf = proof_hints.hints_file_of,
+    lemmas_file_of: FileOf = hints_file_of,
+) -> None:
     """Write the proof hints of some liveness proofs."""
     if not specs and not asks_cvc5:
         raise click.UsageError("name a proof, or write --cvc5")
@@ -108,8 +113,8 @@ def main(specs: tuple[str, ...], asks_cvc5: bool) -> None:
         require_clone()
     for spec in specs:
         claims = ClaimProver(find_liveness_proof(spec), frozenset(), Limits(_SECONDS))
-        record_claims(claims)
-        record_lemmas(claims.spec)
+        record_claims(claims, claims_file_of)
+        record_lemmas(claims.spec, lemmas_file_of)
     if asks_cvc5:
         for name in SHIPPED:
             write_row(f"liveness of {name}", second_opinions(find_liveness_proof(name)))

@@ -10,8 +10,9 @@ kept, so a run resumes where the last one ran out of time.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from dataclasses import replace
+from pathlib import Path
 
 import click
 import z3
@@ -31,6 +32,7 @@ from ionian.model_check.prove.hints.proof_hints import (
 )
 from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
 from ionian.model_check.prove.lemma_dependencies.needs import Link, Needs
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
@@ -38,10 +40,14 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     obligations_of,
     untouched,
 )
+from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import find_proof
+from ionian.shipped_proofs.inherited import prove_with_inherited, shipped_base
 from ionian.spec.language import IonianError, Protocol
+
+FileOf = Callable[[type[Protocol]], Path]
 
 QUICK, PATIENCE = 1.0, 2.0
 """An existing support is kept if it takes at most QUICK processor seconds.
@@ -199,6 +205,14 @@ def steps_to_keep(needs: Needs) -> list[StoredCti]:
     return [step for step in steps.values() if step not in inherited]
 
 
+def _as_proved(spec: type[Protocol]) -> type[Protocol]:
+    """The class that `ionian prove` gives to the solver."""
+    if shipped_base(spec) is None:
+        return provable_part(lambda: spec)
+    # Only a proof shows which of its inherited lemmas a variant keeps.
+    return prove_with_inherited(lambda: spec, jobs=IN_THIS_PROCESS).protocol
+
+
 @click.command()
 @click.argument("spec")
 @click.option(
@@ -216,13 +230,15 @@ def steps_to_keep(needs: Needs) -> list[StoredCti]:
     help="Processor time for finding counterexamples and removing unneeded lemmas.",
 )
 @click.option("--only-steps", is_flag=True, help="Write only the counterexamples, not the hints.")
-def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
+def main(
+    spec: str, seeds: int, seconds: int, only_steps: bool, file_of: FileOf = hints_file_of
+) -> None:
     """Record which lemmas each obligation of SPEC needs, and counterexamples that show why.
 
     For lock.py, the files are lock.hints.json and lock.steps.json.
     """
     try:
-        protocol = find_proof(spec)
+        protocol = _as_proved(find_proof(spec))
         check_provable(protocol)
         needs, prover = Needs(protocol), Prover(protocol, frozenset(), Limits())
     except IonianError as error:
@@ -234,7 +250,7 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
         # Write after each part, so that an interrupt loses little.
         if not only_steps:
             outcomes = worth_keeping(protocol, [*needs.outcomes.values(), *still_open])
-            write_file(hints_file_of(protocol), hints_text(protocol, outcomes, prover.limits.seed))
+            write_file(file_of(protocol), hints_text(protocol, outcomes, prover.limits.seed))
         write_file(steps_file_of(protocol), steps_text(protocol, steps_to_keep(needs)))
         links = all_links(needs)
         click.echo(
@@ -245,7 +261,7 @@ def main(spec: str, seeds: int, seconds: int, only_steps: bool) -> None:
         click.echo(f"redundant (no obligation of another lemma uses them): {', '.join(unused)}")
     if not only_steps:
         click.echo(
-            f"{hints_file_of(protocol)}: "
+            f"{file_of(protocol)}: "
             f"{len(needs.outcomes)} of {len(needs.outcomes) + len(still_open)} obligations proved"
         )
 

@@ -22,3 +22,20 @@ def record_of(protocol: type[Protocol], ending: str) -> Path:
     if parts[0] not in ("raft", "paxos"):
         return file.with_suffix(ending)
     return RECORDS / ("-".join(parts).removesuffix("-proof") + ending)
+
+
+def renamed_record_of(protocol: type[Protocol], ending: str, former_ending: str) -> Path:
+    """Like `record_of`, but a file of an earlier release stays in use if it is the only one."""
+    file, former = record_of(protocol, ending), record_of(protocol, former_ending)
+    return former if former.exists() and not file.exists() else file
+
+
+def bases_of(protocol: type[Protocol]) -> list[type[Protocol]]:
+    """The classes whose files a proof may inherit, the nearest first.
+
+    The prover derives classes from a user's class, as when it adds inherited lemmas. These have
+    the name and the files of that class, so it does not count as their base.
+    """
+    own = protocol.__module__, protocol.__name__
+    bases = (base for base in protocol.__mro__ if (base.__module__, base.__name__) != own)
+    return [base for base in bases if issubclass(base, Protocol) and base is not Protocol]

@@ -11,16 +11,18 @@ from typing import TypeAlias
 
 import msgspec
 
-from ionian.model_check.prove.record_files import record_of
+from ionian.model_check.prove.record_files import renamed_record_of
 from ionian.model_check.prove.solving.prover import Support
 from ionian.spec.language import IonianError, Protocol
+
+FORMER_ENDING = ".progress.json"
 
 Hints: TypeAlias = dict[str, tuple[Support, ...]]
 
 
 def hints_file_of(spec: type[Protocol]) -> Path:
     """The path of the hints: `lock.liveness-hints.json` for `lock.py`."""
-    return record_of(spec, ".progress.json")
+    return renamed_record_of(spec, ".liveness-hints.json", FORMER_ENDING)
 
 
 def read_liveness_hints(spec: type[Protocol]) -> Hints:

@@ -77,8 +77,8 @@ def test_a_spec_without_a_ledger_gets_the_order(capsys, check_lock):
 
 
 def test_a_damaged_ledger_does_not_change_the_verdict(capsys, check_lock, tmp_path):
-    (tmp_path / "lock.ledger.json").write_text("{")
-    assert "is not a ledger" in says(capsys, f"{check_lock} --broken-lemmas")
+    (tmp_path / "lock.hints.json").write_text("{")
+    assert "is not a file of proof hints" in says(capsys, f"{check_lock} --broken-lemmas")
 
 
 def test_a_shipped_spec_shows_them_on_request(capsys):

@@ -71,7 +71,7 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
     """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas
     is passed over.
     """
-    bad = Path("proofs/_records/paxos.ledger.json")
+    bad = Path("proofs/_records/paxos.hints.json")
     entries = json.loads(bad.read_text())["obligations"]
     (tmp_path / "copy.py").write_text(Path("proofs/paxos/proof.py").read_text())
     wrong = [
@@ -83,7 +83,7 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
         }
         for k, e in enumerate(entries)
     ]
-    (tmp_path / "copy.ledger.json").write_text(
+    (tmp_path / "copy.hints.json").write_text(
         json.dumps({"protocol": "PaxosProof", "obligations": wrong})
     )
     status, found = proved(
@@ -98,11 +98,11 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
 
 def test_a_damaged_ledger_is_named(tmp_path, capsys) -> None:
     (tmp_path / "copy.py").write_text(Path("proofs/paxos/proof.py").read_text())
-    (tmp_path / "copy.ledger.json").write_text(
+    (tmp_path / "copy.hints.json").write_text(
         '{"protocol": "PaxosProof", "obligations": [{"action"'
     )
     assert run(["prove", f"{tmp_path / 'copy.py'}:PaxosProof"]) == 2
-    assert "copy.ledger.json is not a ledger" in capsys.readouterr().err
+    assert "copy.hints.json is not a file of proof hints" in capsys.readouterr().err
 
 
 def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:

@@ -209,7 +209,7 @@ def test_cpython_refuses_a_step_that_does_not_show_the_need():
 
 def test_a_lemma_without_a_step_is_only_used(capsys, tmp_path):
     shutil.copy("proofs/paxos/proof.py", tmp_path / "copy.py")
-    shutil.copy("proofs/_records/paxos.ledger.json", tmp_path / "copy.ledger.json")
+    shutil.copy("proofs/_records/paxos.hints.json", tmp_path / "copy.hints.json")
     (tmp_path / "copy.steps.json").write_text('{"protocol": "PaxosProof", "steps": []}')
     text = says(capsys, f"{tmp_path}/copy.py:PaxosProof", "--why", "promises_report_the_highest")
     assert "uses (no step shows that this is needed): votes_bind" in text
@@ -240,7 +240,7 @@ def test_an_open_proof_says_that_its_lists_may_lack_lemmas(capsys, lock):
 @pytest.mark.slow
 def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock):
     proof_hints.main([str(lock)], standalone_mode=False)
-    file = lock.with_suffix(".ledger.json")
+    file = lock.with_suffix(".hints.json")
     entries = json.loads(file.read_text())
     for entry in entries["obligations"]:
         if (entry["action"], entry["lemma"]) == ("take", "mutex"):
@@ -259,7 +259,7 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
 
 
 def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_path):
-    for kind in ("ledger.json", "steps.json"):
+    for kind in ("hints.json", "steps.json"):
         shutil.copy(f"proofs/_records/paxos-voting.{kind}", tmp_path / f"copy.{kind}")
     further = """
     @lemma("wrong")

@@ -49,7 +49,7 @@ def test_a_ledger_gives_all_its_hints_under_the_present_names(tmp_path, monkeypa
     from ionian.proofs.raft.proof import RaftProof
 
     file = unpacked("raft.ledger.json.gz", tmp_path)
-    monkeypatch.setattr(ledger, "ledger_of", lambda _: file)
+    monkeypatch.setattr(ledger, "hints_file_of", lambda _: file)
     hints = ledger.read_ledger(RaftProof)
     assert len(hints) == 528
     assert "append_entries_are_slices" in repr(hints)

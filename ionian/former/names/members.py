@@ -10,6 +10,9 @@ from typing import Any
 
 _CHECK = "ionian.conformance.refactor_check"
 _SEARCH = "ionian.model_check.explore.search"
+_EXPLAIN = "ionian.model_check.explain_proofs"
+_RAFT_CODE = "ionian.proofs.code.raft"
+_JUDGE, _SCENE = "judge=refinement", "scene=pre_state"
 MEMBERS: dict[str, dict[str, str]] = {
     "ionian.conformance.campaign": {"Campaign": "subject=system"},
     "ionian.conformance.own_raft.harness.loop": {"NodeLoop": "settle=run_until_idle"},
@@ -91,6 +94,47 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Table": "prints=hashes",
     },
     "ionian.model_check.shared.explaining.columns": {"Diagram": "lanes=columns"},
+    f"{_EXPLAIN}.broken_lemmas": {
+        "BrokenLemmas": "fall_of=of_lemma falls=broken",
+        "find_broken_lemmas": "ledger=hints",
+        "most_informative": "ledger=hints",
+    },
+    f"{_EXPLAIN}.property_record": {
+        "Property": "stories=scenarios",
+        "Scenario": "mistake=mutant moments=phases moral=comment",
+    },
+    f"{_EXPLAIN}.property_summary": {
+        "PropertyCard": "ledger=hints story=scenario",
+        "ScenarioRun": "dominoes=broken_lemmas lanes=columns scenes=phase_ends story=scenario",
+    },
+    f"{_EXPLAIN}.stored_runs": {"run_of": "story=scenario"},
+    "ionian.model_check.prove.lemma_dependencies.minimal": {"Minimizer": "ladder=scopes"},
+    "ionian.model_check.prove.lemma_dependencies.why": {
+        "Why": "from_ledger=from_hints ledger=hints"
+    },
+    "ionian.model_check.prove_liveness.semantics": {"Instance": "duties=fairness_of"},
+    "ionian.proofs.code.paxos.pre_state": {
+        "PreState": "judge_chosen=check_chosen judge_output=check_output"
+    },
+    f"{_RAFT_CODE}.incoming_messages": {"from_a_peer": _SCENE, "from_outside": _SCENE},
+    f"{_RAFT_CODE}.loop_invariants": {"Answering": _JUDGE},
+    f"{_RAFT_CODE}.membership.obligations": dict.fromkeys(
+        ("change_members", "out_of_turn", "ready"), _JUDGE
+    ),
+    f"{_RAFT_CODE}.membership.refinement": {"MembershipRefinement": _SCENE},
+    f"{_RAFT_CODE}.obligations": {
+        **dict.fromkeys(("out_of_turn", "propose", "read", "report_snapshot"), _JUDGE),
+        **dict.fromkeys(("step", "tick", "transfer_leadership"), _JUDGE),
+    },
+    f"{_RAFT_CODE}.ownership": {"Ownership": f"judge=check {_SCENE}"},
+    f"{_RAFT_CODE}.refinement": {
+        "Refinement": f"judge_members=check_members judge_output=check_output {_SCENE}"
+    },
+    f"{_RAFT_CODE}.world": {"World": "stands_for=represents"},
+    f"{_RAFT_CODE}.writes": {
+        **dict.fromkeys(("advance", "compact", "ready", "write_goes_on"), _JUDGE),
+        **dict.fromkeys(("new_storage", "start"), _SCENE),
+    },
 }
 """For each module, and each class or function: `former=present`.
 
@@ -99,7 +143,7 @@ Compiled functions take only positional arguments, so their parameters are not l
 
 
 def add_former_members(module: ModuleType) -> None:
-    """Let the classes of a module accept their former names, as attributes and as keywords."""
+    """Let the classes and functions of a module accept their former attributes and keywords."""
     for name, words in MEMBERS.get(module.__name__, {}).items():
         owner, names = getattr(module, name), dict(word.split("=") for word in words.split())
         if isinstance(owner, type):

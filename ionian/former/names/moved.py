@@ -89,7 +89,7 @@ MOVES: dict[str, dict[str, str]] = {
         ),
     },
     "explorer": {"explorer": "landmarks=witness_paths"},
-    "generate": {"generate": "progress_ledger=liveness_hints ledger=proof_hints"},
+    "generate": {"former": "ledger progress_ledger"},
     "impl": {"impl": "progress_judge=liveness_oracle"},
     "impl.latency": {"impl.latency": "bounds=minimum", "report.implementations": "report=latency"},
     "impl.progress_judge": {
@@ -383,7 +383,8 @@ MOVES: dict[str, dict[str, str]] = {
         "report.implementations": "trace_report=traces",
     },
     "proofs": {
-        "generate": "study=lemma_pages ledger=proof_hints second_solver",
+        "former": "ledger",
+        "generate": "study=lemma_pages second_solver",
         "proofs.paxos.multi_paxos": "multi_paxos=proof",
         "proofs.paxos.voting": "voting=proof",
         "proofs.raft.any_raft": "any_raft=proof",
@@ -411,7 +412,7 @@ MOVES: dict[str, dict[str, str]] = {
     "proofs.paxos.multi_paxos": {"proofs.paxos.multi_paxos": "progress=liveness"},
     "proofs.paxos.properties": {"proofs.paxos.properties": "mistake=mutant"},
     "proofs.progress": {
-        "generate": "record=liveness_hints",
+        "former": "record=progress_ledger",
         "proofs.paxos": "paxos=liveness",
         "proofs.paxos.multi_paxos": "multi_paxos=liveness",
         "proofs.raft.liveness": (

@@ -92,6 +92,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "former.simulated_runs": "SIMULATED_TIME",
     },
     "explorer.witness_paths": {"": "Landmark=WitnessPath Way=Steps landmarks=witness_paths"},
+    "former.ledger": {"generate.proof_hints": "*"},
+    "former.progress_ledger": {"generate.liveness_hints": "*"},
     "former.suggestion": {
         "model_check.infer_lemmas.candidates.houdini": "Houdini",
         "model_check.infer_lemmas.candidates.filtering": "explore with_templates",
@@ -295,7 +297,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.prove.counterexamples.cti_records": {"": "WrongStep=StoredCti"},
     "model_check.prove.counterexamples.cti_search": {"": "ladder=search_scopes"},
     "model_check.prove.hints.proof_hints": {
-        "": "ledger_of=hints_file_of read_ledger=read_hints ledger_text=hints_text"
+        "": "read_ledger=read_hints ledger_text=hints_text",
+        "former.ledger": "ledger_of",
     },
     "model_check.prove.proof": {"model_check.prove.result": "*"},
     "model_check.prove_liveness.cross_check": {"": "Played=FairRuns play=sample_fair_runs"},
@@ -307,7 +310,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         )
     },
     "model_check.prove_liveness.proof_hints": {
-        "": "ledger_of=hints_file_of ledger_text=hints_text read_hints=read_liveness_hints"
+        "": "ledger_text=hints_text read_hints=read_liveness_hints",
+        "former.progress_ledger": "ledger_of",
     },
     "model_check.prove_liveness.semantics": {"": "Duty=FairnessCondition"},
     "model_check.shared.explaining.columns": {"": "Lanes=Columns"},
@@ -353,11 +357,16 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "proofs.code.paxos.obligations": {
         "proofs.code.paxos.pre_state": "OF_REPLIES on_disk",
         "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
+        "": "subject=proof_target",
     },
     "proofs.code.paxos.pre_state": {"": "Scene=PreState"},
+    "proofs.code.raft.membership.obligations": {"": "subject=proof_target"},
     "proofs.code.raft.membership.pre_state": {"": "SceneWithMembers=MembershipPreState"},
     "proofs.code.raft.membership.refinement": {"": "JudgeOfMembers=MembershipRefinement"},
-    "proofs.code.raft.obligations": {"model_check.symbolic.shapes.ids": "STRANGER=_STRANGER"},
+    "proofs.code.raft.obligations": {
+        "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
+        "": "subject=proof_target",
+    },
     "proofs.code.raft.pre_state": {"": "Scene=PreState"},
     "proofs.code.raft.refinement": {
         "proofs.code.raft.ownership": "Shared=_Shared",

@@ -15,7 +15,7 @@ from typing import Any
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
-from ionian.model_check.prove.record_files import record_of
+from ionian.model_check.prove.record_files import bases_of, record_of
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError, State, Step, ir
@@ -181,8 +181,7 @@ def own_steps(protocol: type[Protocol]) -> list[StoredCti] | None:
 
 def inherited_steps(protocol: type[Protocol]) -> list[StoredCti]:
     """The steps of the proofs that this one extends, the nearest first."""
-    bases = [base for base in protocol.__mro__[1:] if issubclass(base, Protocol)]
-    return [step for base in bases if base is not Protocol for step in own_steps(base) or ()]
+    return [step for base in bases_of(protocol) for step in own_steps(base) or ()]
 
 
 def _decoded(entry: Mapping[str, Any]) -> StoredCti:

@@ -16,11 +16,13 @@ import z3
 
 from ionian.former.names.lemmas import present_name
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
-from ionian.model_check.prove.record_files import record_of
+from ionian.model_check.prove.record_files import bases_of, renamed_record_of
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.spec.language import IonianError, Protocol, ir
 from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.scope_bounds.flow import continued
+
+FORMER_ENDING = ".ledger.json"
 
 
 def solver_version() -> str:
@@ -30,7 +32,7 @@ def solver_version() -> str:
 
 def hints_file_of(protocol: type[Protocol]) -> Path:
     """The path of a proof's hints: `lock.hints.json` for `lock.py`."""
-    return record_of(protocol, ".ledger.json")
+    return renamed_record_of(protocol, ".hints.json", FORMER_ENDING)
 
 
 def read_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
@@ -42,18 +44,27 @@ def read_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
 
 
 def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
-    """The hints of the nearest base class that has any, for the obligations that remain."""
-    for base in protocol.__mro__[1:]:
-        if issubclass(base, Protocol) and base is not Protocol and (own := _own_hints(base)):
-            hints = inherited_hints(base) | own
-            alike = _alike_actions(protocol.ir, base.ir)
-            wanted = obligations_of(protocol)
-            asked = {o: replace(o, action=alike.get(o.action, o.action)) for o in wanted}
-            found = {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
-            called = _called_actions(protocol.ir, base.ir)
-            several = (o for o in wanted if called.get(o.action, [])[1:])
-            return found | {o: _in_turn(o, called[o.action], hints) for o in several}
-    return {}
+    """The hints of the base classes, for the obligations that remain. The nearest base wins."""
+    found: dict[Obligation, Discharge] = {}
+    covered: set[type] = set()
+    for base in bases_of(protocol):
+        if base not in covered and (own := _own_hints(base)):
+            found = _adapted(inherited_hints(base) | own, base, protocol) | found
+            covered.update(base.__mro__)
+    return found
+
+
+def _adapted(
+    hints: Mapping[Obligation, Discharge], base: type[Protocol], protocol: type[Protocol]
+) -> dict[Obligation, Discharge]:
+    """The hints of a base class, for the obligations of its subclass."""
+    alike = _alike_actions(protocol.ir, base.ir)
+    wanted = obligations_of(protocol)
+    asked = {o: replace(o, action=alike.get(o.action, o.action)) for o in wanted}
+    found = {o: replace(hints[asked[o]], obligation=o) for o in wanted if asked[o] in hints}
+    called = _called_actions(protocol.ir, base.ir)
+    several = (o for o in wanted if called.get(o.action, [])[1:])
+    return found | {o: _in_turn(o, called[o.action], hints) for o in several}
 
 
 def _called_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, list[str]]:

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from ionian.folders import FOLDERS, PACKAGE, source_of
-from ionian.former.names.modules import SPLIT, present_module
+from ionian.former.names.modules import RENAMED, SPLIT, present_module
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean, nearest_or
@@ -96,8 +96,8 @@ def _located(reference: str) -> tuple[Path | str, str]:
                 f"{Path(path)} is a folder; name a file in it: {Path(path, 'my_protocol.py')}"
             )
         if not Path(path).is_file():
-            if moved := _moved_file(Path(path)):
-                return moved, name
+            if moved := _moved_class(Path(path), name):
+                return moved
             raise SpecError(
                 f"there is no file {path}; check the path, or see `ionian list` for the specs that "
                 "come with Ionian"
@@ -111,16 +111,18 @@ def _located(reference: str) -> tuple[Path | str, str]:
     return next(filter(source_of, modules)), ""
 
 
-def _moved_file(path: Path) -> Path | None:
-    """The current place of a file of an earlier release. Stored traces name proofs by path."""
+def _moved_class(path: Path, name: str) -> tuple[Path, str] | None:
+    """The current file and name of a released class. Stored traces name proofs by their path."""
     root = PACKAGE.parent.resolve()
     if path.suffix != ".py" or not path.resolve().is_relative_to(root):
         return None
     parts = path.resolve().relative_to(root).with_suffix("").parts
-    if parts[0] not in FOLDERS or not all(map(str.isidentifier, parts)):
+    if parts[0] not in (*FOLDERS, "ionian") or not all(map(str.isidentifier, parts)):
         return None
     module = present_module(".".join(parts))
-    return source_of(SPLIT.get(module, (module,))[0])
+    file = source_of(SPLIT.get(module, (module,))[0])
+    present = RENAMED.get(module, {}).get(name, name).rpartition(":")[2]
+    return (file, present) if file else None
 
 
 def _load(path: Path) -> Any:

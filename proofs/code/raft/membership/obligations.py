@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
+from inspect import unwrap
 from types import MethodType
 from typing import Any, cast
 
@@ -163,7 +164,8 @@ def latest_members(nodes: int) -> None:
 
 def one_call(make: Call, leads: bool, nodes: int) -> None:
     """One path of a call."""
-    pre_state = MembershipPreState(nodes, leads, lowest=None if make is change_members else 1)
+    takes_any_ids = unwrap(make) is unwrap(change_members)  # `former/names` wraps the function
+    pre_state = MembershipPreState(nodes, leads, lowest=None if takes_any_ids else 1)
     w = pre_state.assume_invariant()
     now.run.show("state", lambda: describe(w))
     refinement = MembershipRefinement(pre_state)
@@ -206,10 +208,10 @@ def _bodies(kind: str) -> dict[str, Body]:
     return found or obligations.bodies(kind)
 
 
-def subject(nodes: int) -> ProofTarget:
+def proof_target(nodes: int) -> ProofTarget:
     """The proof of `impl/raft` with membership changes among this number of ids."""
     ids = nodes or DEFAULT_IDS
-    return replace(obligations.subject_for(ids, SCOPE, _bodies), has_changes=True)
+    return replace(obligations.target_for(ids, SCOPE, _bodies), has_changes=True)
 
 
 def whole() -> ProofTarget:
@@ -218,9 +220,12 @@ def whole() -> ProofTarget:
     def bodies(kind: str) -> dict[str, Body]:
         return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
 
-    found = obligations.subject_for(ANY_SIZE, SCOPE, bodies)
+    found = obligations.target_for(ANY_SIZE, SCOPE, bodies)
     # Fixed members give the shorter report. Changes among fewer ids are a case of three.
-    smaller = [*map(obligations.subject, SIZES), *[subject(n) for n in SIZES if n >= DEFAULT_IDS]]
+    smaller = [
+        *map(obligations.proof_target, SIZES),
+        *[proof_target(n) for n in SIZES if n >= DEFAULT_IDS],
+    ]
     known = {(each.name, each.nodes): each for proof in smaller for each in proof.obligations}
 
     def with_instances(general: Obligation) -> Obligation:
