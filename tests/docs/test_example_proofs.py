@@ -95,7 +95,7 @@ def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys
     assert run(["why", example(spec).ir.properties[0].name, "--spec", path, "--full"]) == 2
     with pytest.raises(SystemExit, match="2"):
         proof_hints.main([path])
-    assert " ".join(capsys.readouterr().err.split()).count("has no unbounded form") == 2
+    assert " ".join(capsys.readouterr().err.split()).count("`prove` cannot translate") == 2
     assert not list(tmp_path.glob("*.json"))
 
 
@@ -116,7 +116,7 @@ def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys
 def test_the_others_are_refused_for_the_reason_given(spec, construct, capsys):
     assert run(["prove", str(FOLDER / spec)]) == 2
     error = " ".join(capsys.readouterr().err.split())
-    assert re.search(rf"{spec}:\d+:\d+: {re.escape(construct)} has no unbounded form", error)
+    assert re.search(rf"{spec}:\d+:\d+: `prove` cannot translate {re.escape(construct)} for", error)
 
 
 @pytest.mark.long

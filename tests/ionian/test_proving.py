@@ -166,7 +166,9 @@ def test_a_wrong_argument_is_named(spec, options, message):
 
 
 def test_a_construct_without_an_unbounded_form_is_named_with_its_place():
-    with pytest.raises(SpecError, match=r"test_proving.py:\d+:\d+: .* has no unbounded form"):
+    with pytest.raises(
+        SpecError, match=r"test_proving.py:\d+:\d+: `prove` cannot translate .* for"
+    ):
         prove(Counting)
 
 

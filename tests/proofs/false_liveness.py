@@ -1,4 +1,4 @@
-"""Protocols and wishes for which a theorem of progress is false."""
+"""Protocols and goals for which a liveness theorem is false."""
 
 from ionian import Protocol, Quorum, Set, action, eventually, require, stage
 from ionian.proofs.paxos.liveness import PaxosLiveness

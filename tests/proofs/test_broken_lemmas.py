@@ -66,7 +66,7 @@ def test_a_variant_gets_the_lemmas_of_its_base(capsys, tmp_path):
     assert "step 3 leaders_were_elected step 4 election_safety First wrong step: 3, n1 WINS" in text
 
 
-def test_a_spec_without_a_ledger_gets_the_order(capsys, check_lock):
+def test_a_spec_without_a_hints_file_gets_the_order(capsys, check_lock):
     order = "step 2 one_owner step 4 mutex First wrong step: 2, grant(n=n2)"
     text = says(capsys, f"{check_lock} --property mutex --itf run.json")
     assert order in text
@@ -76,7 +76,7 @@ def test_a_spec_without_a_ledger_gets_the_order(capsys, check_lock):
     assert "turn false" not in says(capsys, check_lock), "the lemma itself is the violation"
 
 
-def test_a_damaged_ledger_does_not_change_the_verdict(capsys, check_lock, tmp_path):
+def test_a_damaged_hints_file_does_not_change_the_verdict(capsys, check_lock, tmp_path):
     (tmp_path / "lock.hints.json").write_text("{")
     assert "is not a file of proof hints" in says(capsys, f"{check_lock} --broken-lemmas")
 

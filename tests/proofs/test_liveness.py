@@ -1,4 +1,4 @@
-"""The shipped theorems of progress are proved. Without any one assumption, they are false."""
+"""The shipped liveness theorems are proved. Without any one assumption, they are false."""
 
 import functools
 import pkgutil

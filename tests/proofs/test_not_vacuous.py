@@ -129,7 +129,7 @@ def test_raft_is_not_proved_without_a_rule(
 @pytest.mark.slow
 def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
     """Without the rule an action has more paths; this lemma needs no rule there, but what the
-    ledger names for it.
+    hints name for it.
     """
     obligation = Obligation("handle_request_vote", "choosable_is_in_candidates")
     prover, hint = (

@@ -1,4 +1,4 @@
-"""The records of the properties agree with the ledgers and the runs, and `--why` prints them."""
+"""The records of the properties agree with the hints and the runs, and `--why` prints them."""
 
 import json
 from dataclasses import replace
@@ -78,7 +78,7 @@ def test_each_rule_is_in_the_argument_of_the_property_that_its_run_breaks(spec):
 
 
 @each_record
-def test_each_story_breaks_this_very_property_and_only_by_its_mistake(spec, record):
+def test_each_scenario_breaks_this_very_property_and_only_by_its_bug(spec, record):
     found = list(cards_of(spec)[record.name].runs())
     assert [run.scenario for run in found] == list(record.scenarios)
     for run in found:
@@ -102,7 +102,7 @@ def test_the_arguments_without_lemmas_name_all_actions_that_matter():
     assert writers(Paxos, "accepteds") == ["phase_2b"]
 
 
-def test_a_story_that_no_longer_breaks_its_property_is_not_shown():
+def test_a_scenario_that_no_longer_breaks_its_property_is_not_shown():
     shown, scenario = cards_of("paxos")["agreement"], paxos.IGNORED_REPORT
     assert shown.run(replace(scenario, phases=scenario.phases[:-1])) is None
     assert shown.run(replace(scenario, without="keep the promise")) is None
@@ -192,7 +192,7 @@ def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
         ("calls_are_slices", ["append_entries_are_slices"]),
     ],
 )
-def test_a_name_in_any_spelling(text, names):
+def test_a_name_in_any_written_form(text, names):
     assert [meaning.name for meaning in names_of(shipped_proof("raft")).find(text)] == names
 
 

@@ -62,13 +62,13 @@ def test_they_go_through_with_other_seeds(spec: str, seed: int, tmp_path) -> Non
 
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
-def test_the_ledger_knows_every_obligation_of_today(protocol: type[Protocol]) -> None:
+def test_the_hints_cover_every_obligation(protocol: type[Protocol]) -> None:
     assert list(read_hints(protocol)) == obligations_of(protocol)
 
 
 @pytest.mark.slow
-def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
-    """A ledger that names too few lemmas costs time, not the proof; one that names unknown lemmas
+def test_wrong_hints_do_not_change_the_verdict(tmp_path) -> None:
+    """A hints file that names too few lemmas costs time, not the proof; one that names unknown lemmas
     is passed over.
     """
     bad = Path("proofs/_records/paxos.hints.json")
@@ -96,7 +96,7 @@ def test_a_ledger_is_a_hint_and_no_more(tmp_path) -> None:
     )
 
 
-def test_a_damaged_ledger_is_named(tmp_path, capsys) -> None:
+def test_a_damaged_hints_file_is_named(tmp_path, capsys) -> None:
     (tmp_path / "copy.py").write_text(Path("proofs/paxos/proof.py").read_text())
     (tmp_path / "copy.hints.json").write_text(
         '{"protocol": "PaxosProof", "obligations": [{"action"'
@@ -154,7 +154,7 @@ def closed(found: dict) -> bool:
 def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
     without: tuple[str, ...], tmp_path, capsys
 ) -> None:
-    """`validity` stands alone; `agreement` needs lemmas that need others in turn."""
+    """`validity` needs no lemma; `agreement` needs lemmas that need others in turn."""
     status, found = proved("paxos", "--property", "validity", *without, tmp_path=tmp_path)
     assert (status, found["verdict"], {o["lemma"] for o in found["obligations"]}) == (
         0,

@@ -83,7 +83,7 @@ def test_every_step_is_a_step_of_the_abstract_protocol_or_none(
     assert [action for action, proved in found.items() if not proved] == []
 
 
-def test_refinements_stand_among_the_obligations() -> None:
+def test_refinements_are_among_the_obligations() -> None:
     listed = Encoding(PaxosProof).obligations
     assert [o.action for o in listed if o.lemma == "voting"] == [
         INITIATION,
@@ -235,18 +235,18 @@ def test_a_small_cluster_shows_the_step_that_the_abstract_protocol_does_not_have
         found.counterexample(protocol, removed),
         protocol(Scope(**found.sizes), without=without),
     )
-    judge = RefinementMapping(cluster, mapping)
+    refinement = RefinementMapping(cluster, mapping)
     assert [s.action for s in cti.steps] == [a for a in [action] if a != INITIATION]
-    assert cti.images == tuple(judge.image(s) for s in cti.states)
+    assert cti.images == tuple(refinement.image(s) for s in cti.states)
     if cti.steps:
         assert all(cluster.holds(p, cti.states[0]) for p in protocol.ir.of_kind("invariant"))
         assert cluster.step(cti.states[0], cti.steps[0]) == cti.states[1]
         assert cti.images[1] not in {
             cti.images[0],
-            *(after for _, after in judge.abstract.successors(cti.images[0])),
+            *(after for _, after in refinement.abstract.successors(cti.images[0])),
         }
     else:
-        assert cti.images[0] not in judge.abstract.initial_states()
+        assert cti.images[0] not in refinement.abstract.initial_states()
 
 
 @pytest.mark.slow

@@ -238,7 +238,7 @@ def test_an_open_proof_says_that_its_lists_may_lack_lemmas(capsys, lock):
 
 
 @pytest.mark.slow
-def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock):
+def test_writing_a_hints_file_drops_a_needless_lemma_and_finds_the_rule(capsys, lock):
     proof_hints.main([str(lock)], standalone_mode=False)
     file = lock.with_suffix(".hints.json")
     entries = json.loads(file.read_text())
@@ -258,7 +258,7 @@ def test_writing_a_ledger_drops_a_needless_lemma_and_finds_the_rule(capsys, lock
     assert "rests on the rule: grant only a free lock" in says(capsys, lock, "--why", "one_owner")
 
 
-def test_a_lemma_that_the_ledger_does_not_know_is_looked_at_anew(capsys, tmp_path):
+def test_a_lemma_that_has_no_hints_is_proved_again(capsys, tmp_path):
     for kind in ("hints.json", "steps.json"):
         shutil.copy(f"proofs/_records/paxos-voting.{kind}", tmp_path / f"copy.{kind}")
     further = """
@@ -300,6 +300,6 @@ def test_bad_input(capsys, arguments, message):
 
 def test_a_damaged_file_of_steps_is_named(capsys, lock: Path):
     lock.with_suffix(".steps.json").write_text('{"protocol": "Lock", "steps": [{"action"')
-    assert "lock.steps.json is not a file of steps" in says(
+    assert "lock.steps.json is not a file of counterexamples" in says(
         capsys, lock, "--why", "mutex", status=2
     )

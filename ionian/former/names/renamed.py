@@ -355,7 +355,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         )
     },
     "proofs.code.paxos.obligations": {
-        "proofs.code.paxos.pre_state": "OF_REPLIES on_disk",
+        "proofs.code.paxos.pre_state": "OF_REPLIES Scene=PreState on_disk",
         "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
         "": "subject=proof_target",
     },

@@ -1,5 +1,5 @@
 """`prove --suggest` with specs as users write them: odd names, switches, rich
-messages, mistakes.
+messages, bugs.
 """
 
 import re

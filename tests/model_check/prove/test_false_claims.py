@@ -167,7 +167,7 @@ def test_an_expression_without_a_value(load_spec: Load, case: str) -> None:
             spec("self.bad = True").replace("def go", "def implied"),
             "the name `implied` is reserved in proofs",
         ),
-        (spec("self.bad = {self.log} != Set()"), "within a set has no unbounded form"),
+        (spec("self.bad = {self.log} != Set()"), "within a set; make it a field"),
         (spec("old = self.seen if a == b else self.seen"), "`self.seen` is a whole map"),
         (
             spec("self.old = self.seen") + "    old: Option[Map[Node, Set[Node]]]\n",

@@ -1,4 +1,4 @@
-"""A green of `prove`, `bmc` or `induct` is true.
+"""A passing verdict of `prove`, `bmc` or `induct` is true.
 
 The translation and CPython each see to it alone.
 """
@@ -136,7 +136,7 @@ def load(load_spec):
 
 @pytest.fixture
 def prove(monkeypatch):
-    """`prove` within this process, where a test can plant a mistake."""
+    """`prove` within this process, where a test can inject a bug."""
 
     def discharge_all(task, obligations, jobs, note):
         prover = Prover(task.load(), frozenset(), Limits(timeout=2))

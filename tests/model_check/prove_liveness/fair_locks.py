@@ -1,4 +1,4 @@
-"""Two locks with true theorems, and what the tests of progress share."""
+"""Two locks with true theorems, and what the liveness tests share."""
 
 from ionian import (
     Map,

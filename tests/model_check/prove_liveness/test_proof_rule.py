@@ -144,7 +144,7 @@ OPEN = {
 REFUSED = {
     "reached for each Count": CLIMB
     + method("@stage(t, by=Base.up)", "z", "c < self.x", "c: Count"),
-    "may not come to an end": method(
+    "is not well-founded": method(
         "", "above", "Set({c for c in Count if self.x < c})", type_="Set[Count]"
     )
     + proof("Base.up", "self.done", "by=Base.up, rank=above"),
@@ -157,8 +157,8 @@ REFUSED = {
     "cannot use `x + 1`": method("", "more", "self.x + 1", type_="Count")
     + CLIMB.replace("Base.bound", "more"),
     "`value` cannot rise to `lit`": CLIMB.replace("Base.bound", "Base.lit"),
-    "`len` has no unbounded form": theorem("", "len(self.todo) == 1"),
-    "nothing gives `n: Node`": method("", "has", "n in self.todo", "n: Node")
+    "`prove` cannot translate `len` for": theorem("", "len(self.todo) == 1"),
+    "`n: Node` of `has` gets no value": method("", "has", "n in self.todo", "n: Node")
     + WORK.replace("Base.left", "has"),
     "`up` is not fair in `t`": proof("Base.work", "self.done", "by=Base.up"),
     "without quotes": proof("Base.up", "self.done", "by='up'"),
@@ -180,7 +180,7 @@ REFUSED = {
     "which is not a lemma": theorem("uses=('t',)", "True"),
     "`lit` is not a theorem": CLIMB + method("@stage(Base.lit)", "z", "True"),
     "`@stage` names no theorem": CLIMB + method("@stage", "z", "True"),
-    "has no theorem of progress": DARK,
+    "has no liveness theorem": DARK,
     "this guard depends on history": "seen: History[bool]\n"
     "def init(self, top: Count) -> None:\n    super().init(top)\n    self.seen = False\n"
     + step("peek", "require(self.seen)")
@@ -267,7 +267,7 @@ def test_the_actions_must_have_a_value_even_if_no_lemma_is_used(written):
     assert not found
 
 
-def test_a_ledger_cannot_make_a_claim_assume_what_is_not_an_invariant(written):
+def test_a_hints_file_cannot_make_a_claim_assume_what_is_not_an_invariant(written):
     spec = written(FINISH + method("@action_property", "wish", "self.dark()", "after"))
     name = "t: finish should help s, but is not possible"
     hints_file_of(spec).write_text(json.dumps({name: [["wish"]]}))

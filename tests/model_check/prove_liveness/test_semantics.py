@@ -58,7 +58,7 @@ def test_the_run_is_written_as_json(command, tmp_path):
         ("prove paxos --suggest", "leave out --suggest"),
         ("prove paxos --property choise", "did you mean `choice`"),
         ("prove paxos --why has_votd", "did you mean `has_voted`"),
-        ("check voting", "has no theorem of progress"),
+        ("check voting", "has no liveness theorem"),
     ],
 )
 def test_bad_input_gets_one_message(words, message, capsys):

@@ -92,7 +92,7 @@ def test_history_may_count_in_its_own_sort_and_the_verdict_names_all_assumptions
     text += "    default_scope = Scope(client=2, time=4)\n    rests_on = ('clocks agree',)\n"
     found = proof_of(load_spec(text).Proof)
     assert found.verdict == "proved"
-    assert any(c.what.endswith("; Time has no end; clocks agree") for c in found.caveats)
+    assert any(c.what.endswith("; Time is unbounded; clocks agree") for c in found.caveats)
 
 
 def test_a_start_that_needs_a_last_element_is_empty(load_spec):

@@ -25,7 +25,7 @@ from tests.conformance.mutants.quoting import requoted
 
 @dataclass(frozen=True)
 class Edit:
-    """In a module of `impl`, such as `raft.log`, a text replaces another."""
+    """In a module of `impl`, such as `raft.log`, one string replaces another."""
 
     module: str
     old: str

@@ -1,4 +1,4 @@
-"""The proof for any number of nodes misses no mistake, whatever size it needs."""
+"""The proof for any number of nodes misses no bug, whatever size it needs."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import pytest
 from ionian.conformance.code_proofs import reproduction
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
-from tests.proofs.code.test_injected_bugs import BEYOND_THE_MODELS, MISTAKES
-from tests.proofs.code.test_mutants import CASES, PLANTED
+from tests.proofs.code.test_injected_bugs import BEYOND_THE_MODELS, BUGS
+from tests.proofs.code.test_mutants import CASES, INJECTED
 
 pytestmark = pytest.mark.slow
 MAJORITY = "len(voters) // 2 + 1"
@@ -151,20 +151,20 @@ def test_the_watched_nodes_alone_prove_nothing(call, module, old, new, reason):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    "mistake",
-    [m for m in MISTAKES + BEYOND_THE_MODELS if m.edit.module.startswith("raft")],
-    ids=lambda mistake: mistake.name,
+    "bug",
+    [m for m in BUGS + BEYOND_THE_MODELS if m.edit.module.startswith("raft")],
+    ids=lambda bug: bug.name,
 )
-def test_the_default_proof_passes_no_wrong_edit(mistake):
-    with edited(mistake.edit):
-        assert _is_caught(mistake.call)
+def test_the_default_proof_passes_no_wrong_edit(bug):
+    with edited(bug.edit):
+        assert _is_caught(bug.call)
 
 
 @pytest.mark.long
 @pytest.mark.mutants
 @pytest.mark.parametrize(("call", "name"), [case[1:] for case in CASES if case[0] == "raft"])
 def test_the_default_proof_passes_no_mutant(call, name):
-    (mutant,) = [m for m in PLANTED if (m.package, m.name) == ("raft", name)]
+    (mutant,) = [m for m in INJECTED if (m.package, m.name) == ("raft", name)]
     with mutant.in_place():
         assert _is_caught(call)
 

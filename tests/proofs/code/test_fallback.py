@@ -53,7 +53,7 @@ def test_a_position_in_a_sorted_list_needs_no_fallback():
     assert (proof.verdict, proof.is_for_any_size) == ("proved", True)
 
 
-def test_a_mistake_among_four_ids_is_refuted():
+def test_a_bug_among_four_ids_is_refuted():
     proof = prove(after="node.commit_index += voters[0] > 0 and len(voters) == 4")
     assert (proof.verdict, proof.nodes) == ("refuted", 4)
 

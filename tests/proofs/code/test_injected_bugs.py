@@ -1,4 +1,4 @@
-"""Mistakes in safety are refuted, each with a counterexample that plain Python repeats."""
+"""Safety bugs are refuted, each with a counterexample that plain Python repeats."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.proofs.code.editing import Edit, edited, prove_calls
 
 
 @dataclass(frozen=True)
-class Mistake:
+class Bug:
     """`broken` is a part of the broken claim, or of its rule."""
 
     name: str
@@ -27,13 +27,13 @@ class Mistake:
 
 _CUT = "if log.unchanged < index:"
 DEFECTS = [
-    Mistake(
+    Bug(
         "a write whose end was replaced counts for nothing",
         Edit("raft.core", _CUT, "if False:"),
         "advance, not leading",
         "a write leaves unchanged entries alone",
     ),
-    Mistake(
+    Bug(
         "such a write counts only for applied entries, so the next repeats acknowledged ones",
         Edit(
             "raft.core",
@@ -44,13 +44,13 @@ DEFECTS = [
         "advance, not leading",
         "a write leaves unchanged entries alone",
     ),
-    Mistake(
+    Bug(
         "a write counts for entries behind a newer snapshot",
         Edit("raft.core", _CUT, "if log.unchanged < index and log.snapshot is None:"),
         "advance, not leading",
-        "A received snapshot stands for the log before the tail",
+        "A received snapshot represents the log before the tail",
     ),
-    Mistake(
+    Bug(
         "a snapshot leaves the last write valid",
         Edit("raft.log", "        self.unchanged = 0\n", ""),
         "InstallSnapshot, not leading",
@@ -58,14 +58,14 @@ DEFECTS = [
     ),
 ]
 IN_RAFT = [
-    Mistake(
+    Bug(
         "a second vote in a transfer",
         Edit("raft.election", "free = node.voted_for in", "free = m.transfer or node.voted_for in"),
         "RequestVote, not leading",
         "vote once per term",
         mark="refinement",
     ),
-    Mistake(
+    Bug(
         "seven commands change a list that a message holds",
         Edit(
             "raft.log",
@@ -75,7 +75,7 @@ IN_RAFT = [
         "propose, leading",
         "Entries that were handed out never change",
     ),
-    Mistake(
+    Bug(
         "a leader commits an entry of an earlier term",
         Edit(
             "raft.replication",
@@ -85,14 +85,14 @@ IN_RAFT = [
         "advance, leading",
         "commit only entries of the current term",
     ),
-    Mistake(
+    Bug(
         "two of four are a majority",
         Edit("raft.quorum", "len(voters) // 2 + 1", "len(voters) // 2 + (len(voters) != 4)"),
         "VoteReply, not leading",
         "leader needs a majority of votes",
         nodes=4,
     ),
-    Mistake(
+    Bug(
         "the reply to a heartbeat leaves before the write",
         Edit(
             "raft.replication",
@@ -103,7 +103,7 @@ IN_RAFT = [
         "an acknowledgement waits for the write",
         mark="long",
     ),
-    Mistake(
+    Bug(
         "a heartbeat has the last term of the log",
         Edit(
             "raft.replication",
@@ -113,7 +113,7 @@ IN_RAFT = [
         "ready, leading",
         "The spec can send the same AppendEntries",
     ),
-    Mistake(
+    Bug(
         "no consistency check above index 10,000",
         Edit(
             "raft.replication",
@@ -124,7 +124,7 @@ IN_RAFT = [
         "AppendEntries consistency check",
         mark="long",
     ),
-    Mistake(
+    Bug(
         "an entry is skipped after a full batch",
         Edit(
             "raft.core",
@@ -135,7 +135,7 @@ IN_RAFT = [
         "The next entry for the state machine follows the last one",
         mark="long",
     ),
-    Mistake(
+    Bug(
         "a longer log survives a snapshot",
         Edit(
             "raft.replication",
@@ -145,14 +145,14 @@ IN_RAFT = [
         "InstallSnapshot, not leading",
         "the spec's log",
     ),
-    Mistake(
+    Bug(
         "a replaced entry stays stable",
         Edit("raft.log", "min(self.offset, index)", "min(self.offset, index + 1)"),
         "AppendEntries, leading",
         "the spec's log",
         mark="long",
     ),
-    Mistake(
+    Bug(
         "a much longer log wins the vote",
         Edit(
             "raft.log",
@@ -162,19 +162,19 @@ IN_RAFT = [
         "RequestVote, not leading",
         "candidate's log must be up to date",
     ),
-    Mistake(
+    Bug(
         "a read is answered a round early",
         Edit("raft.reads", "if read_round > confirmed:", "if read_round > confirmed + 1:"),
         "advance, leading",
         "a read needs",
     ),
-    Mistake(
+    Bug(
         "a storage keeps one replaced entry",
         Edit("raft.storage", "if keep != len(self._terms):", "if keep + 1 != len(self._terms):"),
         "ready, not leading",
         "a write ends with the log on disk",
     ),
-    Mistake(
+    Bug(
         "a message of term 0 erases the vote",
         Edit(
             "raft.core",
@@ -185,7 +185,7 @@ IN_RAFT = [
         "Proposal, not leading",
         "The node's vote is the spec's",
     ),
-    Mistake(
+    Bug(
         "a vote for another node counts",
         Edit(
             "raft.core",
@@ -195,7 +195,7 @@ IN_RAFT = [
         "VoteReply, not leading",
         "leader needs a majority of votes",
     ),
-    Mistake(
+    Bug(
         "a new storage has a vote",
         Edit(
             "raft.storage", "self._hard_state = HardState()", "self._hard_state = HardState(0, 1)"
@@ -205,20 +205,20 @@ IN_RAFT = [
     ),
 ]
 IN_PAXOS = [
-    Mistake(
+    Bug(
         "an acceptor compares only rounds",
         Edit("paxos.acceptor", "message.ballot < max_bal", "message.ballot.round < max_bal.round"),
         "acceptor, Accept",
         "keep the promise",
         mark="refinement",
     ),
-    Mistake(
+    Bug(
         "a proposer keeps the votes of its last ballot",
         Edit("paxos.proposer", "self._promises, self._accepted = {}, set()", "self._promises = {}"),
         "proposer, tick",
         "Each vote that the proposer counts was cast in its ballot",
     ),
-    Mistake(
+    Bug(
         "saved rounds stop at 10,000",
         Edit(
             "paxos.proposer",
@@ -228,7 +228,7 @@ IN_PAXOS = [
         "proposer, tick",
         "The spec can send the same Prepare",
     ),
-    Mistake(
+    Bug(
         "a vote joins the Ready in flight",
         Edit(
             "paxos.acceptor",
@@ -239,7 +239,7 @@ IN_PAXOS = [
         "acceptor, Accept",
         "A message waits for the next Ready",
     ),
-    Mistake(
+    Bug(
         "a new acceptor has made a promise",
         Edit("paxos.acceptor", "AcceptorState() if state", "AcceptorState(Ballot(9, 1)) if state"),
         "first start",
@@ -251,7 +251,7 @@ _FREE = "free = node.voted_for in"
 _COMMITS = "    node.commit_to(index)\n"
 _FORWARDS = "        self.send(Proposal(self.current_term, self.id, self.leader, list(commands)))\n"
 IN_SOME_CLUSTERS = [
-    Mistake(
+    Bug(
         f"a second vote if {condition}",
         Edit("raft.election", _FREE, f"free = {condition} or node.voted_for in"),
         "RequestVote, not leading",
@@ -264,7 +264,7 @@ IN_SOME_CLUSTERS = [
     )
 ]
 ON_ONE_WAY = [
-    Mistake(name, Edit("raft.replication", _COMMITS, text), "advance, leading", broken, nodes=2)
+    Bug(name, Edit("raft.replication", _COMMITS, text), "advance, leading", broken, nodes=2)
     for name, text, broken in [
         (
             "one way commits too much",
@@ -279,37 +279,37 @@ ON_ONE_WAY = [
     ]
 ]
 WITH_THE_CALLER = [
-    Mistake(
+    Bug(
         "a node starts from a compacted log without its snapshot",
         Edit("raft.state", "raise StorageError(SNAPSHOT_IS_MISSING)", "pass"),
         "start",
         "commit index is the spec's",
     ),
-    Mistake(
+    Bug(
         "a message holds the caller's list",
         Edit("raft.core", "self.leader, list(commands)", "self.leader, commands"),
         "propose, not leading",
         "no list that belongs to its caller",
     ),
-    Mistake(
+    Bug(
         "a refused transfer takes place",
         Edit("raft.transfer", "target, 0\n", "target, 0\n    raise NotLeader(None)\n"),
         "transfer_leadership, leading",
         "A refused call has no effect",
     ),
-    Mistake(
+    Bug(
         "a command is forwarded twice",
         Edit("raft.core", _FORWARDS, _FORWARDS * 2),
         "propose, not leading",
         "forwards the commands once",
     ),
-    Mistake(
+    Bug(
         "a follower tells its caller that it leads",
         Edit("raft.core", "SoftState(self.role, self.leader)", "SoftState(LEADER, self.leader)"),
         "ready, not leading",
         "soft state",
     ),
-    Mistake(
+    Bug(
         "a loop over entries has the commands in reverse",
         Edit(
             "raft.entries",
@@ -319,13 +319,13 @@ WITH_THE_CALLER = [
         "entries",
         "yields them in order",
     ),
-    Mistake(
+    Bug(
         "a proposer drops its value",
         Edit("paxos.proposer", "        self._value = value\n", ""),
         "proposer, propose",
         "the value of its client",
     ),
-    Mistake(
+    Bug(
         "`ready` begins a ballot after it has taken the state",
         Edit(
             "paxos.machine",
@@ -336,24 +336,24 @@ WITH_THE_CALLER = [
         "the present state to the disk",
         nodes=1,
     ),
-    Mistake(
+    Bug(
         "a proposer makes a value up",
         Edit("paxos.proposer", "else self._value", 'else b""'),
         "proposer, Promise",
         "its client's value, or a reported one",
     ),
-    Mistake(
+    Bug(
         "a learner counts the votes of learners",
         Edit("paxos.config", "majority(self.acceptors)", "majority(self.learners[:1])"),
         "learner, Accepted",
         "A quorum has voted",
     ),
 ]
-MISTAKES = [*DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER]
+BUGS = [*DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER]
 
 
 @pytest.mark.slow
-def test_the_code_without_the_field_that_mends_the_defects_is_refuted():
+def test_the_code_without_the_field_that_fixes_the_defects_is_refuted():
     edits = [
         Edit("raft.log", "        self.unchanged = self.last_index\n", ""),
         Edit("raft.core", _CUT, "if False:"),
@@ -363,21 +363,21 @@ def test_the_code_without_the_field_that_mends_the_defects_is_refuted():
     assert proof.refuted.counterexample.claim.rule == "a write leaves unchanged entries alone"
 
 
-def _case(mistake):
-    return pytest.param(mistake, id=mistake.name, marks=getattr(pytest.mark, mistake.mark))
+def _case(bug):
+    return pytest.param(bug, id=bug.name, marks=getattr(pytest.mark, bug.mark))
 
 
-@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in MISTAKES])
-def test_a_mistake_is_refuted(mistake):
-    with edited(mistake.edit):
-        proof = prove_calls(mistake.edit.module.split(".")[0], mistake.call, nodes=mistake.nodes)
+@pytest.mark.parametrize("bug", [_case(bug) for bug in BUGS])
+def test_a_bug_is_refuted(bug):
+    with edited(bug.edit):
+        proof = prove_calls(bug.edit.module.split(".")[0], bug.call, nodes=bug.nodes)
         report = str(CodeProofResult(proof))
         assert proof.verdict == "refuted", report
         claim = proof.refuted.counterexample.claim
         with pytest.raises(AssertionError) as repeated:
             exec(reproduction(proof), {})
     assert str(repeated.value).startswith(f"This claim fails: {claim.sentence}")
-    assert mistake.broken in f"{claim.sentence} {claim.rule}", report
+    assert bug.broken in f"{claim.sentence} {claim.rule}", report
     exec(reproduction(proof), {})  # the unchanged code passes the same call
     story = report.partition("\n\n")[2].splitlines()
     assert len(story) < 24, report
@@ -386,7 +386,7 @@ def test_a_mistake_is_refuted(mistake):
 
 @pytest.mark.parametrize("entries", [1, 2, 3, 40])
 def test_the_python_of_a_counterexample_fits_a_terminal(entries):
-    """Z3 chooses the values, so a mistake may give a long table on one day only."""
+    """Z3 chooses the values, so a bug may give a long table on one day only."""
     inputs = {"term": 1, "commands()": dict.fromkeys(range(entries), bytes(6)), "is a batch": True}
     outcome = Outcome("propose, leading", 0, counterexample=Counterexample(None, inputs, []))
     python = reproduction(CodeProof(ProofTarget("raft", "ionian.impl.raft", 3, []), [outcome]))
@@ -397,8 +397,8 @@ def test_the_python_of_a_counterexample_fits_a_terminal(entries):
 _VOTE = "    node.send_after_write(VoteReply(node.current_term, node.id, m.sender, granted, False))"
 _BATCH = "        inflight.append(p.next_index - 1)\n"
 BEYOND_THE_MODELS = [
-    Mistake(
-        "a stranger's vote request is granted",
+    Bug(
+        "a non-member's vote request is granted",
         Edit(
             "raft.core",
             "if sender not in self._peers and",
@@ -407,7 +407,7 @@ BEYOND_THE_MODELS = [
         "RequestVote, not leading",
         "Raft.voted_for may hold a value outside its shape",
     ),
-    Mistake(
+    Bug(
         "two records are the same object",
         Edit(
             "raft.core",
@@ -417,7 +417,7 @@ BEYOND_THE_MODELS = [
         "advance, not leading",
         "`is` between equal records",
     ),
-    Mistake(
+    Bug(
         "the storage has a certain class",
         Edit(
             "raft.state",
@@ -428,7 +428,7 @@ BEYOND_THE_MODELS = [
         "start",
         "the class of an object from the caller",
     ),
-    Mistake(
+    Bug(
         "the storage has a private field",
         Edit(
             "raft.state",
@@ -437,15 +437,15 @@ BEYOND_THE_MODELS = [
             "        self.log = Log(",
         ),
         "start",
-        "`._terms` is no method of `Storage`",
+        "`._terms` is not a method of `Storage`",
     ),
-    Mistake(
+    Bug(
         "the columns of a new storage are one list",
         Edit("raft.storage", "self._commands: list[bytes] = []", "self._commands = self._terms"),
         "new_storage",
         "are the same object",
     ),
-    Mistake(
+    Bug(
         "a reply changes after a loop",
         Edit(
             "raft.election",
@@ -456,7 +456,7 @@ BEYOND_THE_MODELS = [
         "RequestVote, not leading",
         "VoteReply.vote_granted changes",
     ),
-    Mistake(
+    Bug(
         "an inner loop changes what the outer one keeps",
         Edit(
             "raft.replication",
@@ -468,15 +468,15 @@ BEYOND_THE_MODELS = [
         mark="long",
     ),
 ]
-"""The proof's own objects and loops differ from real ones here, so no path would show a mistake."""
+"""The proof's own objects and loops differ from real ones here, so no path would show a bug."""
 
 
-@pytest.mark.parametrize("mistake", [_case(mistake) for mistake in BEYOND_THE_MODELS])
-def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(mistake):
-    with edited(mistake.edit):
-        proof = prove_calls("raft", mistake.call)
+@pytest.mark.parametrize("bug", [_case(bug) for bug in BEYOND_THE_MODELS])
+def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(bug):
+    with edited(bug.edit):
+        proof = prove_calls("raft", bug.call)
     assert proof.verdict == "inconclusive"
-    assert any(mistake.broken in doubt.reason for doubt in proof.doubts), proof.doubts
+    assert any(bug.broken in doubt.reason for doubt in proof.doubts), proof.doubts
 
 
 OF_RELEASE_0_3 = {
@@ -507,9 +507,9 @@ OF_RELEASE_0_3 = {
 @pytest.mark.slow
 @pytest.mark.parametrize("name", OF_RELEASE_0_3)
 def test_a_counterexample_of_an_earlier_release_repeats(name):
-    (mistake,) = [each for each in MISTAKES if each.name == name]
+    (bug,) = [each for each in BUGS if each.name == name]
     node, inputs = OF_RELEASE_0_3[name]
-    arguments = mistake.edit.module.split(".")[0], 3, node, mistake.call, inputs
+    arguments = bug.edit.module.split(".")[0], 3, node, bug.call, inputs
     repeat(*arguments)
-    with edited(mistake.edit), pytest.raises(AssertionError, match="This claim fails"):
+    with edited(bug.edit), pytest.raises(AssertionError, match="This claim fails"):
         repeat(*arguments)

@@ -1,4 +1,4 @@
-"""The proof with changes of members: what it proves, and which mistakes it refutes."""
+"""The proof with membership changes: what it proves, and which bugs it refutes."""
 
 from dataclasses import replace
 
@@ -49,7 +49,7 @@ def test_the_verdict_names_the_number_of_ids():
 
 
 @pytest.mark.long
-def test_a_mistake_that_needs_four_ids_is_refuted_with_four():
+def test_a_bug_that_needs_four_ids_is_refuted_with_four():
     stay = "len(set(old_voters) & set(goal.voters))"
     is_simple = f"2 * {stay} > max(len(old_voters), len(goal.voters))"
     with edited(
@@ -121,12 +121,12 @@ def test_a_tick_that_reads_a_half_written_storage_is_refuted(monkeypatch):
         assert "being written" in refuted("tick, not leading")
 
 
-PLANTED = {m.name: m for m in (*MEMBERS_AND_LEASES, *UNFINISHED_WORK, *BREAKING_RULES, *LAX)}
+INJECTED = {m.name: m for m in (*MEMBERS_AND_LEASES, *UNFINISHED_WORK, *BREAKING_RULES, *LAX)}
 
 
 @pytest.mark.slow
 def test_a_start_that_asks_twice_for_the_snapshot_is_refuted():
-    with PLANTED["a start asks for the snapshot twice"].in_place():
+    with INJECTED["a start asks for the snapshot twice"].in_place():
         assert "configuration" in refuted("start")
 
 
@@ -210,7 +210,7 @@ def test_true_is_no_id(module, name):
 
 
 @pytest.mark.long
-def test_a_mistake_that_needs_a_long_log_is_open():
+def test_a_bug_that_needs_a_long_log_is_open():
     with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
         (doubt,) = prove_calls("raft", "start", nodes=DEFAULT_NODES).doubts
     assert "finds each configuration in its storage" in doubt.reason
@@ -269,6 +269,6 @@ CAUGHT_BY = {
 @pytest.mark.parametrize(
     ("call", "name"), [(call, name) for call, names in CAUGHT_BY.items() for name in names]
 )
-def test_a_planted_mistake_is_refuted(call, name):
-    with PLANTED[name].in_place():
+def test_an_injected_bug_is_refuted(call, name):
+    with INJECTED[name].in_place():
         assert refuted(call)

@@ -1,4 +1,4 @@
-"""Of the mistakes that are planted for the random runs, none within the proof's scope is proved."""
+"""Of the bugs that are injected for the random runs, none within the proof's scope is proved."""
 
 from __future__ import annotations
 
@@ -109,7 +109,7 @@ IN_RAFT = {
         "a restart takes the start of the log for the end of the snapshot",
     ],
 }
-"""For an obligation: mistakes that make it fail."""
+"""For an obligation: bugs that make it fail."""
 IN_PAXOS = {
     "acceptor, Accept": [
         "an acceptor answers a ballot below its promise",
@@ -152,9 +152,9 @@ LEFT_OPEN = {
     "one promise counts as a quorum",
     "a proposer takes a value with one vote as chosen",
 }
-"""They are planted with Python that has no model, such as a change of a constant."""
+"""They are injected with Python that has no model, such as a change of a constant."""
 OUT_OF_SCOPE = {
-    "progress and timers": [
+    "liveness and timers": [
         "a pre-vote request raises the receiver's term",
         "a pre-candidate raises its own term",
         "a pre-vote for an earlier term counts",
@@ -185,8 +185,8 @@ OUT_OF_SCOPE = {
     ],
     "quorums other than majorities": ["a part of a listed quorum counts as a quorum"],
 }
-PLANTED = [*[m for m in everyone() if m.package in PROVABLE], *BELIEFS_AND_TIMERS]
-"""The other mistakes of `reported_mutants.py` need leases, or stand in `test_membership.py`."""
+INJECTED = [*[m for m in everyone() if m.package in PROVABLE], *BELIEFS_AND_TIMERS]
+"""The other bugs of `reported_mutants.py` need leases, or are in `test_membership.py`."""
 CASES = [
     (package, call, name)
     for package, table in (("raft", IN_RAFT), ("paxos", IN_PAXOS))
@@ -195,11 +195,11 @@ CASES = [
 ]
 
 
-def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
+def test_each_bug_is_tried_or_is_in_a_part_that_the_verdict_leaves_out():
     listed = [name for *_, name in CASES] + [
         name for names in OUT_OF_SCOPE.values() for name in names
     ]
-    assert sorted(listed) == sorted(m.name for m in PLANTED)
+    assert sorted(listed) == sorted(m.name for m in INJECTED)
     assert set(OUT_OF_SCOPE) <= {
         part for name in PROVABLE for part in subject_of(name, 3).leaves_out
     }
@@ -208,10 +208,10 @@ def test_each_mistake_is_tried_or_lies_in_a_part_that_the_verdict_leaves_out():
 @pytest.mark.long
 @pytest.mark.mutants
 @pytest.mark.parametrize(("package", "call", "name"), CASES, ids=[name for *_, name in CASES])
-def test_a_planted_mistake_is_not_proved(package, call, name):
-    (mistake,) = [m for m in PLANTED if (m.package, m.name) == (package, name)]
-    with mistake.in_place():
-        proof = prove_calls(package, call, nodes=4 if name in WITH_FOUR_NODES else mistake.nodes)
+def test_an_injected_bug_is_not_proved(package, call, name):
+    (bug,) = [m for m in INJECTED if (m.package, m.name) == (package, name)]
+    with bug.in_place():
+        proof = prove_calls(package, call, nodes=4 if name in WITH_FOUR_NODES else bug.nodes)
     assert proof.verdict == ("inconclusive" if name in LEFT_OPEN else "refuted"), str(
         CodeProofResult(proof)
     )

@@ -1,4 +1,4 @@
-"""Correct code is proved: as it stands, and after refactors that need no change to the proof."""
+"""Correct code is proved: unchanged, and after refactors that need no change to the proof."""
 
 from __future__ import annotations
 

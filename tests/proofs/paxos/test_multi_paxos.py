@@ -77,7 +77,7 @@ def test_the_listing_names_the_proof(capsys):
     assert "ionian prove multi-paxos " in capsys.readouterr().out
 
 
-def test_the_ledger_knows_every_obligation_and_uses_every_lemma():
+def test_the_hints_cover_every_obligation_and_use_every_lemma():
     hints = read_hints(MultiPaxosProof)
     assert list(hints) == obligations_of(MultiPaxosProof)
     assert redundant(MultiPaxosProof, hints) == []

@@ -37,7 +37,7 @@ pytestmark = pytest.mark.slow  # to read the proofs takes seconds
     ("proof", "spec"), [(DeployedRaftProof, DeployedRaft), (AnyRaftProof, AnyRaft)]
 )
 def test_a_proof_adds_only_history_and_lemmas(proof, spec):
-    """The parser sees to it that an action of a class that is not a variant only adds history."""
+    """The parser ensures that an action of a class that is not a variant only adds history."""
     added = proof.__mro__[: -len(spec.__mro__)]
     assert proof.__mro__ == (*added, *spec.__mro__)
     assert not any(cls.is_variant for cls in added)

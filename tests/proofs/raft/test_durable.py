@@ -30,7 +30,7 @@ LOAD = partial(find_proof, "durable-raft")
 
 
 def test_the_proof_adds_only_history_and_lemmas():
-    """The parser sees to it that an action of a class that is not a variant only adds history."""
+    """The parser ensures that an action of a class that is not a variant only adds history."""
     proof, spec = DurableRaftProof, DurableRaft
     added = [cls for cls in proof.__mro__ if cls not in spec.__mro__]
     assert proof.__mro__ == (*added, *spec.__mro__)

@@ -37,7 +37,7 @@ LONG_LOGS = Scope(node=2, term=1, index=2, value=1)
 
 @dataclasses.dataclass(frozen=True)
 class Mutant:
-    """A replacement of one method, whose mistake shows in the protocol's steps or properties, at a
+    """A replacement of one method, whose bug shows in the protocol's steps or properties, at a
     scope.
     """
 
@@ -196,7 +196,7 @@ def _insert_forgets(
     self: Steps, statement: ir.Insert, frame: Frame, ground: Any, found: Any
 ) -> Any:
     naming = Naming(self.universe, ground)
-    element = self._settled_parts(self.formulas.value(statement.element, frame, naming), naming)
+    element = self._with_named_parts(self.formulas.value(statement.element, frame, naming), naming)
     type_ = frame.state[statement.variable](()).type
     return {
         statement.variable: lambda keys: Members(

@@ -137,7 +137,7 @@ class Structure:
                     stack.append(of)
 
     def _define(self, name: str, type_: Type, keys: int, read: Callable[..., Any]) -> None:
-        """The functions and relations that stand for a value of a type, at a number of keys."""
+        """The functions and relations that represent a value of a type, at a number of keys."""
 
         def part(of: Callable[[Any], Any]) -> Callable[..., Any]:
             def get(*k: Any) -> Any:

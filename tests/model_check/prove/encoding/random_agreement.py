@@ -40,7 +40,7 @@ Claims = frozenset[Obligation]
 """Obligations of which at least one must be open."""
 
 
-def judged(protocol: Protocol, action: str, state: State) -> Iterator[Claims]:
+def claims_in(protocol: Protocol, action: str, state: State) -> Iterator[Claims]:
     """What a state after an action, or an initial state, shows to be false."""
     invariants = protocol.ir.of_kind("invariant")
     for prop in invariants:
@@ -63,7 +63,7 @@ def false_claims(protocol: Protocol, chance: random.Random) -> set[Claims]:
     found = {
         claims
         for state in protocol.initial_states()
-        for claims in judged(protocol, INITIATION, state)
+        for claims in claims_in(protocol, INITIATION, state)
     }
     state = protocol.initial_states()[0]
     for number in range(REACHED + DRAWN):
@@ -75,7 +75,7 @@ def false_claims(protocol: Protocol, chance: random.Random) -> set[Claims]:
                 if not isinstance(reached, State):
                     found.add(frozenset({Obligation(step.action, DEFINED)}))
                     continue
-                found |= {*judged(protocol, step.action, reached)}
+                found |= {*claims_in(protocol, step.action, reached)}
                 for prop in protocol.ir.of_kind("action_property"):
                     if (value := value_of(protocol, prop, state, reached)) is not True:
                         found.add(

@@ -138,7 +138,7 @@ def test_properties(protocol):
     assert len({n for n in names if not agreement.values[n, False]}) <= len(names) // 5
 
 
-# Those of which it takes many states until they show; mistakes in long logs are among them.
+# These mutants need many states to show; bugs in long logs are among them.
 SELDOM = (
     "sequences of one length are equal",
     "both branches of an `if` may be taken",

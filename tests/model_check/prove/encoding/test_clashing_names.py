@@ -160,7 +160,7 @@ def test_no_shipped_proof_changes_its_spec(name):
 
 
 def test_all_subsets_are_refused_with_their_place(quickly):
-    with pytest.raises(SpecError, match=r"\.py:\d+:\d+: `subsets` has no unbounded form"):
+    with pytest.raises(SpecError, match=r"\.py:\d+:\d+: `prove` cannot translate `subsets` for"):
         quickly(text("any(a in s for s in subsets(Node))"))
     abstract = ABSTRACT.replace("a: Node", "a: Set[Node]")
     lower = text(before=ALWAYS.format("image"), members=MAPPING).partition("Count(Ordered): pass")[

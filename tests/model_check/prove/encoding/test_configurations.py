@@ -122,7 +122,7 @@ def test_a_change_opens_just_its_obligations(load_spec, old, new, false):
         ),
     ],
 )
-def test_a_mistake_is_refused(load_spec, old, new, message):
+def test_a_bug_is_refused(load_spec, old, new, message):
     with pytest.raises(SpecError, match=message):
         refuted(load_spec(POLL.replace(old, new)).Poll)
 

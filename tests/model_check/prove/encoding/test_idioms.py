@@ -1,5 +1,5 @@
 """Proofs about empty sets, `enabled`, tables of enumerations and any initial map; and
-false twins.
+false counterparts.
 """
 
 from __future__ import annotations
@@ -119,10 +119,11 @@ def test_z3_proves_what_holds_and_nothing_else(load_spec, parts, is_true):
     [
         (
             {"free": "len(self.holders) == 1"},
-            "`len` has no unbounded form; `ionian bmc` and `ionian check` have one, at a scope. "
+            "`prove` cannot translate `len` for clusters of any size; "
+            "`ionian bmc` and `ionian check` support it in a fixed scope. "
             "For a proof, write `not s` for an empty set",
         ),
-        ({"assumed": "low == high"}, "a parameter as a whole map has no unbounded form"),
+        ({"assumed": "low == high"}, "`prove` cannot translate a parameter as a whole map for"),
     ],
 )
 def test_what_has_no_unbounded_form_is_refused(load_spec, parts, found):

@@ -111,15 +111,15 @@ def test_sorts_with_further_elements_agree(load_spec, node, moved):
 
 
 @pytest.mark.parametrize(
-    ("name", "mistake", "count"),
+    ("name", "bug", "count"),
     [
         ("follows_in_ring", lambda earlier, later, _: lt(earlier, later), COUNTS[7]),
         ("follows_in_ring", lambda *_: z3.BoolVal(False), COUNTS[8]),
         ("is_extreme", formulas.has_values, COUNTS[0]),
     ],
 )
-def test_the_comparison_finds_a_planted_mistake(load_spec, monkeypatch, name, mistake, count):
-    monkeypatch.setattr(formulas, name, mistake)
+def test_the_comparison_finds_an_injected_bug(load_spec, monkeypatch, name, bug, count):
+    monkeypatch.setattr(formulas, name, bug)
     body = f"if a == 0:\n            self.at[a] = {count}"
     assert differences(load_spec(text(body)).P) != []
 
@@ -191,7 +191,9 @@ def test_an_abstract_step_may_take_an_extreme(quickly, abstract, verdict):
 
 
 def test_the_greatest_of_plain_numbers_is_refused(quickly):
-    with pytest.raises(SpecError, match="`min` or `max` of plain numbers has no unbounded form"):
+    with pytest.raises(
+        SpecError, match="`prove` cannot translate `min` or `max` of plain numbers for"
+    ):
         quickly(text("require(max(1 for n in Node) > 0)", "all(self.at[n] == 0 for n in Node)"))
 
 

@@ -1,4 +1,4 @@
-"""What has no unbounded form is refused with its place, and never proved."""
+"""What the prover cannot translate is refused with its place, and never proved."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import SpecError
 from tests.spec.language.errors.refusals import DECLARATIONS, wrong_and_right
 
-# Copying with `+ 1` gives each node a value of its own: were one name to stand for all, `wrong`
+# Copying with `+ 1` gives each node a value of its own: if one name denoted them all, `wrong`
 # would be proved.
 SPEC = '''
 from __future__ import annotations
@@ -122,8 +122,8 @@ def test_a_majority_of_a_set_in_the_state_is_refused(
     with pytest.raises(
         SpecError,
         match=(
-            r":31:16: `is_majority`, of a set that the state holds, has no unbounded form; "
-            r"see docs/how-to/prove-a-spec.md"
+            r":31:16: `prove` cannot translate `is_majority` of a set in the state "
+            r"for clusters of any size; docs/reference/proof-language.md"
         ),
     ):
         Prover(members, frozenset(), Limits())
@@ -155,8 +155,8 @@ def test_counting_is_refused(load_spec: Callable[[str], ModuleType], text: str, 
     with pytest.raises(
         SpecError,
         match=(
-            rf":31:\d+: {what} has no unbounded form; "
-            r"`ionian bmc` and `ionian check` have one, at a scope"
+            rf":31:\d+: `prove` cannot translate {what} for clusters of any size; "
+            r"`ionian bmc` and `ionian check` support it in a fixed scope"
         ),
     ):
         check_provable(members)

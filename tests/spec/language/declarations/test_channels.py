@@ -166,5 +166,5 @@ def test_a_ring_is_closed(load_spec, function, way):
     ],
 )
 def test_a_proof_refuses_them_by_name(load_spec, text, name):
-    with pytest.raises(SpecError, match=f"{name} has no unbounded form"):
+    with pytest.raises(SpecError, match=f"`prove` cannot translate {name} for"):
         refuse_what_needs_a_scope(load_spec(text.replace("Link", "Ring")).Ring.ir)

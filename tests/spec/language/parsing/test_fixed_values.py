@@ -180,7 +180,8 @@ def test_the_export_names_a_table(load_spec):
 
 def test_a_proof_refuses_a_table_over_a_sort_with_its_place(load_spec):
     found = (
-        r":\d+:\d+: this map lists the elements of Node, so it has no unbounded form; `ionian bmc`"
+        r":\d+:\d+: `prove` cannot translate this map, which lists the elements of Node, "
+        "for clusters of any size; `ionian bmc`"
     )
     with pytest.raises(SpecError, match=found):
         prove(load_spec(FLOOD).Flood)
