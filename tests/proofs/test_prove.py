@@ -68,7 +68,7 @@ def test_the_hints_cover_every_obligation(protocol: type[Protocol]) -> None:
 
 @pytest.mark.slow
 def test_wrong_hints_do_not_change_the_verdict(tmp_path) -> None:
-    """A hints file that names too few lemmas costs time, not the proof; one that names unknown lemmas
+    """A file with too few lemmas costs time, not the proof; one that names unknown lemmas
     is passed over.
     """
     bad = Path("proofs/_records/paxos.hints.json")

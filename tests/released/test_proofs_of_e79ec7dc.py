@@ -81,7 +81,7 @@ def test_the_released_functions_write_the_released_files(lock, tmp_path):
     from ionian.model_check.prove.proof import prove
 
     spec = find_protocol(lock)
-    ledger_of(spec).write_text(ledger_text(spec, prove(lambda: spec, jobs=1).outcomes, 0))
+    ledger_of(spec).write_text(ledger_text(spec, prove(lambda: spec, jobs=0).outcomes, 0))
     claims.ledger_of(spec).write_text(claims.ledger_text({"claim": (("held_is_not_free",),)}))
     assert hints_files(tmp_path) == FORMER_FILES
     assert_has_hints(lock)

@@ -1,7 +1,8 @@
 """The upper bounds of ordered sorts in formulas.
 
 A proof covers sorts with a greatest element, as every scope has, and sorts without one. In the
-formulas, `x + 1` of a greatest element is that element: it is capped (`spec/language/scope_bounds`).
+formulas, `x + 1` of a greatest element is that element: it is capped
+(`spec/language/scope_bounds`).
 
 If intermediate results may exceed a sort (it needs *room*), its Z3 sort is unbounded instead. A
 predicate tells the sort's elements from those beyond it, and states and binders have only the

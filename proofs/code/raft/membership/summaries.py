@@ -113,7 +113,7 @@ class AnyMembers(Term):
     """The summary of `Members`, with a group's ids in any order. Other methods run unchanged."""
 
     __slots__ = ()
-    represents = Members
+    stands_for = Members
     __dataclass_fields__ = Members.__dataclass_fields__
 
     @classmethod
@@ -141,7 +141,7 @@ class AnyVoters(Term):
     """The summary of `Voters`. Its methods are those of that class."""
 
     __slots__ = ()
-    represents = Voters
+    stands_for = Voters
 
     @classmethod
     def of(cls, held: object) -> Voters:
