@@ -13,6 +13,8 @@ Proof hints record which lemmas each obligation uses. They only decide what `ion
 first: every run discharges every obligation again. `python -m ionian.generate.proof_hints raft`
 regenerates them, with as few lemmas as possible. For each lemma that is needed, it also stores a
 counterexample to induction that only this lemma excludes.
+
+After changing a proof, regenerate its hints, and then the pages with `python -m ionian.generate`.
 """
 
 from __future__ import annotations

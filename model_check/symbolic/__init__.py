@@ -2,7 +2,7 @@
 
 The unchanged functions run on symbolic values. Each call starts from any state that satisfies an
 invariant. On every path, Z3 shows that the spec's own actions make the same change, and that the
-invariant holds again. `proofs/code/README.md` has the argument.
+invariant holds again. `proofs/code` has the argument.
 
 Two rules keep a wrong PROVED away:
 

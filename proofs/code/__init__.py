@@ -1,5 +1,67 @@
-"""Why the code is safe. `README.md` has the argument.
+"""Why the code is safe. `README.md` says how to keep the proof when the code changes.
 
 `raft/` and `paxos/` each have the invariant of a node in `invariant.py`, and the scope of their
 proof in `scope.py`. They relate the code to the spec through the mappings in `conformance/`.
+
+**1. The spec has disks.** In `durable-raft`, each node has its memory, its last Ready and its disk.
+A write takes several steps, and a crash may follow any of them. The spec is safe for any size.
+
+**2. An invariant ties a node to the spec.** Its clauses read only one node, its storage, and its
+own variables in the spec.
+
+**3. Each call refines steps of the spec.** An *obligation* is one kind of call at any node. The
+real constructor makes the node from symbolic ids and options. The call starts in any state that
+satisfies the invariant, and runs the real methods on symbolic values. Each path then takes steps
+with the spec's own actions (`raft/refinement.py`). Z3 must prove these *claims*:
+
+- Each guard of these steps holds, and the invariant holds again.
+- The spec can send each message that the node sends. Votes, their requests and acknowledgements
+  wait for the write.
+- Each message and each Ready has exactly its declared classes.
+- The code raises only the errors that it documents, and refuses no message that the spec can send.
+- A refused call has no effect. A command is appended or forwarded once, as the client gave it.
+- The node keeps no list of its caller, and never changes one that a message, a Ready or the storage
+  shares.
+
+**4. Only lemmas constrain a message.** An incoming message is any one that the spec has released,
+and the proof knows only `../raft/durable/code_lemmas.py` about it. Pre-votes, forwarded proposals
+and TimeoutNow are not in the spec, so their fields are arbitrary. So are those of a message from a
+non-member, for another node, or with a negative number.
+
+**5. The storage is the spec's disk** (`raft/writes.py`). This must hold for a new `MemoryStorage`,
+after each operation on it, and after any prefix of a write's entries. A node that starts from any
+such storage satisfies the invariant after the spec's `restart`.
+
+**6. Calls compose into a run.** Take the calls of any real run in order. Before each, the spec is
+in a reachable state, so its lemmas hold. The call extends the spec's behaviour. No step of another
+node changes this node's variables, or removes a message that a clause names, so its invariant still
+holds at its next call. Hence all terms, votes, logs and applied entries are those of a safe
+behaviour. The spec tracks one arbitrary read, and each answer to it must be a step `answer_read`.
+`paxos/obligations.py` says how Paxos treats crashes.
+
+**Any cluster size.** A path *watches* three nodes, and only counts the others. For Raft, these are
+the node itself, the sender and one arbitrary peer, so what all paths claim about that peer holds
+for every peer. A watched id need not be a member, which covers clusters of one and two nodes. Paxos
+watches up to three nodes of each role, of any size. Its acceptors are the sender, the one with the
+highest vote, and an arbitrary one.
+
+- A loop over the nodes runs the iteration of a watched node. It may send messages, and change what
+  `raft/loop_invariants.py` allows.
+- If the code counts nodes, or sorts their indexes, an unknown number of the others counts too.
+- If the code acts on a quorum, the path claims that the spec counts the arbitrary peer whenever the
+  code does. So the spec's set has at least as many nodes as the code's.
+
+**Cross-checks** guard the engine and the invariant:
+
+- The engine *joins* the paths through an `if` or a call, so that the rest runs only once.
+  Hypothesis compares it with CPython on random programs, with and without joins
+  (`pytest tests/model_check/symbolic`).
+- Each obligation replays a seeded sample of its paths in CPython, where all claims must hold. If
+  the replay is sure to take the same path, its results must be equal too. The report counts both.
+  A replay of a Raft node runs the real classes instead of their summaries, so only a proof for
+  fixed members (`--nodes`) compares results.
+- At least one replay must satisfy all assumptions, so they are consistent.
+- Some path must reach each statement and branch, which exposes a pre-state that is too narrow.
+- `ionian refine impl` evaluates the invariant of fixed members in some real states. It reports a
+  false clause, and `--stats` counts the runs.
 """

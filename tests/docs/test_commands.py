@@ -14,7 +14,12 @@ from tests.docs.pages import DOCS
 
 OTHER_PAGES = [
     DOCS.parent / page
-    for page in ("examples/protocols/README.md", "proofs/README.md", "proofs/code/README.md")
+    for page in (
+        "examples/protocols/README.md",
+        "proofs/README.md",
+        "proofs/exercises.md",
+        "proofs/code/README.md",
+    )
 ]
 TUTORIALS = {
     "how-to/explore-in-the-browser.md",

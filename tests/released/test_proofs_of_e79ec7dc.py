@@ -12,6 +12,7 @@ from ionian.folders import PACKAGE
 from ionian.generate import liveness_hints, proof_hints
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
+from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove_liveness.proof_hints import read_liveness_hints
 from ionian.model_check.shared.loading.specs import find_protocol
 
@@ -81,7 +82,8 @@ def test_the_released_functions_write_the_released_files(lock, tmp_path):
     from ionian.model_check.prove.proof import prove
 
     spec = find_protocol(lock)
-    ledger_of(spec).write_text(ledger_text(spec, prove(lambda: spec, jobs=0).outcomes, 0))
+    proof = prove(lambda: spec, jobs=IN_THIS_PROCESS)
+    ledger_of(spec).write_text(ledger_text(spec, proof.outcomes, 0))
     claims.ledger_of(spec).write_text(claims.ledger_text({"claim": (("held_is_not_free",),)}))
     assert hints_files(tmp_path) == FORMER_FILES
     assert_has_hints(lock)

@@ -9,4 +9,17 @@
 - `configurations.py`, `opaque_helpers.py`: a configuration is a constant, and its tests relations.
 - `relevant_axioms.py`: the axioms that a query needs.
 - `unsupported.py`: rejects the constructs that cannot be translated.
+
+Every proof trusts this translation. These checks guard it:
+
+- The model checker compiles the same IR. A construct that cannot be translated is rejected, never
+  approximated.
+- Tests compare the translated steps with CPython, on reachable and unreachable states of random
+  scopes. They must find the bugs that other tests inject, one construct at a time.
+- In small scopes, CPython searches for a violation before PROVED, and the model checker checks
+  every shipped lemma.
+- Without any one rule of a shipped protocol, its proof fails, and CPython confirms the
+  counterexample.
+- The lemmas of Voting, Paxos and Raft disable no action: each has a step from a state that
+  satisfies all lemmas (`ionian/shipped_proofs/examples.py`).
 """

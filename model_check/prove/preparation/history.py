@@ -1,5 +1,9 @@
 """Keeps the variables that a proof adds from disabling a step at the bound of a sort.
 
+The parser checks that an extended action first performs the original one, then assigns only to
+history variables, and that no guard or other variable reads them. But history that grows, with
+`x + 1` or `append`, might not fit a sort with a greatest element.
+
 The obligation `defined` shows that history fits. A counter in a sort of its own needs no such
 proof: the proof covers every size of that sort, and each run of the spec fits one of them. Nor
 does history that no claim reads: the proof leaves it out, as a search does.

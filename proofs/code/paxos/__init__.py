@@ -1,6 +1,6 @@
 """The proof that each call of `impl/paxos` refines zero or more steps of `spec/paxos.py`.
 
-`proofs/code/README.md` has the argument. A node may have any of the three roles.
+`proofs/code` has the argument. A node may have any of the three roles.
 
 - `scope.py`: what the proof covers, assumes and leaves out.
 - `fields.py`: which values each field may hold. `invariant.py`: how the fields relate to the spec.

@@ -1,6 +1,6 @@
 """The proof that each call of `impl/raft` refines zero or more steps of `durable_raft.py`.
 
-`proofs/code/README.md` has the argument. Each obligation starts from any node that satisfies the
+`proofs/code` has the argument. Each obligation starts from any node that satisfies the
 invariant, makes one call, takes the spec's steps for it, and claims the invariant again.
 
 - `scope.py`: what the proof covers, assumes and leaves out.

@@ -8,4 +8,7 @@
 - `commits.py`: a new leader has all committed entries, and commits only what later leaders have.
 - `reads.py`: no read is stale.
 - `drift.py`: how long a new leader must wait for old leases.
+
+After a change, run `python -m ionian.generate.proof_hints` for `deployed-raft`, then `any-raft`.
+Keep the old hints: without them, the solver does not find the right lemmas for every obligation.
 """

@@ -6,6 +6,9 @@ voters intersect every quorum that could commit the entry.
 
 A *commit record* (`Count`) says that a leader has raised its commit point because a quorum had a
 certain entry. A *winning candidate* has the votes of a quorum, but is not leader yet.
+
+The history variables `shared` and `spoiler` identify that first entry and that first leader, so
+the proof needs no second induction.
 """
 
 from __future__ import annotations

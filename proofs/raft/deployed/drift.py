@@ -1,4 +1,9 @@
-"""The margin for clock drift: why real timers end in the order that `reads.py` requires."""
+"""The margin for clock drift: why real timers end in the order that `reads.py` requires.
+
+`deployed-raft` has no clocks, and only requires that a new leader's wait ends after the old leases.
+`durable-raft` derives this order from two guards: in true time, no lease is longer than
+`lease / (1 - drift)`, and no wait is shorter. This module proves both over the real numbers.
+"""
 
 from __future__ import annotations
 

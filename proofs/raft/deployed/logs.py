@@ -3,6 +3,13 @@
 An entry is `intact` up to a term if all leaders after the entry's term, up to that one, have it. A
 lemma that replaces one of Raft's keeps its name, so read "intact" for "choosable" in the names. No
 lemma here depends on quorums.
+
+Snapshots and lost writes change three things from Figure 2:
+
+- A vote counts when it is sent. A crash may leave one on the disk that nobody has heard of.
+- A leader that loses unwritten entries withdraws its own acknowledgement. It cannot lose an entry
+  if it needed its own copy to commit that entry.
+- A term may have a log before it has a leader: committed entries that a follower has passed on.
 """
 
 from __future__ import annotations

@@ -2,6 +2,8 @@
 
 A leader misses a committed entry only if a later leader has committed it. The nodes that elected
 the next leader then confirm no read, and the later leader has waited until the lease was over.
+
+This holds for a read at an entry of the leader's term, and not below its commit index.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The liveness proof of Raft, for clusters of any size.
 
-`proofs/README.md` has the argument, and `model_check/prove_liveness` the proof rule.
+`../../liveness.md` has the argument, and `model_check/prove_liveness` the proof rule.
 
 - `lemmas.py`: which messages are in flight, and the lemmas beyond those of safety.
 - `figure_2.py`: two theorems about elections that need no PreVote.

@@ -31,7 +31,8 @@ from ionian.shipped_proofs.catalogue import anchor, formula
 from ionian.spec.language import ir
 
 GUIDES = {name: guide_of(name).read_text(encoding="utf-8") for name in ("raft", "paxos")}
-TEXT = "\n".join([*GUIDES.values(), (FOLDER / "README.md").read_text(encoding="utf-8")])
+PAGES = [FOLDER / name for name in ("README.md", "liveness.md", "exercises.md")]
+TEXT = "\n".join([*GUIDES.values(), *(file.read_text(encoding="utf-8") for file in PAGES)])
 
 
 def known_names(protocol: ir.ProtocolIR) -> Iterator[str]:
@@ -149,7 +150,7 @@ def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
 
 
 SESSION = re.compile(r"^\$ ionian ([^\n]*)\n(.*?)^```", flags=re.DOTALL | re.MULTILINE)
-EXERCISES = re.split(r"\*\*\d\.\*\*", TEXT.split("\n## Four exercises\n")[1])[1:]
+EXERCISES = re.split(r"\*\*\d\.\*\*", TEXT.split("\n# Four exercises\n")[1])[1:]
 
 
 def test_each_exercise_has_a_folded_answer_with_one_command() -> None:
