@@ -59,11 +59,9 @@ def graph_view(
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
     graph, lanes = _neighbourhood(protocol, trace.states[-1]), Columns(protocol)
     graph.nodes[0]["arrival"] = trace
-    marks = (
-        {}
-        if graph.graph["complete"]
-        else _add_ways(protocol, graph, witness_paths(protocol, trace.states[-1]))
-    )
+    marks: dict[str, int] = {}
+    if not graph.graph["complete"]:
+        marks = _add_ways(protocol, graph, witness_paths(protocol, trace.states[-1]))
     culprit = _mark_broken(protocol, graph)
     first = read_number("source", source or "0", 0, len(graph) - 1)
     last = read_number("target", target, 0, len(graph) - 1) if target else None

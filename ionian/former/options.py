@@ -8,6 +8,8 @@ from pathlib import Path
 import click
 
 SEARCHES = ("breadth-first", "depth-first")
+ALL_NAMES = "*"
+"""The value of `prove --why` if no name follows it."""
 
 
 class NewerOption(click.Option):
@@ -53,6 +55,7 @@ resume_option = click.option(
 smt_option = click.option(
     "--smt", "smt_folder", type=click.Path(file_okay=False, path_type=Path), hidden=True
 )
+why_option = click.option("--why", is_flag=False, flag_value=ALL_NAMES, hidden=True)
 disk_option = click.option(
     "--disk", hidden=True, is_eager=True, expose_value=False, callback=_set_fsync
 )

@@ -6,14 +6,14 @@ import inspect
 import pkgutil
 import re
 import textwrap
-from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 import click
 
 from ionian.cli.main import COMMANDS
+from ionian.cli.shared.option_groups import help_record
 from ionian.generate.clone import require_clone
 
 PAGE = Path(__file__).parents[2] / "docs" / "reference" / "cli.md"
@@ -29,6 +29,11 @@ class Row:
     usage: str
     meaning: str
 
+    @property
+    def summary(self) -> str:
+        """The first sentence. Commands share an option if its name and summary are equal."""
+        return re.split(r"(?<=\.) ", self.meaning)[0]
+
 
 def commands() -> Iterator[tuple[str, click.Command]]:
     """Each command with its full name, in the order of `ionian --help`."""
@@ -42,11 +47,24 @@ def commands() -> Iterator[tuple[str, click.Command]]:
 
 
 def _rows(command: click.Command) -> Iterator[Row]:
+    context = click.Context(command)
     for option in command.params:
-        record = option.get_help_record(click.Context(command))
-        if record and isinstance(option, click.Option):
+        if isinstance(option, click.Option) and (record := help_record(option, context)):
             usage, meaning = (" ".join(text.split()) for text in record)
-            yield Row(option.opts[0], usage.removesuffix(" RANGE"), meaning)
+            yield Row(option.opts[0], usage, meaning)
+
+
+def _shared_rows() -> dict[str, Row]:
+    """The options of several commands, by name, with the text that all their uses have."""
+    uses: dict[tuple[str, str], list[Row]] = {}
+    for _, command in commands():
+        for row in _rows(command):
+            uses.setdefault((row.name, row.summary), []).append(row)
+    return {
+        row.name: row if set(others) == {row} else replace(row, meaning=row.summary)
+        for row, *others in uses.values()
+        if others
+    }
 
 
 def _list(rows: Iterable[Row]) -> str:
@@ -69,19 +87,24 @@ def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> It
     yield f"## ionian {name}"
     yield f"`{' '.join(['ionian', name, *arguments])}`"
     yield from _description(command)
-    rows = list(_rows(command))
-    yield _list(row for row in rows if row not in shared.values())
-    if names := [f"`{row.name}`" for row in rows if row in shared.values()]:
+    own, names = [], []
+    for row in _rows(command):
+        if row.name in shared and row.summary == shared[row.name].summary:
+            extra = row.meaning.removeprefix(shared[row.name].meaning).strip(" .")
+            extra = extra.replace(". [", "; ").strip("[]")
+            names.append(
+                f"`{row.name}` ({extra[0].lower()}{extra[1:]})" if extra else f"`{row.name}`"
+            )
+        else:
+            own.append(row)
+    yield _list(own)
+    if names:
         yield f"[Shared options](#shared-options): {', '.join(names)}."
 
 
 def current(page: str) -> str:
     """The page, with the present commands below its mark."""
-    uses = Counter(row for _, command in commands() for row in _rows(command))
-    shared: dict[str, Row] = {}
-    for row, count in uses.most_common():
-        if count > 1:
-            shared.setdefault(row.name, row)
+    shared = _shared_rows()
     parts = [page.partition(MARK)[0] + MARK, "## Shared options", _list(sorted(shared.values()))]
     for name, command in commands():
         parts += _section(name, command, shared)

@@ -47,7 +47,8 @@ def rule_for_search(spec: type[Protocol], text: str) -> str | None:
         case [Meaning("lemma", name)]:
             command = shlex.join(["ionian", "prove", spec_reference(spec), "--without", name])
             found = f"`{name}` is a lemma, so its removal changes no run"
-            raise SpecError(f"{found}; write `{command}`, or there --why {name}")
+            why = shlex.join(["ionian", "why", name, "--spec", spec_reference(spec)])
+            raise SpecError(f"{found}; write `{command}`, or `{why}`")
     return None
 
 

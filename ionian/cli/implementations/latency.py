@@ -14,7 +14,7 @@ from rich.text import Text
 
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
-from ionian.former.options import disk_option
+from ionian.former.options import NewerOption, disk_option
 from ionian.impl.latency import plot
 from ionian.impl.latency.errors import LatencyError
 from ionian.impl.latency.methods import ANSWER, METHODS
@@ -56,6 +56,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     "--nodes",
     "--servers",
     "sizes",
+    cls=NewerOption,
     type=int,
     multiple=True,
     default=(3,),

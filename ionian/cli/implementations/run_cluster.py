@@ -6,7 +6,6 @@ The command checks that the histories of their clients are linearizable.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -15,53 +14,36 @@ from click.core import ParameterSource
 from rich.text import Text
 
 from ionian.cli.implementations.run_real import run_real
+from ionian.cli.implementations.run_simulated import FAULT_KINDS, MEMBERS, simulate_run
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.conformance.oracles.describe import describe_fault
 from ionian.former.options import NewerOption
-from ionian.impl.raft import TraceLines
 from ionian.impl.runtime.system.files import HAS_FOLDERS, NO_FOLDERS
 from ionian.impl.runtime.testing import real_run
 from ionian.impl.runtime.testing.virtual import run as virtual_run
-from ionian.impl.simulation.cluster import PROTOCOLS, SimulatedCluster
-from ionian.impl.simulation.faults import Fault
+from ionian.impl.simulation.cluster import PROTOCOLS
 from ionian.impl.simulation.history import to_text
-from ionian.impl.simulation.latency import MILLISECOND, SECOND
-from ionian.impl.simulation.nemesis import (
-    KINDS,
-    draw_changes,
-    draw_cluster,
-    draw_faults,
-    draw_outage,
-    draw_strandings,
-    with_leases,
-)
-from ionian.impl.simulation.simulation import Simulation
-from ionian.impl.simulation.workload import Workload
-from ionian.model_check.histories import MODELS, History, Operation, Result, check_history
+from ionian.model_check.histories import MODELS
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
-from ionian.model_check.shared.words.wording import counted, number
-from ionian.report.implementations.simulated_runs import PATIENCE, Run, print_runs
+from ionian.model_check.shared.words.wording import number
+from ionian.report.implementations.simulated_runs import Run, print_runs
 from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError
 
 _MORE = 10
 """The next command suggests this many times the number of runs."""
-_MEMBERS = "members"
-_KINDS = (*KINDS, _MEMBERS)
-_SPARES = 2
-"""A run that changes the members has this many more nodes."""
 
 
 def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
     """Callback of `--faults`."""
-    kinds = real_run.KINDS if ctx.params.get("real") is True else _KINDS
+    kinds = real_run.KINDS if ctx.params.get("real") is True else FAULT_KINDS
     if ctx.params.get("virtual") is True:
         kinds = virtual_run.KINDS
     names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
     for name in names:
-        if name not in kinds and name in virtual_run.KINDS and kinds is _KINDS:
+        if name not in kinds and name in virtual_run.KINDS and kinds is FAULT_KINDS:
             raise click.BadParameter(f"the fault `{name}` needs --virtual", ctx, param)
         if name not in kinds:
             raise click.BadParameter(
@@ -78,6 +60,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     "--nodes",
     "--servers",
     "nodes",
+    cls=NewerOption,
     type=click.IntRange(1, 99),
     default=3,
     show_default=True,
@@ -117,7 +100,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     default="all",
     show_default=True,
     metavar="KIND,...",
-    help=f"all, none, or some of {', '.join(_KINDS)}.",
+    help=f"all, none, or some of {', '.join(FAULT_KINDS)}.",
 )
 @click.option(
     "--leases/--no-leases",
@@ -235,18 +218,10 @@ def run_cluster(
         return run_real(plan, runs, history_file, trace_file, json_file)
     _check_simulated_options(protocol, model, kills, trace_file)
     _check_raft_options(protocol, asked["faults"], asked["leases"], asked["drift"])
-    done: list[Run] = []
     traced: list[str] = []
-    with live(console(stderr=True), Text, f"simulating seed {seed}") as progress:
-        for of_run in range(seed, seed + runs):
-            traced.clear()
-            last = _run(
-                of_run, traced if trace_file else None, protocol=protocol, model=model, **asked
-            )
-            done.append(last)
-            progress(f"run {number(len(done))} of {number(runs)}")
-            if last.status:
-                break
+    seeds = range(seed, seed + runs)
+    done = _simulate(seeds, traced if trace_file else None, protocol=protocol, model=model, **asked)
+    last = done[-1]
     if history_file is not None:
         faults = [(f, describe_fault(f)) for f in last.faults if f.at <= last.simulation.now]
         write_file(history_file, to_text(last.simulation.history, faults))
@@ -254,7 +229,21 @@ def run_cluster(
         write_file(trace_file, "".join(f"{line}\n" for line in traced))
     write_json(json_file, [run.to_json() for run in done])
     print_runs(console(), done, full, _next_command(done, history_file, trace_file))
-    return done[-1].status
+    return last.status
+
+
+def _simulate(seeds: range, traced: list[str] | None, **settings: Any) -> list[Run]:
+    """Simulate each seed until one fails. `traced` gets the trace of the last run."""
+    done: list[Run] = []
+    with live(console(stderr=True), Text, f"simulating seed {seeds.start}") as progress:
+        for seed in seeds:
+            if traced is not None:
+                traced.clear()
+            done.append(simulate_run(seed, traced, **settings))
+            progress(f"run {number(len(done))} of {number(seeds.stop - seeds.start)}")
+            if done[-1].status:
+                break
+    return done
 
 
 def _flag(parameter: str) -> str:
@@ -335,124 +324,8 @@ def _check_raft_options(
         raise click.UsageError(
             f"{option}: {protocol} has no leases; use raft or multi-paxos", context
         )
-    if _MEMBERS in faults and faults != _KINDS:
+    if MEMBERS in faults and faults != FAULT_KINDS:
         raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
-
-
-def _with_features(
-    cluster: SimulatedCluster,
-    seed: int,
-    faults: tuple[str, ...],
-    leases: bool | None,
-    drift: int | None,
-    clock_error: int | None,
-) -> SimulatedCluster:
-    """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
-    if cluster.protocol == "raft" and _MEMBERS in faults and (faults != _KINDS or seed % 2 == 0):
-        cluster = replace(cluster, spares=_SPARES)
-    if drift is not None:
-        return replace(with_leases(seed, cluster), drift=drift / 100)
-    if clock_error is not None:
-        return replace(with_leases(seed, cluster), clock_error=clock_error * MILLISECOND)
-    if leases or (leases is None and seed % 3 == 0):
-        return with_leases(seed, cluster)
-    return cluster
-
-
-def _draw_schedule(
-    seed: int, cluster: SimulatedCluster, seconds: int, faults: tuple[str, ...]
-) -> list[Fault]:
-    """The faults and the changes of members of a seed, in the order of their times."""
-    schedule = list(
-        draw_faults(
-            seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != _MEMBERS]
-        )
-    )
-    if cluster.spares:
-        schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
-    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
-        schedule += draw_strandings(seed, seconds * SECOND)
-    schedule.sort(key=lambda fault: fault.at)
-    return schedule
-
-
-def _run(
-    seed: int,
-    traced: list[str] | None,
-    *,
-    protocol: str,
-    nodes: int,
-    seconds: int,
-    faults: tuple[str, ...],
-    model: str,
-    clients: int,
-    leases: bool | None,
-    drift: int | None,
-    clock_error: int | None = None,
-) -> Run:
-    """Simulate the run of a seed, and check the clients' history.
-
-    After the seed's faults end, the cluster gets time to serve its clients.
-    """
-    cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
-    if protocol != "paxos":
-        cluster = _with_features(cluster, seed, faults, leases, drift, clock_error)
-    workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
-    schedule = _draw_schedule(seed, cluster, seconds, faults)
-    tracer = None if traced is None else TraceLines(traced.append, cluster.ids)
-    simulation = Simulation(cluster, workload, schedule, seed, tracer=tracer)
-    try:
-        simulation.run(end)
-        changed = simulation.completes_change(PATIENCE * SECOND)
-        overloaded = not changed and simulation.outruns_a_voter()
-        end = simulation.now
-        if changed and "crash" in faults:
-            for outage in draw_outage(
-                seed, simulation.operator.goal.voters, end, end - 1 + 2 * PATIENCE * SECOND
-            ):
-                schedule.append(outage)
-                simulation.inject(outage)
-        served = simulation.serves_clients(PATIENCE * SECOND)
-        simulation.settle(workload.patience)
-        if overloaded:
-            changed = simulation.completes_change(PATIENCE * SECOND)
-    except Exception as error:  # any exception of the implementation under test is a finding
-        return Run(simulation, schedule, error=error)
-    except KeyboardInterrupt:
-        return Run(
-            simulation,
-            schedule,
-            Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"),
-        )
-    result = check_history(_history(simulation), MODELS[model])
-    if served and changed:
-        return Run(simulation, schedule, result)
-    return Run(
-        simulation, schedule, result, unserved_from=end, change_completed=changed or not served
-    )
-
-
-def _history(simulation: Simulation) -> History:
-    """The history in the form in which `ionian linearize` reads it from a file."""
-    operations = [
-        Operation(
-            str(o.client),
-            o.operation,
-            o.key,
-            o.arguments,
-            o.outcome,
-            o.result,
-            o.invoked_event,
-            o.returned_event,
-            line,
-        )
-        for line, o in enumerate(simulation.history, 1)
-    ]
-    return History(
-        f"{simulation.cluster.protocol}, {counted(simulation.cluster.nodes, 'node')}, "
-        f"seed {simulation.seed}",
-        operations,
-    )
 
 
 def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Path | None) -> str:

@@ -118,9 +118,7 @@ def check(
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
     """
-    if DEADLOCK in properties and asked["eager"] is None and not (asked["cover"] or asked["boxes"]):
-        asked["eager"] = False  # a default must not stand in the way of what was asked
-    settings = settings_of(protocol, _beside_diagrams(asked, estimate))
+    settings = _settings(protocol, properties, estimate, asked)
     if thorough := settings.pop("thorough"):
         refuse_beside_thorough()
     protocol = showing_removed_rules(
@@ -129,13 +127,8 @@ def check(
     if print_code:
         _print_code(protocol, settings)
         return 0
-    settings["deadlock"] = not settings.pop("no_deadlock")
     start = start_of(protocol, from_file, at)
     saved = save_of(settings.pop("save"), settings.pop("resume"))
-    settings["times_preparation"] = not estimate
-    settings["walks"] = not settings.pop("no_walks") and not estimate
-    if estimate and settings["max_time"] is None:
-        settings["max_time"] = _TO_ESTIMATE
 
     def search(sized: Protocol) -> Result:
         with live_progress(console(stderr=True)) as progress:
@@ -158,6 +151,21 @@ def check(
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
         result = replace(result, bounds=bounds)
     return output.finish(protocol, result, print_result, _next(protocol, result, saved))
+
+
+def _settings(
+    protocol: Protocol, properties: tuple[str, ...], estimate: bool, asked: dict[str, Any]
+) -> dict[str, Any]:
+    """The options as settings of the search, with the defaults of the spec."""
+    if DEADLOCK in properties and asked["eager"] is None and not (asked["cover"] or asked["boxes"]):
+        asked["eager"] = False  # a default must not stand in the way of what was asked
+    settings = settings_of(protocol, _beside_diagrams(asked, estimate))
+    settings["deadlock"] = not settings.pop("no_deadlock")
+    settings["times_preparation"] = not estimate
+    settings["walks"] = not settings.pop("no_walks") and not estimate
+    if estimate and settings["max_time"] is None:
+        settings["max_time"] = _TO_ESTIMATE
+    return settings
 
 
 def _print_code(protocol: Protocol, settings: Mapping[str, bool]) -> None:

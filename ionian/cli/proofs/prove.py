@@ -12,14 +12,15 @@ from typing import Any
 
 import click
 
+from ionian.cli.proofs.solver_options import solver_options
 from ionian.cli.proofs.suggest import suggest_lemmas
+from ionian.cli.proofs.why import answer
 from ionian.cli.proofs.why_answers import Explainer
 from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.files import json_option, output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import stats_option
-from ionian.cli.shared.search_options import byte_size
-from ionian.former.options import NewerOption, resume_option, smt_option
+from ionian.former.options import ALL_NAMES, NewerOption, resume_option, smt_option, why_option
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge, Limits
@@ -29,9 +30,6 @@ from ionian.proofs import find_proof
 from ionian.report.proofs.proof import print_proof
 from ionian.report.shared.printing import console
 from ionian.shipped_proofs.named import prove_named
-
-_ALL_LEMMAS = "*"
-"""The value of `--why` if no name follows it."""
 
 
 class ProveCommand(GroupedCommand):
@@ -62,7 +60,6 @@ class ProveCommand(GroupedCommand):
 @click.option(
     "--liveness",
     "--progress",
-    "of_progress",
     cls=NewerOption,
     is_flag=True,
     help="Prove what happens in the end, instead of safety: for paxos, multi-paxos, raft or a "
@@ -76,14 +73,6 @@ class ProveCommand(GroupedCommand):
     multiple=True,
     metavar="NAME",
     help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).",
-)
-@click.option(
-    "--why",
-    metavar="[NAME]",
-    is_flag=False,
-    flag_value=_ALL_LEMMAS,
-    help="Explain a name instead of proving, like `ionian why --full`. This also works with "
-    "--liveness and --stats.",
 )
 @click.option(
     "--action",
@@ -101,20 +90,7 @@ class ProveCommand(GroupedCommand):
     metavar="NAME",
     help="Remove a rule or a lemma (may be repeated), and show what is then left open.",
 )
-@click.option(
-    "--seed",
-    type=click.IntRange(0, 2**31 - 1),
-    default=0,
-    show_default=True,
-    help="Random seed of the solver.",
-)
-@click.option(
-    "--timeout",
-    type=click.FloatRange(min=0, min_open=True),
-    default=Limits.timeout,
-    show_default=True,
-    help="Seconds for one query to the solver.",
-)
+@solver_options
 @click.option(
     "--workers",
     "--jobs",
@@ -123,12 +99,6 @@ class ProveCommand(GroupedCommand):
     type=click.IntRange(min=1),
     default=None,
     help="Solver processes (default: one for each core).",
-)
-@click.option(
-    "--max-memory",
-    callback=byte_size,
-    metavar="SIZE",
-    help="Memory of all solvers together, e.g. 4GB.",
 )
 @stats_option
 @output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
@@ -155,10 +125,11 @@ class ProveCommand(GroupedCommand):
 @json_option
 @resume_option
 @smt_option
+@why_option
 def prove(
     *,
     spec: str,
-    of_progress: bool,
+    liveness: bool,
     lemmas: tuple[str, ...],
     why: str | None,
     actions: tuple[str, ...],
@@ -191,27 +162,16 @@ def prove(
     Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only
     for some actions (--action).
     """
-    if candidates is not None and not suggesting:
-        raise click.UsageError("--candidates needs --suggest")
-    if max_time is not None and not suggesting:
-        raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
-    files = {"--graph": graph_file, "--smt": smt_folder}
-    parts = {"--property": lemmas, "--action": actions, "--without": without}
+    _check_options(click.get_current_context().params)
     alone = Limits(timeout, seed, max_memory)
-    if of_progress:
-        others = {"--action": actions, **files, "--suggest": suggesting}
-        _refuse(others, "--liveness proves whole theorems")
     if why is not None:
-        others = {**parts, **files, "--suggest": suggesting}
-        _refuse(others, "--why explains one lemma of the whole proof")
-        return _explain(Explainer(spec, alone, stats, json_file), why, of_progress)
+        name = None if why == ALL_NAMES else why
+        return answer(Explainer(spec, alone, stats, json_file), name, liveness=liveness)
     if suggesting:
-        reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
-        _refuse({**parts, **files, "--json": json_file}, reason)
         return suggest_lemmas(spec, candidates, alone, max_time, stats)
     workers = jobs or os.cpu_count() or 1
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
-    if of_progress:
+    if liveness:
         from ionian.cli.proofs.prove_liveness import prove_theorems  # noqa: PLC0415  # another engine
 
         run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
@@ -242,14 +202,23 @@ def _prove_safety(
         )
 
 
-def _explain(asked: Explainer, name: str, of_progress: bool) -> int:
-    if not of_progress:
-        return asked.list_names() if name == _ALL_LEMMAS else asked.explain(name)
-    from ionian.cli.proofs.prove_liveness import explain, list_stages  # noqa: PLC0415  # another engine
-
-    if name == _ALL_LEMMAS:
-        return list_stages(asked.spec, asked.json_file)
-    return explain(asked.spec, name, asked.limits, asked.json_file)
+def _check_options(asked: Mapping[str, object]) -> None:
+    """Refuse options that cannot be combined."""
+    if asked["candidates"] is not None and not asked["suggesting"]:
+        raise click.UsageError("--candidates needs --suggest")
+    if asked["max_time"] is not None and not asked["suggesting"]:
+        raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
+    files = {"--graph": asked["graph_file"], "--smt": asked["smt_folder"]}
+    actions = {"--action": asked["actions"]}
+    parts = {"--property": asked["lemmas"], **actions, "--without": asked["without"]}
+    suggest = {"--suggest": asked["suggesting"]}
+    if asked["liveness"]:
+        _refuse(actions | files | suggest, "--liveness proves whole theorems")
+    if asked["why"] is not None:
+        _refuse(parts | files | suggest, "--why explains one lemma of the whole proof")
+    if asked["suggesting"]:
+        reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
+        _refuse(parts | files | {"--json": asked["json_file"]}, reason)
 
 
 def _refuse(options: Mapping[str, object], reason: str) -> None:

@@ -15,8 +15,8 @@ from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from ionian.report.implementations.code_proof import (
-    CodeProofResult,
     bars,
     count_of,
     print_code_proof,

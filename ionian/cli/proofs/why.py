@@ -7,8 +7,10 @@ from pathlib import Path
 
 import click
 
+from ionian.cli.proofs.solver_options import solver_options
 from ionian.cli.proofs.why_answers import Explainer
 from ionian.cli.shared.files import json_option
+from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.proofs import SHIPPED, find_proof
 from ionian.report.explanations.one_screen import one_screen
@@ -18,30 +20,65 @@ from ionian.spec.language import SpecError
 _MAIN_SPECS = ("raft", "paxos")
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.argument("words", nargs=-1, metavar="[NAME]")
 @click.option(
     "--spec",
     metavar="SPEC",
-    help="A shipped proof or path/to/file.py:ClassName (default: the first shipped proof that has "
-    "the name, starting with raft and paxos).",
+    help="The proof (default: the first shipped one that has the name, raft and paxos first).",
 )
-@click.option("--full", is_flag=True, help="Also show the code, the rules and a failing run.")
+@click.option(
+    "--liveness", is_flag=True, help="Explain a liveness theorem, or a stage of its proof."
+)
+@click.option(
+    "--full", is_flag=True, help="Show more detail. Adds the rules, the code and a counterexample."
+)
+@click.option("--stats", is_flag=True, help="Like --full, plus all supporting lemmas and runs.")
+@solver_options
 @json_option
-def why(*, words: tuple[str, ...], spec: str | None, full: bool, json_file: Path | None) -> int:
+def why(
+    *,
+    words: tuple[str, ...],
+    spec: str | None,
+    liveness: bool,
+    full: bool,
+    stats: bool,
+    seed: int,
+    timeout: float,
+    max_memory: int | None,
+    json_file: Path | None,
+) -> int:
     """Explain an invariant, a lemma or a rule.
 
     NAME is a property, a lemma, a rule, a definition or a term from the paper, as in `ionian why
     "Leader Completeness"`. Without NAME, the command lists the names.
 
-    Exit status: 0 explained, 2 usage or spec error, 3 the lemma's proof is incomplete.
+    Exit status: 0 explained, 2 usage or spec error, 3 the proof of NAME is incomplete.
     """
     name = " ".join(words)
     if spec is None and name in SHIPPED:
         spec, name = name, ""
-    explainer = Explainer(spec or _spec_with(name), Limits(), False, json_file, brief=not full)
-    with nullcontext() if full else one_screen(explainer.out):
-        return explainer.explain(name) if name else explainer.list_names()
+    if spec is None and liveness:
+        from ionian.cli.proofs.why_liveness import spec_with  # noqa: PLC0415  # another engine
+
+        spec = spec_with(name)
+    limits, brief = Limits(timeout, seed, max_memory), not (full or stats)
+    explainer = Explainer(spec or _spec_with(name), limits, stats, json_file, brief)
+    with one_screen(explainer.out) if brief else nullcontext():
+        return answer(explainer, name or None, liveness=liveness)
+
+
+def answer(asked: Explainer, name: str | None, *, liveness: bool) -> int:
+    """Explain a name, or list all names for None. Returns the exit status."""
+    if not liveness:
+        return asked.list_names() if name is None else asked.explain(name)
+    from ionian.cli.proofs.why_liveness import explain, list_stages  # noqa: PLC0415  # another engine
+
+    if name is None:
+        return list_stages(asked.spec, asked.json_file, out=asked.out, brief=asked.brief)
+    return explain(
+        asked.spec, name, asked.limits, asked.json_file, out=asked.out, brief=asked.brief
+    )
 
 
 def _spec_with(name: str) -> str:

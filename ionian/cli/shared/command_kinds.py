@@ -11,6 +11,7 @@ from ionian.cli.shared.long_search import former_defaults
 from ionian.cli.shared.option_clashes import without_clashes
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.protocols import QUORUMS_HELP, build
+from ionian.former.options import NewerOption
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import (
     Origin,
@@ -80,16 +81,10 @@ class SpecCommand(GroupedCommand):
         try:
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
-            # The plural of a sort is its second name: `--node`, `--nodes`, `--servers`.
             listed = [
                 p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden
             ]
-            own = [
-                p.opts[:2][-1]
-                if str(p.name).startswith("scope_")
-                else next(name for name in p.opts if name.startswith("--"))
-                for p in listed
-            ]
+            own = [next(name for name in p.opts if name.startswith("--")) for p in listed]
             # Compare without the dashes: they make short names look alike.
             given = error.option_name.lstrip("-")
             # `--nodes` and `--votes` are sizes of other specs, and not typos for `--boxes`.
@@ -164,7 +159,7 @@ def _refuse_idle_rules(protocol: Protocol) -> None:
 def scope_options(protocol: type[Protocol]) -> list[click.Option]:
     """One option for each sort and each constant, under its name and its plural."""
     default, sorts = (protocol.default_scope or Scope()).sizes, protocol.sort_names()
-    found = []
+    found: list[click.Option] = []
     meanings = {name: f"Number of {sort} elements" for name, sort in sorts.items()}
     meanings |= {
         name: doc.removesuffix(".") or "A constant of the spec"
@@ -180,22 +175,14 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
         size = default.get(name)
         shown = f" (default {size})" if size is not None else ""
         singular, plural = f"--{name.replace('_', '-')}", scope_option(name)
-        names = dict.fromkeys(
-            (
-                singular,
-                (f"{plural}s" if len(name) == 1 else f"{plural}es")
-                if plural == singular and name in sorts
-                else plural,
-            )
-        )
-        if name in dict(protocol.ir.switches) or name in kinds:
-            # Messages show the second name. The plural of a switch is only accepted.
-            names = dict.fromkeys((plural, singular))
+        # Help and messages show only the first name.
+        is_singular = name in dict(protocol.ir.switches) or name in kinds
+        names = dict.fromkeys((singular, plural) if is_singular else (plural, singular))
+        if plural == singular and name in sorts:
+            names[f"{plural}s" if len(name) == 1 else f"{plural}es"] = None
         if name == "node" and "server" not in sorts:
             names["--servers"] = None
         found.append(
-            click.Option(
-                [*names, f"scope_{name}"], type=int, metavar="N", help=f"{meaning}{shown}."
-            )
+            NewerOption([*names, f"scope_{name}"], type=int, metavar="N", help=f"{meaning}{shown}.")
         )
     return found

@@ -2,22 +2,29 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator, Sequence
+
 import click
 
 _SCOPE = "Cluster size"
 _COMMON = "Common options"
 UNGROUPED = "Other options"
 MOST_WITHOUT_GROUPS = 6
+_LOWER_BOUND = r"x>=?[01]\b"
 
 COMMON = {
-    "check": "without property max-time watch",
+    "check": "thorough without property max-time watch",
     "break": "rule",
     "simulate": "runs max-depth max-time seed",
-    "prove": "property without suggest",
+    "prove": "liveness property without suggest",
+    "why": "spec full liveness",
+    "explore": "open port",
+    "tla": "o refines",
     "bmc": "max-depth without max-time",
     "induct": "property k",
     "refine": "without max-time",
-    "impl": "against same nodes watch",
+    "impl": "nodes seeds against same watch",
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",
@@ -28,11 +35,11 @@ COMMON = {
 GROUPS = {
     "Input": "format initial-values key",
     "What to check": """
-        without quorums property thorough liveness constraint no-deadlock unfair from at
+        without quorums property liveness constraint no-deadlock unfair from at
         action membership-changes candidates max-set-size
         """,
     "Runs": """
-        seeds duration model clients leases drift clock-error real virtual kills
+        duration model clients leases drift clock-error real virtual kills
         fsync jitter operations crashes
         """,
     "Cluster": """
@@ -46,7 +53,7 @@ GROUPS = {
         cert-file key-file trusted-ca-file client-cert-auth insecure
         peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth
         """,
-    "Output": "why full stats broken-lemmas json itf html graph plot history trace skeleton",
+    "Output": "full stats broken-lemmas json itf html graph plot history trace skeleton",
     "Limits": """
         max-time max-memory max-depth max-states timeout
         quota-backend-bytes max-request-bytes max-txn-ops
@@ -61,6 +68,15 @@ GROUPS = {
 """The group of every other option, in all commands."""
 
 
+def help_record(option: click.Option, ctx: click.Context) -> tuple[str, str] | None:
+    """An option's usage and meaning, without click's type names and obvious lower bounds."""
+    if (record := option.get_help_record(ctx)) is None:
+        return None
+    usage, meaning = record
+    meaning = re.sub(rf" *\[{_LOWER_BOUND}\]|; {_LOWER_BOUND}|{_LOWER_BOUND}; ", "", meaning)
+    return re.sub("INTEGER( RANGE)?", "N", usage), meaning
+
+
 class GroupedCommand(click.Command):
     """A command whose help has a section for each group of options."""
 
@@ -69,20 +85,24 @@ class GroupedCommand(click.Command):
         records = {
             option: record
             for option in self.get_params(ctx)
-            if isinstance(option, click.Option) and (record := option.get_help_record(ctx))
+            if isinstance(option, click.Option) and (record := help_record(option, ctx))
         }
-        scope = ctx.meta.get("scope_options", [])
-        if len(records) - len(scope) <= MOST_WITHOUT_GROUPS:
-            super().format_options(ctx, formatter)
-            return
-        titles = {option: _SCOPE if option in scope else self._group(option) for option in records}
-        for title in (_SCOPE, _COMMON, *GROUPS, UNGROUPED):
-            if rows := [records[option] for option in records if titles[option] == title]:
+        for title, options in self._sections(list(records), ctx.meta.get("scope_options", [])):
+            if options:
                 with formatter.section(title):
-                    formatter.write_dl(rows, col_max=22)
+                    formatter.write_dl([records[option] for option in options], col_max=22)
 
-    def _group(self, option: click.Option) -> str:
-        name = option.opts[0].lstrip("-")
-        if "--help" in option.opts or name in COMMON.get(self.name or "", "").split():
-            return _COMMON
-        return next((title for title in GROUPS if name in GROUPS[title].split()), UNGROUPED)
+    def _sections(
+        self, options: Sequence[click.Option], scope: Sequence[click.Option]
+    ) -> Iterator[tuple[str, Sequence[click.Option]]]:
+        """Each title with its options, in the order of the tables above."""
+        yield _SCOPE, scope
+        left = {option.opts[0].lstrip("-"): option for option in options if option not in scope}
+        common = COMMON.get(self.name or "", "")
+        if len(left) <= MOST_WITHOUT_GROUPS:
+            first = [left.pop(name) for name in common.split() if name in left]
+            yield "Options", [*first, *left.values()]
+            return
+        for title, names in {_COMMON: f"{common} h help", **GROUPS}.items():
+            yield title, [left.pop(name) for name in names.split() if name in left]
+        yield UNGROUPED, list(left.values())

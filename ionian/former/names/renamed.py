@@ -9,6 +9,7 @@ compiled.
 
 LOST_NAMES: dict[str, dict[str, str]] = {
     "cli.model_checking.check_liveness": {"": "progress_option=liveness_option"},
+    "cli.proofs.prove_liveness": {"cli.proofs.why_liveness": "explain list_stages"},
     "cli.shared.broken_lemmas": {
         "": "dominoes_option=broken_lemmas_option show_dominoes=show_broken_lemmas"
     },
@@ -386,6 +387,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "report.counterexamples.lemma_lookup": {"": "print_falls=print_lemmas_along"},
     "report.explanations.property": {"": "print_story=print_scenario"},
+    "report.implementations.code_proof": {"report.assertions.code_proof_result": "CodeProofResult"},
     "report.model_checking.check": {
         "": "print_judgement=print_verdict_and_caveats",
         "report.counterexamples.counterexample": "*",

@@ -21,7 +21,7 @@ from ionian.spec.language import IonianError, Protocol
 if TYPE_CHECKING:
     from ionian.model_check.prove.proof_obligations.obligations import Obligation
     from ionian.model_check.prove.result import Proof
-    from ionian.report.implementations.code_proof import CodeProofResult
+    from ionian.report.assertions.code_proof_result import CodeProofResult
 
 _GREATEST_SEED = 2**31 - 1
 
@@ -201,7 +201,7 @@ def prove_impl(
     check_sources()
     from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
     from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
-    from ionian.report.implementations.code_proof import CodeProofResult  # noqa: PLC0415  # likewise
+    from ionian.report.assertions.code_proof_result import CodeProofResult  # noqa: PLC0415  # likewise
 
     _check_limits(timeout, seed)
     if nodes == 0:

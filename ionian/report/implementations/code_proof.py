@@ -2,75 +2,24 @@
 
 from __future__ import annotations
 
-import io
 import time
 from collections import Counter
-from dataclasses import dataclass
-from typing import Any
 
 from rich.console import Console
 from rich.text import Text
 
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
 from ionian.folders import path_of
-from ionian.model_check.shared.verdicts.verdict import BaseResult
-from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
-from ionian.report.notebook.cell import Cell
-from ionian.report.shared.printing import console, put, verdict_line
+from ionian.report.shared.printing import put, verdict_line
 
 _BAR = 20
 _MOST_DOUBTS = 3
 _MOST_ALIKE = 2
 """Of the lines of a counterexample that have the same label."""
 _LABEL = 9
-
-
-@dataclass(frozen=True, repr=False)
-class CodeProofResult(BaseResult):
-    """The result of `prove_impl`. It is true only if the verdict is `proved`.
-
-    Attributes:
-        proof: The prover's own record. Its fields may change between releases.
-    """
-
-    proof: CodeProof
-
-    @property
-    def verdict(self) -> str:
-        """`proved`, `refuted` or `inconclusive`."""
-        return self.proof.verdict
-
-    def to_json(self) -> dict[str, Any]:
-        """The data that `ionian prove impl --json` writes."""
-        python = reproduction(self.proof) if self.proof.refuted else None
-        return self.proof.to_json() | {"reproduction": python}
-
-    @property
-    def caveats(self) -> tuple[Caveat, ...]:
-        """All that the proof has assumed, skipped or never reached."""
-        return self.proof.caveats
-
-    def __str__(self) -> str:
-        """What the command prints."""
-        text = io.StringIO()
-        print_code_proof(console(text), self.proof)
-        return text.getvalue()
-
-    def _repr_html_(self) -> str:
-        """The report, for the cell of a notebook."""
-        cell = Cell()
-        print_code_proof(cell, self.proof)
-        return cell.html()
-
-    def __repr__(self) -> str:
-        """One line, which pytest shows when an assertion fails."""
-        refuted = self.proof.refuted
-        example = refuted and refuted.counterexample
-        reason = example.claim.sentence if example else self.proof.objection
-        return f"<{_place(self.proof)}: {'; '.join(filter(None, [self.verdict, reason]))}>"
 
 
 def bars(proof: CodeProof) -> Text:

@@ -152,6 +152,21 @@ def print_counterexample_to_induction(
         None if protocol is None else _variables_that_matter(protocol, found),
     )
     out.print()
+    _print_failed_goal(out, found, word)
+    if found.reachable:
+        words = {
+            "reachable": "State 0 is reachable",
+            "not reachable": "State 0 is not reachable at this scope, so this is not a violation",
+        }
+        put(
+            out,
+            f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} "
+            f"({found.searched}).",
+            0,
+        )
+
+
+def _print_failed_goal(out: Console, found: Counterexample, word: str) -> None:
     if found.explanation is not None:
         put(out, f"{word} {found.goal}:", 0, style="bold yellow")
         print_explanation(out, found.explanation)
@@ -174,17 +189,6 @@ def print_counterexample_to_induction(
         )
         if found.without_value:
             put(out, found.without_value, 2)
-    if found.reachable:
-        words = {
-            "reachable": "State 0 is reachable",
-            "not reachable": "State 0 is not reachable at this scope, so this is not a violation",
-        }
-        put(
-            out,
-            f"{words.get(found.reachable, 'It is not known whether state 0 is reachable')} "
-            f"({found.searched}).",
-            0,
-        )
 
 
 def _variables_that_matter(protocol: ir.ProtocolIR, found: Counterexample) -> set[str] | None:

@@ -81,7 +81,8 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
         command = f"to look for a run that goes wrong: {search}"
     if proof.without_lemmas and proof.open:
-        command = f"to see what the lemma is for: --why {proof.without_lemmas[0]}"
+        spec = _shipped_name(proof.protocol) or _reference(proof.protocol)
+        command = f"to see its purpose: ionian why {proof.without_lemmas[0]} --spec {spec}"
     if proof.verdict == "partly_proved":
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
@@ -120,6 +121,10 @@ def _find_lemmas(proof: Proof) -> str:
 def _reference(protocol: type[Protocol]) -> str:
     """A proof's class, as a command names it."""
     return shlex.quote(f"{short_path(protocol.ir.place.file)}:{protocol.ir.name}")
+
+
+def _shipped_name(protocol: type[Protocol]) -> str:
+    return next((name for name in SHIPPED if protocol.__module__ == module_of(name)), "")
 
 
 def _print_extent(out: Console, proof: Proof) -> None:
@@ -188,10 +193,10 @@ def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
 
     Empty for a spec that is not shipped, and if no rule was removed.
     """
-    shipped = [name for name in SHIPPED if protocol.__module__ == module_of(name)]
+    shipped = _shipped_name(protocol)
     if not (without and shipped):
         return ""
-    return f"to see a run that goes wrong: ionian break {shipped[0]} --rule {min(without)}"
+    return f"to see a run that goes wrong: ionian break {shipped} --rule {min(without)}"
 
 
 def _what_is_open(proof: Proof, found: Discharge) -> str:

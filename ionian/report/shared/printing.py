@@ -113,7 +113,7 @@ def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
     out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)
 
 
-def print_next_why(out: Console, spec: str, name: str) -> None:
+def print_next_why(out: Console, spec: str, name: str, *flags: str) -> None:
     """Print the command that explains a name. `why` looks in Raft's proof first."""
     options = [] if spec == "raft" else ["--spec", spec]
-    print_next(out, f"next: {shlex.join(['ionian', 'why', name, *options])}")
+    print_next(out, f"next: {shlex.join(['ionian', 'why', name, *options, *flags])}")

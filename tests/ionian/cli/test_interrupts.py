@@ -386,7 +386,7 @@ TRACE = str(ROOT / "tests" / "data" / "etcd" / "joint-1.ndjson.gz")
         ),
         (
             ["run", "raft", "--runs", "3", "--duration", "1"],
-            "ionian.cli.implementations.run_cluster.Simulation.settle",
+            "ionian.cli.implementations.run_simulated.Simulation.settle",
         ),
         (
             [

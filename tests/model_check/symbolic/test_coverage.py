@@ -13,7 +13,7 @@ from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import prover, runner
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
-from ionian.report.implementations.code_proof import CodeProofResult
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.model_check.symbolic.test_verdicts import subject, tally
 
 EXCLUSIONS = {

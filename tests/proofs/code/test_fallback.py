@@ -8,7 +8,7 @@ from ionian.conformance.code_proofs import subject_of
 from ionian.conformance.refactor_check.proof import summary_of
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.runner import prove_all
-from ionian.report.implementations.code_proof import CodeProofResult
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, edited
 
 pytestmark = pytest.mark.slow

@@ -9,7 +9,7 @@ from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_
 from ionian.impl.raft.configurations import Configurations
 from ionian.model_check.symbolic.proving import prover
 from ionian.proofs.code.raft.membership.obligations import SUFFIX
-from ionian.report.implementations.code_proof import CodeProofResult
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.recovery_mutants import LAX
 from tests.conformance.mutants.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
 from tests.conformance.mutants.rule_mutants import BREAKING_RULES

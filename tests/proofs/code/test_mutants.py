@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of
-from ionian.report.implementations.code_proof import CodeProofResult
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.catalogue import everyone
 from tests.conformance.mutants.reported_mutants import BELIEFS_AND_TIMERS
 from tests.proofs.code.editing import prove_calls

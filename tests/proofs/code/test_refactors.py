@@ -19,7 +19,7 @@ from ionian.proofs import shipped_proof
 from ionian.proofs.code.paxos import invariant as of_paxos
 from ionian.proofs.code.raft import invariant as of_raft
 from ionian.proofs.code.raft import reads, refinement, writes
-from ionian.report.implementations.code_proof import CodeProofResult
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 ROOT = Path(__file__).parents[3]

@@ -20,7 +20,8 @@ from ionian.cli.main import run
 from ionian.conformance.code_proofs import prove_code, repeat
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.report.implementations.code_proof import CodeProofResult, bars, line_ranges
+from ionian.report.assertions.code_proof_result import CodeProofResult
+from ionian.report.implementations.code_proof import bars, line_ranges
 from ionian.spec.language.introspection.bytecode import refuse_stale_bytecode
 
 ROOT = Path(__file__).parents[4]

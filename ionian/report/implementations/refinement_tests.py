@@ -1,0 +1,174 @@
+"""The report of `ionian refine impl`: the verdict, and what the runs have covered."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from rich.console import Console
+from rich.text import Text
+
+from ionian.conformance.campaign import (
+    UNSEEN_BY_MONITOR,
+    Campaign,
+)
+from ionian.conformance.oracles.invariant_sampling import HELD
+from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.violation import ContractViolation, RefinementViolation
+from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
+from ionian.model_check.shared.words.wording import counted, duration, listed, number
+from ionian.report.implementations.conformance import print_failure
+from ionian.report.shared.caveats import uncovered
+from ionian.report.shared.printing import put, verdict_line
+
+_MORE = 10
+"""The next command suggests this many times the number of seeds."""
+_RAREST = 3
+"""The report names so many of the rarest situations."""
+
+
+def progress_line(seeds: int, now: Campaign) -> Text:
+    """The counts so far, while the tests run."""
+    rate = now.events / now.seconds if now.seconds else 0
+    return Text(
+        f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  "
+        f"{number(now.events)} events checked  {number(round(rate))} events/s"
+    )
+
+
+def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
+    """Print the verdict, what was covered and what was not, and the next command."""
+    runs = counted(campaign.runs, "run")
+    if campaign.stopped:
+        out.print(
+            verdict_line(campaign.verdict, f"{campaign.stopped} after {runs}; these match the spec")
+        )
+    elif campaign.objection:
+        put(
+            out,
+            f"{runs} match the spec. But the nodes must also serve clients, and that could not be "
+            "checked in all.",
+            0,
+        )
+        out.print(verdict_line(campaign.verdict, campaign.objection))
+    else:
+        out.print(
+            verdict_line(
+                campaign.verdict, f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
+            )
+        )
+    put(
+        out,
+        f"covered: {campaign.system.place} against {Path(campaign.spec_file).name}, "
+        f"{counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
+        0,
+    )
+    sizes = [
+        f"{number(times)} with {counted(nodes, 'node')}"
+        for nodes, times in sorted(campaign.sizes.items())
+    ]
+    put(out, f"runs: {', '.join(sizes)}", 2)
+    if any(campaign.situations.values()):
+        rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
+        put(
+            out,
+            f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}",
+            2,
+        )
+    if kinds := [
+        f"{number(campaign.covered[kind])} {kind}"
+        for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
+        if campaign.covered[kind]
+    ]:
+        put(out, f"including {listed(kinds)}", 2)
+    _print_caveats(out, campaign.caveats)
+    put(
+        out,
+        f"next: {command_for(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}",
+        0,
+    )
+
+
+def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
+    """Print the caveats that the verdict's own line does not name."""
+    for caveat in caveats:
+        if caveat.effect == "not_green" or caveat.what == NOT_COVERED:
+            continue
+        if caveat.what == UNSEEN_BY_MONITOR:
+            put(out, f"monitor: all states are safe; {caveat}", 2)
+        elif caveat.routine:
+            put(out, str(caveat), 0)
+        else:
+            put(out, f"note: {caveat}", 2)
+    put(out, f"{NOT_COVERED}: {'; '.join(uncovered(caveats))}", 0)
+
+
+def print_counts(out: Console, campaign: Campaign) -> None:
+    """Print all counts."""
+    rate = (
+        f", {number(round(campaign.events / campaign.seconds))} events/s"
+        if campaign.seconds
+        else ""
+    )
+    put(
+        out,
+        f"{counted(campaign.events, 'event')} of the implementation, "
+        f"{counted(campaign.steps, 'step')} of the spec{rate}",
+        0,
+    )
+    if held := campaign.covered[HELD]:
+        invariant = f"the invariant of `ionian prove impl {campaign.system.name}`"
+        put(out, f"{invariant} held in {counted(held, 'sampled run')}", 0)
+    for head, counts in (
+        ("situations", campaign.situations),
+        ("steps of the spec", campaign.step_kinds),
+    ):
+        if counts:
+            put(
+                out,
+                f"{head}: "
+                f"{', '.join(f'{_words(name)} {number(times)}' for name, times in counts.items())}",
+                0,
+            )
+
+
+def _words(name: str) -> str:
+    """The name of a function as text."""
+    return name.replace("_", " ")
+
+
+def command_for(campaign: Campaign) -> str:
+    """The command for this implementation and cluster."""
+    nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
+    name = campaign.system.name
+    if ":" not in name:
+        return f"ionian refine impl {name.replace('_', '-')}{nodes}"
+    liveness = " --liveness" if campaign.system.outage_runs else ""
+    return f"ionian refine impl {name}{nodes}{liveness}"
+
+
+def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
+    """Print the run, the reason and the verdict, then the command that shows more."""
+    assert campaign.failure is not None, "a run diverges"
+    print_failure(out, campaign.failure, full=full)
+    out.print()
+    out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
+    if not full:
+        out.print(
+            f"next: {command_for(campaign)} --seed {campaign.seed} --full (this run as Python)",
+            soft_wrap=True,
+        )
+
+
+def failure_summary(campaign: Campaign) -> str:
+    """What is wrong with the run that fails; empty if none does."""
+    if campaign.failure is None:
+        return ""
+    words: dict[type, str] = {
+        RefinementViolation: f"does not follow {campaign.spec_file}",
+        ContractViolation: "breaks a duty beyond the spec",
+        Stuck: "gets stuck",
+    }
+    what = words.get(type(campaign.failure.error), "fails")
+    return f"{campaign.system.place} {what} (seed {campaign.seed})"
