@@ -174,7 +174,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
         return INCONCLUSIVE
     except MemoryError:
         click.echo(
-            "out of memory: choose a smaller scope, or end in good order with --max-memory",
+            "out of memory: choose a smaller scope, or stop cleanly with --max-memory",
             err=True,
         )
         return INCONCLUSIVE
@@ -190,7 +190,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
         if isinstance(error, OSError) and error.errno == errno.ENOSPC:
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
             return _error(f"{error.filename or 'the output'} cannot be written: the disk is full")
-        # Users edit the implementations. An exception from anywhere else is a bug of Ionian.
+        # Users edit the implementations. An exception from anywhere else is a bug in Ionian.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("ionian.impl."):
             return report_internal_error(error)

@@ -62,7 +62,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     default=(3,),
     show_default=True,
     metavar="N",
-    help="Cluster size (may be repeated).",
+    help="Number of nodes. Repeatable.",
 )
 @disk_option
 @click.option(
@@ -71,18 +71,18 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     default="1",
     show_default=True,
     metavar="MS",
-    help="Milliseconds of a synchronous disk write.",
+    help="Duration of one fsync.",
 )
 @click.option(
     "--election-timeout",
     callback=_microseconds,
     metavar="MS",
-    help="Wait this long for a leader; default 1000, more for slow networks or disks.",
+    help="Default: 1000, or more for slow networks and disks.",
 )
 @click.option(
     "--jitter/--no-jitter",
     default=True,
-    help="Vary message times as the topology says, or not at all.",
+    help="Vary message delays as the topology says (default: on).",
 )
 @click.option(
     "--operations",
@@ -90,7 +90,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     default=300,
     show_default=True,
     metavar="N",
-    help="Operations timed for each figure.",
+    help="Operations to time for each figure.",
 )
 @click.option(
     "--crashes",
@@ -98,7 +98,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     default=30,
     show_default=True,
     metavar="N",
-    help="Leader crashes timed.",
+    help="Leader crashes to time.",
 )
 @click.option(
     "--seed",
@@ -106,11 +106,11 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     default=1,
     show_default=True,
     metavar="N",
-    help="The same seed gives the same figures.",
+    help="Random seed.",
 )
-@click.option("--stats", is_flag=True, help="Also show all figures as tables.")
-@output_option("--json", "json_file", help_text="Write all figures.")
-@output_option("--plot", "picture", help_text="Draw all figures: .svg or .png.")
+@click.option("--stats", is_flag=True, help="Also show detailed statistics.")
+@output_option("--json", "json_file", help_text="Write the result as JSON.")
+@output_option("--plot", "picture", help_text="Plot all figures as .svg or .png.")
 def latency(
     *,
     reference: str,
@@ -126,8 +126,7 @@ def latency(
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and
     times how long no write succeeds.
 
-    The round trips are assumed, and nodes need no processing time. docs/how-to/simulate-a-cluster.md has
-    the method.
+    Round-trip times come from the topology, and processing takes no time. See docs/how-to/simulate-a-cluster.md.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER
@@ -152,9 +151,7 @@ def latency(
                 out.print()
             print_answer(out, studies[-1], settings)
         out.print(
-            Text(
-                "All figures: --stats. Your network: --topology (docs/how-to/simulate-a-cluster.md)."
-            )
+            Text("--stats shows all figures; for --topology, see docs/how-to/simulate-a-cluster.md")
         )
         if stats:
             out.print()

@@ -25,8 +25,8 @@ from ionian.report.implementations.histories import (
 )
 from ionian.report.shared.printing import console, put
 
-_BLINK = 0.3
-"""The verdict waits so many seconds for its explanation, which reads better before it."""
+_BRIEF_WAIT = 0.3
+"""Seconds to wait for the explanation, which reads better before the verdict than after it."""
 _LEAST_FOR_LOCATING = 2.0
 """Without --max-time, the explanation gets as long as the verdict took, and at least this."""
 
@@ -46,7 +46,7 @@ _LEAST_FOR_LOCATING = 2.0
     "--format",
     "format_name",
     type=click.Choice(list(FORMATS)),
-    help="The files' format (default: the contents tell; docs/how-to/check-linearizability.md).",
+    help="Default: detected from the contents.",
 )
 @click.option(
     "--initial-values",
@@ -54,16 +54,14 @@ _LEAST_FOR_LOCATING = 2.0
     "first_values",
     cls=NewerOption,
     type=click.Choice(["unknown", "empty"]),
-    help=(
-        "What keys held before the history: any value, or no data. Default: "
-        "unknown for the format ionian, empty for the formats of tests."
-    ),
+    help="What the keys held before the history (default: unknown for the format ionian, else"
+    " empty).",
 )
 @click.option(
     "--key",
     "key_field",
     metavar="FIELD",
-    help="The field that tells the objects apart, if it is not `key`; `none` for one object.",
+    help="The field that identifies the object (default: key); `none` for a single object.",
 )
 @click.option(
     "--max-time",
@@ -72,9 +70,9 @@ _LEAST_FOR_LOCATING = 2.0
     cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
-    help="The time for each file, with the explanation. A search that it ends is undecided.",
+    help="Stop after this time. Per file.",
 )
-@output_option("--json", "json_file", help_text="Write the verdicts.")
+@output_option("--json", "json_file", help_text="Write the result as JSON.")
 def linearize(
     *,
     files: tuple[Path, ...],
@@ -134,7 +132,7 @@ def linearize(
 def _report(out: Console, result: Result, timeout: float | None, *, is_alone: bool) -> Result:
     """Locate a violation, and print the report. A slow explanation does not delay the verdict."""
     limit = timeout or result.seconds + max(result.seconds, _LEAST_FOR_LOCATING)
-    quick = located(result, min(limit, result.seconds + _BLINK))
+    quick = located(result, min(limit, result.seconds + _BRIEF_WAIT))
     is_final = quick.stopped == INTERRUPTED or quick.seconds >= limit
     if result.refutation is None or quick.violation is not None or is_final:
         print_result(out, quick, with_coverage=is_alone)

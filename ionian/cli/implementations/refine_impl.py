@@ -52,7 +52,7 @@ _MOST_WORKERS = 256
 
 
 class _Name(click.Choice[str]):
-    """The name of an implementation, or the place of a user's function, which has a colon."""
+    """The name of an implementation, or a user's function as `module:function`."""
 
     def convert(self, value: str, param: click.Parameter | None, ctx: click.Context | None) -> str:
         """Accept either."""
@@ -75,10 +75,8 @@ class _Command(GroupedCommand):
     metavar="REV",
     help="Check a refactor: also compare with this git revision, and repeat the proof.",
 )
-@click.option(
-    "--same", is_flag=True, help="With --against, a difference in behaviour is a failure."
-)
-@click.option("--watch", is_flag=True, help="Check again whenever the code is saved.")
+@click.option("--same", is_flag=True, help="With --against: fail if the behaviour differs.")
+@click.option("--watch", is_flag=True, help="Check again whenever a file is saved.")
 @click.option(
     "--seeds",
     type=click.IntRange(min=1),
@@ -88,7 +86,11 @@ class _Command(GroupedCommand):
     help="Use the seeds 0 to N-1. Each gives several runs.",
 )
 @click.option(
-    "--seed", type=click.IntRange(min=0), default=None, metavar="K", help="Use only seed K."
+    "--seed",
+    type=click.IntRange(min=0),
+    default=None,
+    metavar="K",
+    help="Random seed. Replaces --seeds.",
 )
 @click.option(
     "--nodes",
@@ -98,30 +100,30 @@ class _Command(GroupedCommand):
     type=click.IntRange(min=1),
     default=None,
     metavar="N",
-    help="Number of nodes.  [default: 1 to 7, mixed]",
+    help="Number of nodes. Default: a mix from 1 to 7.",
 )
 @click.option(
     "--workers",
     type=click.IntRange(1, _MOST_WORKERS),
     metavar="N",
-    help="Run N seeds at once.  [default: one for each core; 1 for your own Raft]",
+    help="Parallel workers (default: one per core). Default for your own Raft: 1.",
 )
 @click.option(
     "--liveness",
     "--progress",
     cls=NewerOption,
     is_flag=True,
-    help="For your own Raft: demand service and a lasting leader while links stay cut.",
+    help="For your own Raft: require service and a stable leader while some links stay down.",
 )
 @click.option(
     "--skeleton",
     is_flag=True,
-    help="Write an adapter for an asyncio Raft into the new file that NAME names.",
+    help="Write an adapter for an asyncio Raft to the new file in NAME.",
 )
 @click.option(
     "--full",
     is_flag=True,
-    help="For a run that diverges, also show it as Python, and the whole state.",
+    help="Show more detail. Prints a failing run as Python.",
 )
 @stats_option
 @result_options
@@ -139,13 +141,12 @@ def refine_impl(
     skeleton: bool,
     **output_options: Any,
 ) -> int:
-    """Test that an implementation follows its spec.
+    """Run refinement tests: does the code follow its spec?
 
-    NAME is raft, paxos or multi-paxos: the code in impl/ that is checked. For a Raft of your own in
-    Python, name the function that makes a node: my_package.raft:make_node
+    NAME is raft, paxos or multi-paxos, for the code in impl/. For your own Raft in Python, name the function that creates a node: my_package.raft:make_node
     (docs/how-to/check-your-own-raft.md).
 
-    In the runs, messages are lost, delayed and duplicated, and nodes crash, also in the middle of a
+    In the runs, messages are lost, delayed and duplicated, and nodes crash, even during a
     disk write. After each event, the state of the nodes must follow from steps of the spec. At the
     end, the cluster must serve its clients again. The first run that fails is shortened and shown.
 
@@ -232,7 +233,7 @@ def _watch(name: str) -> int:
 
 
 def _check_options(against: str | None, same: bool, seeds: int, seed: int | None) -> None:
-    """Refuse options that do not go together."""
+    """Refuse options that cannot be combined."""
     context = click.get_current_context()
     if seed is not None and context.get_parameter_source("seeds") is ParameterSource.COMMANDLINE:
         raise click.UsageError(
@@ -247,7 +248,7 @@ def _check_options(against: str | None, same: bool, seeds: int, seed: int | None
 
 
 def _collect_garbage_rarely() -> None:
-    """Until the command ends. With Python's default, the collector takes a sixth of the time."""
+    """Raise the threshold for this command: by default, collection takes a sixth of the time."""
     click.get_current_context().call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
     gc.set_threshold(100_000)
 

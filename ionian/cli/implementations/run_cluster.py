@@ -65,7 +65,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     default=3,
     show_default=True,
     metavar="N",
-    help="Number of nodes in the cluster.",
+    help="Number of nodes.",
 )
 @click.option(
     "--seed",
@@ -73,7 +73,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     default=0,
     show_default=True,
     metavar="K",
-    help="Seed of the first run. The same seed gives the same run.",
+    help="Random seed.",
 )
 @click.option(
     "--runs",
@@ -81,7 +81,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     default=1,
     show_default=True,
     metavar="N",
-    help="Number of runs, each with the next seed.",
+    help="Number of runs.",
 )
 @click.option(
     "--duration",
@@ -91,8 +91,8 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     type=click.IntRange(min=1),
     default=10,
     show_default=True,
-    metavar="N",
-    help="Simulated time of each run.",
+    metavar="SECONDS",
+    help="Length of each run, in simulated time unless --real.",
 )
 @click.option(
     "--faults",
@@ -105,26 +105,26 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
 @click.option(
     "--leases/--no-leases",
     default=None,
-    help="Read by leases, with wrong clocks (not paxos). By default, every third seed does.",
+    help="Use lease reads with inexact clocks (default: every third seed; not for paxos).",
 )
 @click.option(
     "--drift",
     type=click.IntRange(0, 99),
     metavar="PERCENT",
-    help="For raft: read by leases, and let clocks drift this far, even beyond the nodes' bound.",
+    help="For raft: use leases with this clock drift, even beyond the configured bound.",
 )
 @click.option(
     "--clock-error",
     type=click.IntRange(0, 3_000),
     metavar="MS",
-    help="For multi-paxos: read by leases, with clocks this far off, even beyond the nodes' bound.",
+    help="For multi-paxos: use leases with this clock error, even beyond the configured bound.",
 )
 @click.option(
     "--model",
     type=click.Choice(list(MODELS)),
     default="register",
     show_default=True,
-    help="What clients use: a register or a key-value store.",
+    help="The object that clients use.",
 )
 @click.option(
     "--clients",
@@ -139,7 +139,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     is_flag=True,
     is_eager=True,
     help=(
-        "Run real processes on loopback, in real time (raft only). Its faults: "
+        "Run real processes on loopback, in real time (raft only). Faults: "
         f"{', '.join(real_run.KINDS)}."
     ),
 )
@@ -148,30 +148,30 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     is_flag=True,
     is_eager=True,
     help="Run whole replicas on a simulated network and disk (raft only). "
-    f"Its faults: {', '.join(virtual_run.KINDS)}.",
+    f"Faults: {', '.join(virtual_run.KINDS)}.",
 )
 @click.option(
     "--kills",
     type=click.IntRange(min=1),
     metavar="N",
-    help="With --real: go on until each run has killed this many processes.",
+    help="With --real: continue each run until it has killed N processes.",
 )
 @click.option(
     "--full",
     is_flag=True,
-    help="For a run that fails, also show the cluster's settings and all faults.",
+    help="Show more detail. Lists a failing run's settings and faults.",
 )
 @output_option(
     "--history",
     "history_file",
-    help_text="Write the history of the last run, for `ionian linearize`.",
+    help_text="Write the last run's history, for `ionian linearize`.",
 )
 @output_option(
     "--trace",
     "trace_file",
-    help_text="Write what the nodes of the last run did, for `ionian trace validate` (raft only).",
+    help_text="Write the last run's trace, for `ionian trace validate` (raft only).",
 )
-@output_option("--json", "json_file", help_text="Write the verdicts.")
+@output_option("--json", "json_file", help_text="Write the result as JSON.")
 def run_cluster(
     *,
     protocol: str,
@@ -186,11 +186,9 @@ def run_cluster(
 ) -> int:
     """Run the code in a simulated cluster, under faults.
 
-    PROTOCOL is raft, multi-paxos or paxos: the code in impl/ that runs. Clients read and write
-    while nodes crash, messages get lost, disks are slow, clocks drift and Raft's members change.
-    Then two things are checked. Could the clients have seen the same with a single copy of the
-    data? And does the cluster serve them when the faults have ended, also while a minority of the
-    nodes stays down?
+    PROTOCOL is raft, multi-paxos or paxos, for the code in impl/.
+
+    Clients read and write while nodes crash, messages are lost, disks are slow, clocks drift and Raft's membership changes. The history must be linearizable. After the faults, the cluster must serve its clients again, even if a minority stays down.
 
     \b
     ionian run raft --runs 100                    stops at the first failure
@@ -258,7 +256,7 @@ def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
     for name in ("real", "kills", "seconds", "leases", "drift", "full"):
         if context.get_parameter_source(name) is not ParameterSource.DEFAULT:
             raise click.UsageError(
-                f"{_flag(name)} does not go with --virtual; leave one out", context
+                f"{_flag(name)} cannot be combined with --virtual; leave one out", context
             )
     if asked["nodes"] > virtual_run.MOST_NODES:
         raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MOST_NODES}", context)

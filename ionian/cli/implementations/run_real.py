@@ -40,7 +40,7 @@ from ionian.report.shared.printing import console, put, verdict_line
 
 Plan: TypeAlias = real_run.Plan | virtual_run.Plan
 
-_STORY = "story.txt"
+_EVENT_LOG = "story.txt"
 _HISTORY = "history.ndjson"
 _TRACE = "trace.ndjson"
 _SEARCH_SECONDS = 600
@@ -49,12 +49,12 @@ _BEYOND_REAL = not_covered("skipped", "power loss (a kill loses no unsynced data
 _BEYOND_VIRTUAL = not_covered(
     "skipped", "TLS", "races between threads", "the time that computing takes"
 )
-_UNJUDGED = Caveat("skipped", "the run left no history or no trace to check", effect="not_green")
+_UNCHECKED = Caveat("skipped", "the run left no history or no trace to check", effect="not_green")
 
 
 @dataclass
-class _Run(BaseResult):
-    """A run, and the results of its judges. A run without any operation has none."""
+class _Run(Judged):
+    """A run, and the results of its checks. A run without any operation has none."""
 
     plan: Plan
     root: Path
@@ -84,7 +84,7 @@ class _Run(BaseResult):
         if self.findings:
             return ()
         if self.history is None or self.trace is None:
-            return (_UNJUDGED,)
+            return (_UNCHECKED,)
         # The history shows what the clients have read.
         of_trace = (caveat for caveat in self.trace.caveats if caveat != CLIENTS_NOT_CHECKED)
         beyond = _BEYOND_REAL if isinstance(self.plan, real_run.Plan) else _BEYOND_VIRTUAL
@@ -139,12 +139,12 @@ def run_real(
 
 def _simulate(plan: virtual_run.Plan, root: Path) -> Outcome:
     level = logger.level
-    logger.setLevel(logging.INFO)  # the story then has the leaders and the connections
+    logger.setLevel(logging.INFO)  # the event log then shows leaders and connections
     try:
         outcome = virtual_run.run(replace(plan, traces=root / "traces"))
     finally:
         logger.setLevel(level)
-    write_file(root / _STORY, "".join(f"{line}\n" for line in outcome.story))
+    write_file(root / _EVENT_LOG, "".join(f"{line}\n" for line in outcome.story))
     return outcome
 
 
@@ -182,8 +182,8 @@ def _operations(runs: Sequence[_Run]) -> dict[str, int]:
 
 def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     runs = counted(len(done), "run")
-    judged = f"{runs} of {_subject(plan)}: no command was lost or doubled"
-    out.print(verdict_line("linearizable", judged))
+    summary = f"{runs} of {_system(plan)}: no command was lost or applied twice"
+    out.print(verdict_line("linearizable", summary))
     faults = sum((run.outcome.faults for run in done), Counter[str]())
     kinds = ", ".join(f"{kind} {number(faults[kind])}" for kind in plan.faults) or "none"
     kills = counted(sum(run.outcome.kills for run in done), "kill")
@@ -199,7 +199,7 @@ def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     put(out, f"{NOT_COVERED}: {', '.join(uncovered(done[-1].caveats))}", 0)
 
 
-def _subject(plan: Plan) -> str:
+def _system(plan: Plan) -> str:
     return "real processes" if isinstance(plan, real_run.Plan) else "simulated replicas"
 
 
@@ -213,11 +213,11 @@ def _print_failure(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
         for finding in run.findings[:5]:
             put(out, finding, 0, style="bold")
         findings = counted(len(run.findings), "finding")
-        out.print(verdict_line("diverges", f"{_subject(plan)}: {findings} (seed {run.seed})"))
+        out.print(verdict_line("diverges", f"{_system(plan)}: {findings} (seed {run.seed})"))
     elif run.history is None:
         runs = counted(len(done) - 1, "run")
         out.print(
             verdict_line("undecided", f"interrupted after {runs}; no violation found in these")
         )
-    kept = "folders, logs" if isinstance(plan, real_run.Plan) else f"story (see {_STORY})"
+    kept = "folders, logs" if isinstance(plan, real_run.Plan) else f"event log (see {_EVENT_LOG})"
     out.print(Text(f"The {kept} and traces of this run are in {run.root}"), soft_wrap=True)

@@ -26,7 +26,7 @@ from ionian.report.implementations.simulated_runs import PATIENCE, Run
 MEMBERS = "members"
 FAULT_KINDS = (*KINDS, MEMBERS)
 _SPARES = 2
-"""A run that changes the members has this many more nodes."""
+"""A run with membership changes has this many spare nodes."""
 
 
 def _with_features(
@@ -37,7 +37,7 @@ def _with_features(
     drift: int | None,
     clock_error: int | None,
 ) -> SimulatedCluster:
-    """Add spare nodes and leases, if they are asked for. By default, seeds take turns."""
+    """Add spare nodes and leases, if they are asked for. By default, the seed decides."""
     if (
         cluster.protocol == "raft"
         and MEMBERS in faults
@@ -56,7 +56,7 @@ def _with_features(
 def _draw_schedule(
     seed: int, cluster: SimulatedCluster, seconds: int, faults: tuple[str, ...]
 ) -> list[Fault]:
-    """The faults and the changes of members of a seed, in the order of their times."""
+    """The faults and membership changes of a seed, in chronological order."""
     schedule = list(
         draw_faults(
             seed, cluster.ids, seconds * SECOND, [kind for kind in faults if kind != MEMBERS]

@@ -35,25 +35,25 @@ def trace() -> None:
     "--format",
     "format_name",
     type=click.Choice(list(FORMATS)),
-    help="The format of the files (default: the contents tell).",
+    help="Default: detected from the contents.",
 )
 @click.option(
     "--continue",
-    "goes_on",
+    "keeps_going",
     is_flag=True,
-    help="Go on after an invalid line, and list all invalid lines by kind.",
+    help="Continue after an invalid line, and list all of them by kind.",
 )
 @output_option(
     "--html",
     "html_file",
-    help_text="Write the last steps before the verdict as a page for a browser (one FILE).",
+    help_text="Write the run as a web page. Shows the last steps of one FILE.",
 )
-@output_option("--json", "json_file", help_text="Write the verdicts.")
+@output_option("--json", "json_file", help_text="Write the result as JSON.")
 def validate(
     *,
     files: tuple[Path, ...],
     format_name: str | None,
-    goes_on: bool,
+    keeps_going: bool,
     html_file: Path | None,
     json_file: Path | None,
 ) -> int:
@@ -77,7 +77,9 @@ def validate(
     for path in files:
         try:
             with live_line(console(stderr=True), f"checking {path}"):
-                result = check_trace(path, format_name, SHOWN_STEPS if html_file else 0, goes_on)
+                result = check_trace(
+                    path, format_name, SHOWN_STEPS if html_file else 0, keeps_going
+                )
         except InputError as fault:
             click.echo(f"error: {fault}", err=True)
             statuses.add(USAGE_ERROR)

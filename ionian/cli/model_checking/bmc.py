@@ -26,14 +26,14 @@ from ionian.spec.language import Protocol
     cls=NewerOption,
     type=click.IntRange(min=0),
     required=True,
-    help="Number of steps to search.",
+    help="Maximum number of steps in a run.",
 )
 @click.option(
     "--constraint",
     "constraints",
     multiple=True,
     metavar="NAME",
-    help="Continue only from states that satisfy this constraint.",
+    help="Expand only states that satisfy this constraint of the spec.",
 )
 @property_option
 @start_options
@@ -59,9 +59,9 @@ def bmc(
     timeout: float | None,
     output: Output,
 ) -> int:
-    """Check only the first steps of each run, with a solver.
+    """Run bounded model checking with Z3.
 
-    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to DEPTH, so the
+    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to --max-depth, so the
     first violation has the fewest steps. Longer behaviours are not checked.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 stopped early.

@@ -44,12 +44,13 @@ from ionian.spec.language.values import rule_id
     "rules",
     multiple=True,
     metavar="RULE",
-    help="Remove only this rule, and show the run that it prevents.",
+    help="Remove only this rule, and show the counterexample.",
 )
 @click.option(
     "--cover/--no-cover",
     default=None,
-    help="Search with covering: it needs no constraints, but a run may be longer.",
+    help="Skip a state that was already seen with more messages. Needs no constraints, but "
+    "counterexamples may be longer.",
 )
 @boxes_option
 @full_option
@@ -58,7 +59,7 @@ from ionian.spec.language.values import rule_id
 @engine_option
 @workers_option
 @html_option
-@output_option("--json", "json_file", help_text="Write all results, counterexamples included.")
+@output_option("--json", "json_file", help_text="Write the result as JSON.")
 def break_rules(
     *,
     spec: str,
@@ -73,10 +74,12 @@ def break_rules(
     html_file: Path | None,
     json_file: Path | None,
 ) -> int:
-    """Remove each rule in turn, and show what goes wrong.
+    """Remove each rule in turn, and show what breaks.
 
     Each rule of SPEC is removed and the protocol checked again, in a scope just large enough to
-    show what the rule prevents. Exit status: 0 if each removal violates a property, 1 if one does
+    show what the rule prevents.
+
+    Exit status: 0 if each removal violates a property, 1 if one does
     not or if SPEC is violated with all its rules, 3 if a search was stopped.
     """
     if html_file is not None and len(rules) != 1:
@@ -147,7 +150,7 @@ def _chosen(protocol: type[Protocol], rules: tuple[str, ...]) -> list[Experiment
 
 
 def _print_violated(result: Result, full: bool) -> None:
-    """Print the run in which the spec goes wrong although it has all its rules."""
+    """Print the counterexample of a spec that is violated even with all its rules."""
     out = console()
     print_origin(out, result.origin)
     found = f"{result.property}, with all rules in force; correct the spec before you remove a rule"

@@ -45,21 +45,20 @@ _TO_ESTIMATE = 20.0
     "--watch",
     is_flag=True,
     expose_value=False,
-    help="Check again whenever the spec is saved, until Ctrl-C.",
+    help="Check again whenever a file is saved.",
 )
 @click.option(
     "--thorough",
     is_flag=True,
-    help="Explore the spec's ladder of scopes, which tests each of its rules. "
-    "Limits such as --max-time hold for each scope.",
+    help="Check the spec's list of scopes, chosen to test its rules. Limits apply to each scope.",
 )
 @liveness_option
 @search_options
 @click.option(
     "--diagrams/--no-diagrams",
     default=None,
-    help="Keep sets of states as decision diagrams, if the spec allows it (default: for a large "
-    "search without reductions).",
+    help="Use decision diagrams if the spec allows it (default: for large searches without "
+    "reductions).",
 )
 @search_option
 @click.option(
@@ -67,37 +66,34 @@ _TO_ESTIMATE = 20.0
     "constraints",
     multiple=True,
     metavar="NAME",
-    help="Expand only states that satisfy a constraint of the spec.",
+    help="Expand only states that satisfy this constraint of the spec.",
 )
 @property_option
 @click.option(
     "--no-deadlock",
     is_flag=True,
-    help="Let the protocol end in any state: do not check for deadlocks.",
+    help="Do not check for deadlocks.",
 )
 @click.option(
     "--unfair",
     multiple=True,
     metavar="ACTION",
-    help="For liveness: do not assume that this action happens in the end.",
+    help="Drop the fairness assumption for this action.",
 )
 @click.option(
     "--no-walks",
     is_flag=True,
-    help="Give a long search all the time. By default, random walks get a growing share of it, "
-    "to find deep violations.",
+    help="Do not interleave a long search with random walks, which find deep violations.",
 )
 @start_options
 @long_search_options
 @click.option(
     "--estimate",
     is_flag=True,
-    help="Explore for 20 s, and say how long the whole search would take.",
+    help="Search for 20 s, then estimate the total time.",
 )
 @output_options
-@click.option(
-    "--print-code", is_flag=True, help="Print the generated code of the native engine, and stop."
-)
+@click.option("--print-code", is_flag=True, help="Print the generated code and exit.")
 def check(
     *,
     protocol: Protocol,
@@ -111,13 +107,16 @@ def check(
 ) -> int:
     """Check every reachable state of a small cluster.
 
-    SPEC is a shipped spec (see `ionian list`) or path/to/file.py:ClassName. The size of the cluster
-    is its scope: `ionian check paxos --acceptors 3 --ballots 2 --values 2`. `ionian check SPEC
-    --help` lists the scope's options. If you give --without and no scope, the spec's ladder chooses
-    a scope that can show the rule.
+    SPEC is a shipped spec (see `ionian list`) or path/to/file.py:ClassName. Options set the scope, which is the size of the cluster:
+
+    \b
+    ionian check raft --nodes 3 --terms 2
+    ionian check paxos --acceptors 5 --ballots 2
+
+    `ionian check SPEC --help` lists these options. With --without and no scope, Ionian picks a scope in which the rule matters.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
-    """
+    """  # noqa: D301  # \b is for click
     settings = _settings(protocol, properties, estimate, asked)
     if thorough := settings.pop("thorough"):
         refuse_beside_thorough()
@@ -158,7 +157,7 @@ def _settings(
 ) -> dict[str, Any]:
     """The options as settings of the search, with the defaults of the spec."""
     if DEADLOCK in properties and asked["eager"] is None and not (asked["cover"] or asked["boxes"]):
-        asked["eager"] = False  # a default must not stand in the way of what was asked
+        asked["eager"] = False  # this reduction would prevent the requested deadlock check
     settings = settings_of(protocol, _beside_diagrams(asked, estimate))
     settings["deadlock"] = not settings.pop("no_deadlock")
     settings["times_preparation"] = not estimate

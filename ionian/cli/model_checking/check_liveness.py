@@ -1,4 +1,4 @@
-"""`ionian check SPEC --liveness`: test the theorems of progress in a small scope."""
+"""`ionian check SPEC --liveness`: test the liveness theorems in a small scope."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ liveness_option = click.option(
     cls=NewerOption,
     is_flag=True,
     expose_value=False,
-    help="Test the theorems of `prove --liveness` instead. This has options of its own.",
+    help="Check the theorems of `prove --liveness` instead. Has its own --help.",
 )
 
 
@@ -40,7 +40,7 @@ class CheckCommand(WatchableCommand):
         parent: click.Context | None = None,
         **extra: Any,
     ) -> click.Context:
-        """The theorems of a shipped spec stand in the class of their proof."""
+        """The theorems of a shipped spec are in the class of their proof."""
         # A spec's own sort or constant of this name comes with a number.
         if not any(
             word in ("--liveness", "--progress") and not following.isdigit()
@@ -50,7 +50,7 @@ class CheckCommand(WatchableCommand):
         reference, args = self._reference(click.Context(self), args), list(args)
         if reference is not None and reference.replace("_", "-") in SHIPPED:
             args[args.index(reference)] = spec_reference(find_liveness_proof(reference))
-        return _check_progress.make_context(info_name, args, parent, **extra)
+        return _check_liveness.make_context(info_name, args, parent, **extra)
 
 
 @click.command("check", cls=WatchableCommand)
@@ -59,11 +59,11 @@ class CheckCommand(WatchableCommand):
 @click.option(
     "--max-states",
     type=click.IntRange(min=1),
-    help="Only sample fair runs if the scope has more states (default: 10,000).",
+    help="With more states than this, only sample fair runs (default: 10,000).",
 )
 @full_option
 @json_option
-def _check_progress(
+def _check_liveness(
     *,
     protocol: Protocol,
     properties: tuple[str, ...],
@@ -71,13 +71,13 @@ def _check_progress(
     full: bool,
     json_file: Path | None,
 ) -> int:
-    """Test the theorems of progress in all fair runs of a small cluster.
+    """Test the liveness theorems in all fair runs of a small cluster.
 
     This needs no stages and no lemmas, and does not check safety.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive.
     """
-    from ionian.model_check.prove_liveness import model_checking as checking  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove_liveness import model_checking as checking  # noqa: PLC0415  # another engine
     from ionian.report.proofs.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
 
     with live_line(console(stderr=True), "exploring the scope") as show:

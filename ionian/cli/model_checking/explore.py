@@ -20,14 +20,14 @@ port_option = click.option(
     "--port",
     type=click.IntRange(1, 65535),
     default=None,
-    help=f"Listen at this port (default: {_PORT}, or a free one).",
+    help=f"Port to listen on (default: {_PORT}, or a free one).",
 )
 host_option = click.option(
     "--host",
     default="127.0.0.1",
     show_default=True,
     metavar="ADDRESS",
-    help="Listen here; 0.0.0.0 lets other machines in.",
+    help="Address to listen on; 0.0.0.0 admits other machines.",
 )
 
 
@@ -37,7 +37,7 @@ host_option = click.option(
     "file",
     type=click.File("rb"),
     metavar="FILE",
-    help="Begin with a counterexample, a trace of an implementation, or a history.",
+    help="Open a counterexample, a trace or a history.",
 )
 @host_option
 @port_option
@@ -45,7 +45,7 @@ def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int |
     """Explore a protocol in the browser, step by step.
 
     You decide which node acts next and which message arrives. Each page says what is possible and
-    what is not, and why. A link is a state.
+    what is not, and why. Every state has its own URL.
     """
     return _serve(protocol, host, port, "/", file)
 
@@ -66,7 +66,7 @@ def play(*, spec: str, host: str, port: int | None) -> int:
 def _serve(
     protocol: Protocol, host: str, port: int | None, page: str, file: BinaryIO | None = None
 ) -> int:
-    """Serve the pages until Ctrl-C, and print where they begin."""
+    """Serve the pages until Ctrl-C, and print the URL of the first."""
     try:
         from ionian.explorer import files, server  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:

@@ -25,7 +25,7 @@ def export() -> None:
 @click.option(
     "--symmetry/--no-symmetry",
     default=False,
-    help="Let TLC count states that differ only by renaming nodes or values as one.",
+    help="Let TLC use symmetry reduction.",
 )
 @click.option(
     "--refines", metavar="ABSTRACT", help="Let TLC also check that SPEC refines this spec."

@@ -31,14 +31,14 @@ from ionian.spec.language import Protocol
     type=click.IntRange(min=1),
     default=1,
     show_default=True,
-    help="Number of consecutive states in which the invariants are assumed.",
+    help="Use k-induction: assume the invariants in this many consecutive states.",
 )
 @click.option(
     "--property",
     "properties",
     multiple=True,
     metavar="NAME",
-    help="Test only this property (may be repeated). All invariants are still assumed.",
+    help="Check only this property (repeatable). All invariants are still assumed.",
 )
 @click.option(
     "--max-set-size",
@@ -48,7 +48,7 @@ from ionian.spec.language import Protocol
     type=click.IntRange(1, 1000),
     default=4,
     show_default=True,
-    help="Greatest number of members of a large set in the first state.",
+    help="Maximum size of a large set, such as the messages, in the first state.",
 )
 @click.option(
     "--max-time",
@@ -66,7 +66,7 @@ from ionian.spec.language import Protocol
     default="1GB",
     show_default=True,
     metavar="SIZE",
-    help="Memory of the search for the first state.",
+    help="Memory limit, such as 4GB. For the reachability check.",
 )
 @stats_option
 @html_option

@@ -22,7 +22,7 @@ from ionian.spec.language import Protocol
     type=int,
     default=0,
     show_default=True,
-    help="The same seed gives the same walks, on any number of cores.",
+    help="Random seed.",
 )
 @click.option(
     "--runs",
@@ -30,7 +30,7 @@ from ionian.spec.language import Protocol
     "walks",
     cls=NewerOption,
     type=click.IntRange(min=1),
-    help="How many walks (default: 100, or as many as fit into --max-time).",
+    help="Number of runs. Default: 100, or as many as fit into --max-time.",
 )
 @click.option(
     "--max-depth",
@@ -40,19 +40,19 @@ from ionian.spec.language import Protocol
     type=click.IntRange(min=1),
     default=100,
     show_default=True,
-    help="How long each walk is at most.",
+    help="Maximum number of steps in a run.",
 )
 @click.option(
     "--uniform",
     is_flag=True,
-    help="Give all possible actions the same probability, and do not prefer what is rare.",
+    help="Choose enabled actions uniformly, instead of preferring rare ones.",
 )
 @click.option(
     "--max-time",
     cls=NewerOption,
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
-    help="Stop after this time, compiling included.",
+    help="Stop after this time. Includes compilation.",
 )
 @workers_option
 @property_option

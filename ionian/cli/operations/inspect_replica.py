@@ -37,7 +37,12 @@ _OF_SERVE = "raft"
     help="For a node with TLS: a member's certificate.",
 )
 @click.option(
-    "--key-file", "--key", "key", cls=NewerOption, type=_FILE, help="The key of that certificate."
+    "--key-file",
+    "--key",
+    "key",
+    cls=NewerOption,
+    type=_FILE,
+    help="The private key for --cert-file.",
 )
 @click.option(
     "--trusted-ca-file",
@@ -45,9 +50,9 @@ _OF_SERVE = "raft"
     "authority",
     cls=NewerOption,
     type=_FILE,
-    help="The authority of the members.",
+    help="The members' certificate authority.",
 )
-@click.option("--insecure", is_flag=True, help="Allow plain text beyond loopback.")
+@click.option("--insecure", is_flag=True, help="Allow unencrypted connections beyond loopback.")
 @json_option
 def inspect(*, target: str, insecure: bool, json_file: Path | None, **files: Path | None) -> int:
     """Show a replica's members, term, indexes and damage.

@@ -65,7 +65,9 @@ def _overridden(context: click.Context) -> Iterator[str]:
 
 
 @click.command(cls=GroupedCommand)
-@click.option("--local", type=click.IntRange(1, 9), metavar="N", help="Run N members, to try them.")
+@click.option(
+    "--local", type=click.IntRange(1, 9), metavar="N", help="Run a trial cluster of N members."
+)
 @_flag("name", "This member's name (default: default).", metavar="NAME")
 @_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
 @_urls("listen-client-urls", "For gRPC, JSON and monitoring (default: http://127.0.0.1:2379).")
@@ -90,7 +92,7 @@ def _overridden(context: click.Context) -> Iterator[str]:
 @_file("peer-key-file", "The key of the peer certificate.")
 @_file("peer-trusted-ca-file", "The authority of the peers.")
 @_switch("peer-client-cert-auth", "Peers with TLS always check each other.")
-@click.option("--insecure", is_flag=True, help="Allow plain text beyond loopback.")
+@click.option("--insecure", is_flag=True, help="Allow unencrypted connections beyond loopback.")
 @_number("election-timeout", "In milliseconds (default: 1000).", 10, 50_000)
 @_number("quota-backend-bytes", "For keys and history (default: 2 GiB).", 0, 2**40)
 @_number("max-request-bytes", "For one write (default: 1.5 MiB).", 1024, 4_000_000)
@@ -105,7 +107,7 @@ def _overridden(context: click.Context) -> Iterator[str]:
     "Hours, a time like 30m, or revisions (default: 0, keep all).",
     metavar="AMOUNT",
 )
-@click.option("--restore", type=_FILE, help="Found a cluster from `etcdctl snapshot save`.")
+@click.option("--restore", type=_FILE, help="Create a cluster from `etcdctl snapshot save`.")
 @click.option(
     "--trace",
     "--record",

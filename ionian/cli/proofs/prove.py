@@ -62,8 +62,7 @@ class ProveCommand(GroupedCommand):
     "--progress",
     cls=NewerOption,
     is_flag=True,
-    help="Prove what happens in the end, instead of safety: for paxos, multi-paxos, raft or a "
-    "file. --property then names a theorem, and --why a stage.",
+    help="Prove liveness instead of safety (raft, paxos, multi-paxos or a file).",
 )
 @click.option(
     "--property",
@@ -72,23 +71,21 @@ class ProveCommand(GroupedCommand):
     cls=NewerOption,
     multiple=True,
     metavar="NAME",
-    help="Prove only this lemma or property, and the lemmas that it needs (may be repeated).",
+    help="Prove only this property, lemma or theorem, and the lemmas it needs (repeatable).",
 )
 @click.option(
     "--action",
     "actions",
     multiple=True,
     metavar="NAME",
-    help=(
-        "Check only the steps of this action (may be repeated). "
-        "`init` stands for the initial states, `implied` for what follows from the lemmas."
-    ),
+    help="Check only this action (repeatable). `init` selects the initial states, `implied` "
+    "the consequences of the lemmas.",
 )
 @click.option(
     "--without",
     multiple=True,
     metavar="NAME",
-    help="Remove a rule or a lemma (may be repeated), and show what is then left open.",
+    help="Remove a rule or a lemma (repeatable).",
 )
 @solver_options
 @click.option(
@@ -98,29 +95,26 @@ class ProveCommand(GroupedCommand):
     cls=NewerOption,
     type=click.IntRange(min=1),
     default=None,
-    help="Solver processes (default: one for each core).",
+    help="Parallel workers (default: one per core).",
 )
 @stats_option
-@output_option("--graph", "graph_file", help_text="Draw the graph of lemmas: .svg.")
+@output_option("--graph", "graph_file", help_text="Draw the lemma graph as .svg.")
 @click.option(
     "--suggest",
     "suggesting",
     is_flag=True,
-    help="Search for the missing lemmas, print them, and prove the spec with them.",
+    help="Infer the missing lemmas, and print them.",
 )
 @click.option(
     "--candidates",
     metavar="FILE",
-    help=(
-        "With --suggest: also try the lemmas of path/to/file.py:ClassName, "
-        "a class that extends SPEC's."
-    ),
+    help="With --suggest: also try the lemmas of file.py:ClassName, a subclass of SPEC.",
 )
 @click.option(
     "--max-time",
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
-    help="With --suggest: the time for the search and its last proof (default: 360).",
+    help="Stop after this time. Only with --suggest; default: 360.",
 )
 @json_option
 @resume_option

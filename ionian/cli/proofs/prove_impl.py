@@ -45,7 +45,7 @@ class _Name(click.Choice[str]):
     "--nodes",
     type=click.IntRange(SIZES[0], SIZES[-1]),
     metavar="N",
-    help="Prove only this number of fixed members (default: any number).",
+    help="Prove only N fixed members (default: any number).",
 )
 @click.option(
     "--membership-changes",
@@ -62,7 +62,7 @@ class _Name(click.Choice[str]):
     cls=NewerOption,
     type=click.IntRange(1, _MOST_JOBS),
     metavar="N",
-    help=f"Processes (default: one for each core, at most {_USUAL_JOBS}).",
+    help=f"Parallel workers (default: one per core). By default at most {_USUAL_JOBS}.",
 )
 @click.option(
     "--no-cache",
@@ -70,7 +70,7 @@ class _Name(click.Choice[str]):
     "fresh",
     cls=NewerOption,
     is_flag=True,
-    help="Ignore the cache, and prove everything again.",
+    help="Prove everything again.",
 )
 @click.option(
     "--timeout",
@@ -78,7 +78,7 @@ class _Name(click.Choice[str]):
     default=Settings.timeout,
     show_default=True,
     metavar="SECONDS",
-    help="For one query to the solver.",
+    help="Time limit for one solver query.",
 )
 @click.option(
     "--seed",
@@ -86,9 +86,13 @@ class _Name(click.Choice[str]):
     default=Settings.seed,
     show_default=True,
     metavar="K",
-    help="Chooses the paths that CPython replays.",
+    help="Random seed. Selects the paths that CPython replays.",
 )
-@click.option("--full", is_flag=True, help="Show all lemmas, unreached lines and doubts.")
+@click.option(
+    "--full",
+    is_flag=True,
+    help="Show more detail. Lists lemmas, unreached lines and open problems.",
+)
 @json_option
 def prove_impl(
     *,

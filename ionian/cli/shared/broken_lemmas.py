@@ -15,8 +15,8 @@ broken_lemmas_option = click.option(
     "dominoes",
     cls=NewerOption,
     default=None,
-    help="Show in which order the lemmas turn false along a counterexample (default: on for a "
-    "spec of your own that has or inherits lemmas).",
+    help="Show the order in which a counterexample breaks the lemmas (default: on for your "
+    "own specs).",
 )
 
 

@@ -55,13 +55,11 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
     return value
 
 
-json_option = output_option("--json", "json_file", help_text="Write the whole result.")
-html_option = output_option(
-    "--html", "html_file", help_text="Write the counterexample as a page for a browser."
-)
+json_option = output_option("--json", "json_file", help_text="Write the result as JSON.")
+html_option = output_option("--html", "html_file", help_text="Write the run as a web page.")
 result_options = together(
     json_option,
-    output_option("--itf", "itf_file", help_text="Save the counterexample, in the format ITF."),
+    output_option("--itf", "itf_file", help_text="Save the counterexample in ITF format."),
     html_option,
 )
 

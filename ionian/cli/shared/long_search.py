@@ -17,21 +17,19 @@ long_search_options = together(
         "--save",
         type=_FOLDER,
         metavar="DIR",
-        help="Save the search in a new folder, so that it can go on after an early end.",
+        help="Save the search to a new folder, so that it can be resumed.",
     ),
-    click.option(
-        "--resume", type=_FOLDER, metavar="DIR", help="Go on with a search that --save has saved."
-    ),
+    click.option("--resume", type=_FOLDER, metavar="DIR", help="Resume a saved search."),
     click.option(
         "--on",
-        type=click.Choice(BACKENDS),
-        help="Explore on a cluster: RAY_ADDRESS names it, or a local one starts (docs/how-to/check-a-spec.md).",
+        type=click.Choice(FLEETS),
+        help="Search on the Ray cluster at RAY_ADDRESS, or on a local one.",
     ),
     click.option(
         "--max-time",
         type=click.FloatRange(min=0, min_open=True),
         metavar="SECONDS",
-        help="Stop after this time, compiling included.",
+        help="Stop after this time. Includes compilation.",
     ),
 )
 

@@ -18,12 +18,8 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, EngineResult
 from ionian.report.shared.printing import console, print_next
 from ionian.spec.language import Protocol
 
-stats_option = click.option(
-    "--stats", is_flag=True, help="Also show the counts and methods behind the verdict."
-)
-full_option = click.option(
-    "--full", is_flag=True, help="Show all variables of a counterexample, step by step."
-)
+stats_option = click.option("--stats", is_flag=True, help="Also show detailed statistics.")
+full_option = click.option("--full", is_flag=True, help="Show more detail. Prints all variables.")
 
 
 def after_counterexample(html_file: Path | None) -> str:

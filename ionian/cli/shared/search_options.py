@@ -42,64 +42,64 @@ workers_option = click.option(
     "--workers",
     type=click.IntRange(1, _MOST_WORKERS),
     default=_CORES,
-    help="Threads of the native engine (default: one for each core).",
+    help="Parallel workers (default: one per core).",
 )
 engine_option = click.option(
     "--engine",
     type=click.Choice(ENGINES),
     default="native",
     show_default=True,
-    help="Compiled, or CPython itself (slow, exact).",
+    help="Compile the spec, or run it in CPython (slow, exact).",
 )
 property_option = click.option(
     "--property",
     "properties",
     multiple=True,
     metavar="NAME",
-    help="Check only this property (may be repeated).",
+    help="Check only this property (repeatable).",
 )
 boxes_option = click.option(
     "--boxes/--no-boxes",
     default=None,
-    help="Keep a set of local states for each node, if the spec allows it (default: on with "
-    "--cover). --no-boxes counts single states.",
+    help="Store boxes, one set of local states per node, if the spec allows it (default: on "
+    "with --cover).",
 )
 search_options = together(
     engine_option,
     click.option(
         "--symmetry/--no-symmetry",
         default=None,
-        help="Treat states that differ only in the names of nodes or values as one.",
+        help="Merge states that differ only in the names of nodes or values.",
     ),
     click.option(
         "--eager/--no-eager",
         default=None,
-        help="Send messages as early as possible, and forget those that can have no effect.",
+        help="Partial-order reduction: send messages as early as possible, and drop those that "
+        "can have no effect.",
     ),
     click.option(
         "--cover/--no-cover",
         default=None,
-        help="Skip a state that was seen with more messages (default: on with --eager).",
+        help="Skip a state that was already seen with more messages. Default: on with --eager.",
     ),
     boxes_option,
     click.option(
         "--certify/--no-certify",
         default=True,
-        help="Let a separate checker verify the result of a search that drops messages "
-        "(default: on).",
+        help="Verify a search that drops messages with an independent checker (default: on).",
     ),
     workers_option,
     click.option(
         "--max-memory",
         callback=byte_size,
         metavar="SIZE",
-        help="Stop when this process needs more, e.g. 4GB; else at 80 % of the memory.",
+        help="Memory limit, such as 4GB. Default: 80 % of the memory.",
     ),
     click.option(
         "--max-depth",
         type=click.IntRange(min=0),
         default=None,
-        help="Explore at most this many steps from the start.",
+        help="Maximum number of steps in a run.",
     ),
 )
 start_options = together(
@@ -108,13 +108,13 @@ start_options = together(
         "from_file",
         type=click.Path(),
         metavar="FILE",
-        help="Start at a state of the run that --itf has saved in FILE.",
+        help="Start from a state of a run saved with --itf.",
     ),
     click.option(
         "--at",
         type=int,
         metavar="STEP",
-        help="The step of that run after which to start (default: the last).",
+        help="With --from: start after this step (default: the last).",
     ),
 )
 
