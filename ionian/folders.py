@@ -1,4 +1,4 @@
-"""Finds the folders that lie inside `ionian` once it is installed, and beside it in a clone."""
+"""Finds the folders that are inside `ionian` once it is installed, and beside it in a clone."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def is_ionians(folder: Path) -> bool:
 
 @cache
 def folder_of(name: str) -> Path:
-    """Where one of the folders lies. As with any package, a copy that is found earlier wins."""
+    """Where one of the folders is. As with any package, a copy that is found earlier wins."""
     for entry in (*sys.path, str(PACKAGE.parent)):
         place = Path(entry).absolute()
         if is_ionians(place / name):
@@ -35,7 +35,7 @@ def folder_of(name: str) -> Path:
 
 
 def path_of(module: str) -> str:
-    """A module's path in the repository, without the ending: `impl/raft` for `ionian.impl.raft`."""
+    """A module's path in the repository, without the suffix: `impl/raft` for `ionian.impl.raft`."""
     inner = module.removeprefix("ionian.")
     return (inner if inner.partition(".")[0] in FOLDERS else module).replace(".", "/")
 

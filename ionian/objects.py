@@ -1,4 +1,4 @@
-"""Ready objects on a replica: `Dict`, `Queue` and `Lock`. They share one `Replica(Objects())`."""
+"""The built-in replicated objects `Dict`, `Queue` and `Lock`, which share one `Replica(Objects())`."""
 
 from ionian.impl.runtime.errors import ClaimLost
 from ionian.impl.runtime.objects.handles import Dict, Lock, Queue

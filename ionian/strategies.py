@@ -1,7 +1,7 @@
 """A Hypothesis strategy that tests your state machine or storage on a faulty cluster.
 
-It draws from the table of actions of `ionian refine impl`. Any part of a list of actions is a run
-too, so Hypothesis can shrink a failure.
+It draws from the table of actions of `ionian refine impl`. Any sublist of the actions is also a
+valid run, so Hypothesis can shrink a failure.
 """
 
 from __future__ import annotations
@@ -59,7 +59,7 @@ def cluster_runs(
         commands: The commands of your state machine. A run draws a list, and repeats it in order.
         protocol: `raft`, `multi-paxos` or `paxos`.
         nodes: From 1 to 9.
-        max_actions: The most actions in a run. An action may be a whole election.
+        max_actions: The maximum number of actions in a run. An action may be a whole election.
     """
     name = protocol.replace("-", "_")
     if name not in IMPLEMENTATIONS:
@@ -93,10 +93,10 @@ class ClusterRun:
         machine: Callable[[], StateMachine] | None = None,
         storage: Callable[[Path], WritableStorage] | None = None,
     ) -> list[Any]:
-        """Make the run, and end its faults. Returns your state machine of each node.
+        """Execute the run, then heal all faults. Returns each node's state machine.
 
-        It raises an error if a node leaves the spec, if the cluster does not recover, or if a
-        reply or a final state differs from that of a state machine without faults.
+        It raises an error if a node diverges from the spec, if the cluster does not recover, or if
+        a reply or a final state differs from that of a state machine without faults.
 
         Args:
             machine: Creates an empty state machine.
@@ -225,7 +225,7 @@ class _ComparedMachine(CommandLog):
 
 
 class _ReopenedDisk(MemoryDisk[Any, Write]):
-    """A user's storage. A crash falls between two of its calls, and it is then opened again."""
+    """A user's storage. A crash happens between two of its calls, and it is then reopened."""
 
     def __init__(self, open_storage: Callable[[], WritableStorage]) -> None:
         super().__init__(open_storage(), _put, _split)

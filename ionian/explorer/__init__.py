@@ -12,20 +12,20 @@ an address, and refuses requests of other sites (`guard.py`). All requests run i
 because CPython evaluates specs in one context.
 
 The pages work without a script. The one that they have adds keys, updates a search, and shows a
-step without loading the page anew.
+step without reloading the page.
 
 Also in this folder:
 
 - `server.py`, `pages/`: routes, templates and style.
 - `view.py`, `cluster.py`: the page of a state, and what a node shows.
-- `sizes.py`: the words for the sizes of a scope.
+- `sizes.py`: the labels for the sizes of a scope.
 - `steps.py`: which steps are possible, and why others are not.
 - `levels.py`, `play.py`: the levels of the game, and their pages.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `graph.py`, `history.py`: drawings of the next states, and of a history.
-- `witness_paths.py`: ways to the spec's witnesses, for a graph that is too large to draw.
+- `witness_paths.py`: paths to the spec's witnesses, for a graph that is too large to draw.
 - `lemmas.py`: the properties and lemmas of the proof, and the order in which a run breaks them.
 - `rules.py`: each rule in the paper, the spec, the code and the proof.
-- `search.py`: the shortest way to a violation.
+- `search.py`: the shortest path to a violation.
 - `files.py`: what can be opened and saved.
 """

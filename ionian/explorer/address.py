@@ -123,7 +123,7 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
 
 
 def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str] = ()) -> Address:
-    """The steps in the fields of a query, after at most so many recorded ones.
+    """The steps in the fields of a query, after at most `recorded` steps of a recording.
 
     `others` are further fields that it may have.
     """
@@ -166,5 +166,5 @@ def _read_path(text: str) -> tuple[Move, ...]:
         for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text)
     )
     if len(found) > MOST_STEPS:
-        raise IonianError(f"`path` has {len(found):,} steps; the most are {MOST_STEPS:,}")
+        raise IonianError(f"`path` has {len(found):,} steps; the limit is {MOST_STEPS:,}")
     return found

@@ -36,7 +36,7 @@ from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 
 LARGEST_FILE = 1 << 26
-"""The most bytes of a file that is opened, after decompression."""
+"""The maximum size in bytes of an opened file, after decompression."""
 TOO_LARGE = (
     f"the file is larger than {LARGEST_FILE >> 20} MiB; for a longer trace, use: "
     "ionian trace validate FILE --html run.html"

@@ -1,6 +1,6 @@
 """Draws the states that follow a state.
 
-The drawing has one column for each number of steps, and shows the shortest way between two states.
+The drawing has one column for each number of steps, and shows the shortest path between two states.
 """
 
 from __future__ import annotations
@@ -61,36 +61,36 @@ def graph_view(
     graph.nodes[0]["arrival"] = trace
     marks: dict[str, int] = {}
     if not graph.graph["complete"]:
-        marks = _add_ways(protocol, graph, witness_paths(protocol, trace.states[-1]))
+        marks = _add_paths(protocol, graph, witness_paths(protocol, trace.states[-1]))
     culprit = _mark_broken(protocol, graph)
     first = read_number("source", source or "0", 0, len(graph) - 1)
     last = read_number("target", target, 0, len(graph) - 1) if target else None
-    way = (
+    path = (
         nx.shortest_path(graph, first, last)
         if last is not None and nx.has_path(graph, first, last)
         else []
     )
     if culprit and not target and not first:
-        way, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
+        path, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
     elif marks and not target and not first:
         last = next(iter(marks.values()))
-        way = nx.shortest_path(graph, 0, last)
-    boxes = _boxes(graph, lanes, trace.initial, way)
+        path = nx.shortest_path(graph, 0, last)
+    boxes = _boxes(graph, lanes, trace.initial, path)
     captions = {
         (a, b): readable(lanes.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"]))
         for a, b, step in graph.edges(data="step")
     }
-    on_way, approach = list(pairwise(way)), list(pairwise(nx.shortest_path(graph, 0, first)))
+    on_path, approach = list(pairwise(path)), list(pairwise(nx.shortest_path(graph, 0, first)))
     steps = [
         *(step for step, _ in trace.steps),
-        *(graph.edges[edge]["step"] for edge in approach + on_way),
+        *(graph.edges[edge]["step"] for edge in approach + on_path),
     ]
     return {
         "address": address,
         "boxes": boxes,
-        # The way comes last, so that it lies on top.
+        # The path comes last, so that it is drawn on top.
         "arrows": sorted(
-            ((a, b) in on_way, graph.edges[a, b]["broken"], _curve(boxes[a], boxes[b]), caption)
+            ((a, b) in on_path, graph.edges[a, b]["broken"], _curve(boxes[a], boxes[b]), caption)
             for (a, b), caption in captions.items()
         ),
         "width": max(box.x + box.width for box in boxes) + _GAP,
@@ -100,11 +100,11 @@ def graph_view(
         "longest": _LONGEST,
         "source": first,
         "target": last,
-        "way": way,
+        "path": path,
         "asked": bool(target) or not culprit,
         "marks": marks,
-        "broken": next(filter(None, (graph.edges[edge]["broken"] for edge in on_way)), ""),
-        "captions": [captions[edge] for edge in on_way],
+        "broken": next(filter(None, (graph.edges[edge]["broken"] for edge in on_path)), ""),
+        "captions": [captions[edge] for edge in on_path],
         "walk": behaviours.address_of(address, trace.initial, steps).go(address.at + len(approach)),
     }
 
@@ -141,23 +141,23 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
     return graph
 
 
-def _add_ways(
+def _add_paths(
     protocol: Protocol, graph: nx.DiGraph[int], found: tuple[WitnessPath, ...]
 ) -> dict[str, int]:
-    """Add the states on the ways to some witnesses. Returns the number of the state for each."""
+    """Add the states on the paths to some witnesses. Returns the number of the state for each."""
     numbers = {state: number for number, state in graph.nodes(data="state")}
     marks = {}
-    for landmark in found:
+    for to_witness in found:
         number = 0
-        for step, after in landmark.way:
+        for step, after in to_witness.way:
             if after not in numbers:
                 numbers[after] = len(graph)
                 arrival = Trace(Origin.of(protocol), graph.nodes[number]["state"], ((step, after),))
                 graph.add_node(numbers[after], state=after, arrival=arrival)
             graph.add_edge(number, numbers[after], step=step)
             number = numbers[after]
-        marks[words(landmark.witness)] = number
-        graph.nodes[number].setdefault("reaches", words(landmark.witness))
+        marks[words(to_witness.witness)] = number
+        graph.nodes[number].setdefault("reaches", words(to_witness.witness))
     return marks
 
 
@@ -182,10 +182,10 @@ def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] 
     return next(((a, b) for a, b, names in graph.edges(data="broken") if names), None)
 
 
-def _boxes(graph: nx.DiGraph[int], lanes: Columns, initial: State, way: list[int]) -> list[Box]:
+def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, path: list[int]) -> list[Box]:
     """The states with their places, by number.
 
-    The way runs along the top. Any other state stands near the states that lead to it.
+    The path runs along the top. Any other state is placed near the states that lead to it.
     """
     boxes: dict[int, Box] = {}
     x = _LINE
@@ -203,7 +203,7 @@ def _boxes(graph: nx.DiGraph[int], lanes: Columns, initial: State, way: list[int
             column,
             key=lambda n: (
                 -1
-                if n in way
+                if n in path
                 else fmean(
                     [boxes[before].y for before in graph.predecessors(n) if before in boxes] or [0]
                 )
@@ -228,7 +228,7 @@ def _boxes(graph: nx.DiGraph[int], lanes: Columns, initial: State, way: list[int
 def _label(lanes: Columns, initial: State, arrival: Trace) -> tuple[str, ...]:
     """What a state is: its nodes and shared variables.
 
-    Messages would take too much room, so the last step stands for them.
+    Messages would take too much room, so the last step represents them.
     """
     state = arrival.states[-1]
     picture = draw_cluster(lanes.protocol, lanes, state)
@@ -252,6 +252,6 @@ def _curve(a: Box, b: Box) -> str:
         (box.x, -1) if box.x > other.x else (box.x + box.width, 1)
         for box, other in ((a, b), (b, a))
     )
-    # An arrow back runs a little lower than the arrow forth.
+    # A backward arrow runs a little lower than the forward one.
     y1, y2 = (box.y + box.height // 2 + _PADDING * (a.x >= b.x) for box in (a, b))
     return f"M{x1} {y1}C{x1 + out * _GAP // 2} {y1} {x2 + into * _GAP // 2} {y2} {x2} {y2}"

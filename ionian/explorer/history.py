@@ -1,7 +1,7 @@
-"""Draws a history, with one lane for each client.
+"""Draws a history, with one timeline for each client.
 
-Time runs from left to right. Faults stand above the lanes, and the response that does not fit is
-red.
+Time runs from left to right. Faults are drawn above the clients, and the response that does not fit
+is red.
 
 Only the order of events decides on linearizability. So the drawing keeps their order, and stretches
 time until each operation has room for its text.
@@ -90,7 +90,7 @@ def history_view(result: Result, line: str) -> dict[str, Any]:
 
 
 def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
-    """The lanes with their bars, and the width of the drawing."""
+    """The timelines with their bars, and the width of the drawing."""
     violation = result.violation
     order = {
         _identity(o): f"{place}. "
@@ -110,7 +110,7 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
             if ends[_identity(o)] == time
         )
         x[time] = max([max(x.values(), default=0) + _TICK, *room])
-    lanes: dict[str, list[Bar]] = {}
+    timelines: dict[str, list[Bar]] = {}
     for o in sorted(operations, key=lambda o: (len(o.client), o.client)):
         kind = (
             "misfit"
@@ -118,7 +118,7 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
             else o.outcome + " reads" * result.model.only_observes(o)
         )
         right = x[ends[_identity(o)]] + (_TICK // 3 if o.returned is not None else -_TICK // 3)
-        lanes.setdefault(f"client {o.client}", []).append(
+        timelines.setdefault(f"client {o.client}", []).append(
             Bar(
                 texts[_identity(o)],
                 f"{readable(str(o))} ({o.place})",
@@ -137,9 +137,9 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
         key=lambda f: f.at,
     )
     return {
-        "lanes": [
+        "timelines": [
             *(("fault", [_fault(fault, times, x)]) for fault in faults[-_MOST_FAULTS:]),
-            *lanes.items(),
+            *timelines.items(),
         ],
         "more_faults": len(faults[:-_MOST_FAULTS]),
         "width": x[math.inf] + _TICK,
@@ -152,7 +152,7 @@ def _identity(operation: Operation) -> tuple[int, float]:
 
 
 def _ends(operations: Sequence[Operation]) -> dict[tuple[int, float], float]:
-    """Where each bar ends. Without a response, that is where its client goes on."""
+    """Where each bar ends. Without a response, that is where its client's next operation starts."""
     ends, following = {}, dict[str, float]()
     for o in reversed(operations):
         ends[_identity(o)] = following.get(o.client, math.inf) if o.returned is None else o.returned

@@ -54,7 +54,7 @@ class Lemmas:
         self.shipped = spec_reference(spec) if spec_reference(spec) in SHIPPED else ""
         has_own = any(prop.topic for prop in spec.ir.properties)
         self.exist = bool(self.shipped or has_own or shipped_base(spec))
-        self._falls = lru_cache(_KEPT_RUNS)(self._find_falls)
+        self._broken = lru_cache(_KEPT_RUNS)(self._find_broken)
 
     @cached_property
     def proof(self) -> type[Protocol]:
@@ -78,7 +78,7 @@ class Lemmas:
             "others": [found for found in by_topic.get(PROVED, ()) if found.name not in cards],
             "topics": {topic: each for topic, each in by_topic.items() if topic != PROVED},
             "reference": self.shipped or spec_reference(self.proof),
-            "has_ledger": bool(self.needs.outcomes),
+            "has_hints": bool(self.needs.outcomes),
         }
 
     def below(self, name: str) -> dict[str, list[Related]]:
@@ -93,23 +93,23 @@ class Lemmas:
         """Which lemmas a run breaks first, and which follow until the property `broken` does."""
         run = replace(trace, origin=Origin.of(protocol))
         end = first_false(run, broken)
-        return self._falls(protocol, trace.initial, trace.steps[:end], broken)
+        return self._broken(protocol, trace.initial, trace.steps[:end], broken)
 
-    def _find_falls(
+    def _find_broken(
         self, protocol: Protocol, initial: State, steps: tuple[tuple[Step, State], ...], broken: str
     ) -> FirstFalse | None:
-        ledger: ProofHints = {}
+        hints: ProofHints = {}
         with suppress(IonianError):  # the page of lemmas reports a damaged file
-            ledger = self.needs.outcomes
+            hints = self.needs.outcomes
         found = find_broken_lemmas(
-            self.proof, Trace(Origin.of(protocol), initial, steps, broken), ledger
+            self.proof, Trace(Origin.of(protocol), initial, steps, broken), hints
         )
         if found is None or not found.broken:
             return None
         at = found.broken[0].step
         docs = {stated.name: summary_of(stated.doc) for stated in self.proof.ir.properties}
-        names = [fall.lemma for fall in found.broken if fall.step == at]
+        names = [breakage.lemma for breakage in found.broken if breakage.step == at]
         states = found.run.states[: at + 1]
         false = (FalseLemma(n, docs[n], *where_false(found.proof, n, states)) for n in names)
-        later = {step: fallen for step, fallen in found.by_step().items() if step > at}
+        later = {step: lemmas for step, lemmas in found.by_step().items() if step > at}
         return FirstFalse(at, tuple(false), later)

@@ -58,20 +58,20 @@ class Level:
 
 
 def _contenders(state: State) -> tuple[set[Node], set[Node]]:
-    """The nodes that stand for election or have won it, and those that can still stand.
+    """The nodes that have started or won an election, and those that can still start one.
 
     The level must have only one term.
     """
-    standing = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {
+    candidates = {n for n, role in state.role.items() if role == Role.CANDIDATE} | {
         won.node for won in state.leaders
     }
-    return standing, {n for n, term in state.current_term.items() if term == 0}
+    return candidates, {n for n, term in state.current_term.items() if term == 0}
 
 
 def _no_majority(state: State) -> str:
-    standing, free = _contenders(state)
-    possible = (free and len(standing | free) > 1) or any(
-        vote.candidate in standing for vote in state.vote_replies
+    candidates, free = _contenders(state)
+    possible = (free and len(candidates | free) > 1) or any(
+        vote.candidate in candidates for vote in state.vote_replies
     )
     return (
         ""
@@ -90,11 +90,12 @@ def _no_leader(state: State) -> str:
 
 
 def _no_rival(state: State) -> str:
-    standing, free = _contenders(state)
+    candidates, free = _contenders(state)
     return (
         ""
-        if len(standing | free) > 1
-        else "You need two candidates. A node can stand for term 1 only before it hears of term 1, "
+        if len(candidates | free) > 1
+        else "You need two candidates. A node can start an election in term 1 "
+        "only before it hears of term 1, "
         "and only once."
     )
 
@@ -172,7 +173,7 @@ _RAFT = (
         "Two leaders in the same term would both accept values, and the copies would differ. "
         "You are the network: you may deliver messages late, twice or "
         "never.",
-        "Try to make two nodes leaders of term 1. Let both stand for election first, "
+        "Try to make two nodes leaders of term 1. Let both start an election first, "
         "then get each a second vote.",
         "election_safety",
         _ONE_TERM,
@@ -194,7 +195,7 @@ _RAFT = (
     ),
     Level(
         "Why a majority?",
-        "An election takes time. Could a candidate not lead at once, with the votes that it has?",
+        "An election takes time. Why can a candidate not lead at once, with the votes that it has?",
         "Try to make two nodes leaders of term 1.",
         "election_safety",
         _ONE_TERM,
@@ -205,7 +206,7 @@ _RAFT = (
     ),
     Level(
         "An old message",
-        "n1 stood for election in term 1, and n2 voted for it. The answer is still on its way. "
+        "n1 started an election in term 1, and n2 voted for it. The answer is still on its way. "
         "Meanwhile, n1 has begun a new election, in term 2.",
         "Try to make two nodes leaders of term 2. The old answer may help.",
         "election_safety",

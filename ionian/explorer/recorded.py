@@ -1,4 +1,4 @@
-"""The behaviours that begin with steps of a recorded run, and go on with steps of the reader.
+"""The behaviours that begin with steps of a recorded run, and continue with steps of the reader.
 
 A recorded run has no bound on terms, indexes and values, so its steps cannot all be listed. The
 reader chooses among the latest messages, and among numbers near those that the nodes hold. The spec

@@ -1,4 +1,4 @@
-"""Searches for the shortest way from a state to a violation.
+"""Searches for the shortest path from a state to a violation.
 
 The search has a process of its own, so it can be cancelled, and the pages stay quick.
 """
@@ -54,7 +54,7 @@ class Search:
     `progress` has its latest figures, None while the checker is being compiled. `ended` has its
     result.
 
-    `goal` is the property to break; empty for any. With a `sequel`, the run goes on to its end.
+    `goal` is the property to break; empty for any. With a `sequel`, the run continues to its end.
     """
 
     def __init__(
@@ -103,7 +103,7 @@ class Search:
             self.ended = Ended(
                 None,
                 "The search has ended without an answer. It may have run out of memory: "
-                "choose a smaller system.",
+                "choose a smaller cluster.",
             )
 
     def cancel(self) -> None:
@@ -199,15 +199,15 @@ def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
     None if there are none.
     """
     actions = [protocol.ir.action(name) for name in sequel.actions]
-    ways: dict[State, tuple[tuple[Step, State], ...]] = {trace.states[-1]: ()}
-    states = list(ways)
+    paths: dict[State, tuple[tuple[Step, State], ...]] = {trace.states[-1]: ()}
+    states = list(paths)
     for state in states:
         if sequel.is_over(state):
-            return replace(trace, steps=(*trace.steps, *ways[state]))
+            return replace(trace, steps=(*trace.steps, *paths[state]))
         for step in (step for action in actions for step in protocol.choices(action, state)):
             after = outcome(protocol, state, step)
-            if isinstance(after, State) and after not in ways:
-                ways[after] = (*ways[state], (step, after))
+            if isinstance(after, State) and after not in paths:
+                paths[after] = (*paths[state], (step, after))
                 states.append(after)
     return None
 
@@ -222,7 +222,7 @@ def _soon(search: Callable[[str, Callable[[Progress], None]], Result], pipe: Con
     def send(now: Progress) -> None:
         pipe.send(now)
         if time.process_time() - began > _WITHOUT_COMPILER:
-            raise KeyboardInterrupt  # which ends a search in good order
+            raise KeyboardInterrupt  # which ends a search cleanly
 
     found = search("interpreter", send)
     if found.stopped != "interrupted":

@@ -39,7 +39,7 @@ from ionian.spec.language import IonianError, Protocol
 
 _MOST_FILES = 8
 _LONGEST_REQUEST = 1 << 16
-"""The most bytes of a request's address and headers."""
+"""The maximum size in bytes of a request's address and headers."""
 
 
 def application(site: Site, host: str = "127.0.0.1") -> Starlette:
@@ -253,7 +253,7 @@ class Site:
         )
 
     async def search(self, request: Request) -> Response:
-        """Start a search or cancel it (POST), and show how it goes until it ends.
+        """Start a search or cancel it (POST), and show its progress until it ends.
 
         There is one search at a time.
         """
@@ -371,7 +371,7 @@ class Site:
 
 
 def _prose(text: str) -> str:
-    """A docstring as HTML: what stands in backticks is code."""
+    """A docstring as HTML: text in backticks is code."""
     return re.sub(r"`([^`]+)`", r"<code>\1</code>", html.escape(text))
 
 

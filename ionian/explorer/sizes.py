@@ -1,4 +1,4 @@
-"""The words for the sizes of a scope, in the form that changes them."""
+"""The labels for the sizes of a scope, in the form that changes them."""
 
 from __future__ import annotations
 

@@ -70,7 +70,7 @@ def steps_from(
     state: State,
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
-    """All steps from a state, in the order of the spec's actions. Equal steps stand once."""
+    """All steps from a state, in the order of the spec's actions. Equal steps appear once."""
     possible: list[Possible] = []
     impossible: list[Impossible] = []
     shown: dict[str, list[State]] = defaultdict(list)
@@ -155,7 +155,7 @@ def _with_distinct_captions(steps: list[Possible]) -> list[Possible]:
     return found
 
 
-_BECOMES, _CHANGES, _SENDS, _KEEPS_BOOKS = range(4)
+_BECOMES, _CHANGES, _SENDS, _TRACKS_PEERS = range(4)
 """The kinds of effects, the most important first:
 what a node is, its values, its messages, and what it notes about others.
 """
@@ -182,7 +182,7 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
         pairs = old.changes(new) if isinstance(old, Map) else [((), old, new)]
         # An enumeration says by itself what it is about.
         label = [] if isinstance(variable.value_type, EnumType) else [words(variable.name)]
-        rank = _KEEPS_BOOKS if len(variable.keys) > 1 else _CHANGES if label else _BECOMES
+        rank = _TRACKS_PEERS if len(variable.keys) > 1 else _CHANGES if label else _BECOMES
         ranked += [
             (rank, " ".join([*_others(key, acting), *label, _change(value, now)]))
             for key, value, now in pairs

@@ -114,14 +114,14 @@ def _cluster(
     lanes, state = Columns(protocol), states[address.at]
     possible, impossible = steps_from(protocol, lanes, state, behaviours.choices)
     shown = renamed(behaviours.diagram(address.go(address.length)), names or {})
-    texts = {
+    contents = {
         "picture": draw_cluster(protocol, lanes, state),
         "before": draw_cluster(protocol, lanes, states[max(0, address.at - 1)]),
         "possible": possible,
         "impossible": impossible,
     }
     return {
-        **renamed(texts, names or {}),
+        **renamed(contents, names or {}),
         "protocol": protocol,
         "address": address,
         "drawing": own_drawing(protocol, state),
@@ -143,7 +143,7 @@ def _link(address: Address) -> Callable[[int], str]:
 
 
 def _causes(behaviours: Behaviours, address: Address, name: str) -> str:
-    """The steps that break a property. The reader may have gone on after them."""
+    """The steps that break a property. The reader may have continued after them."""
     protocol, whole, shown = (
         behaviours.protocol(address),
         behaviours.trace(address),

@@ -1,8 +1,8 @@
-"""Ways from a state to the spec's witnesses, such as "a leader is elected".
+"""Paths from a state to the spec's witnesses, such as "a leader is elected".
 
-Such states lie too deep for a graph of all nearer ones. The search is breadth-first, but goes on
-only from states that hold something new: a value of a variable, or a member of a set. If that
-finds nothing, a new pair of these is enough.
+Such states are too deep for a graph of all nearer ones. The search is breadth-first, but continues
+only from states that hold something new: a value of a variable, or a member of a set. If that finds
+nothing, a new pair of these is enough.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.spec.language import Map, Protocol, State, Step, ir
 
 _WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
-"""The search ends with so many witnesses, or when it has tried so many steps.
-A longer way is not drawn.
+"""The search ends with this many witnesses, or when it has tried this many steps.
+A longer path is not drawn.
 """
 
 Steps = tuple[tuple[Step, State], ...]
@@ -33,7 +33,7 @@ class WitnessPath:
 
 @lru_cache(maxsize=32)
 def witness_paths(protocol: Protocol, start: State) -> tuple[WitnessPath, ...]:
-    """Ways to the nearest witnesses that are not true yet, as far as a short search finds them."""
+    """Paths to the nearest witnesses that are not true yet, as far as a short search finds them."""
     return _search(protocol, start, 1) or _search(protocol, start, 2)
 
 
@@ -44,15 +44,15 @@ def _search(protocol: Protocol, start: State, width: int) -> tuple[WitnessPath, 
     found: list[WitnessPath] = []
     seen, tried = _together(start, width), 0
     queue: list[tuple[State, Steps]] = [(start, ())]
-    for state, way in queue:
-        if not left or len(found) >= _WANTED or tried >= _MOST_TRIED or len(way) >= _MOST_STEPS:
+    for state, path in queue:
+        if not left or len(found) >= _WANTED or tried >= _MOST_TRIED or len(path) >= _MOST_STEPS:
             break
         for step, after in successors(protocol, state):
             tried += 1
             if after == state or seen >= (parts := _together(after, width)):
                 continue
             seen |= parts
-            further = (*way, (step, after))
+            further = (*path, (step, after))
             queue.append((after, further))
             for witness in [w for w in left if _holds(protocol, w, after)]:
                 left.remove(witness)
@@ -66,7 +66,7 @@ def _holds(protocol: Protocol, witness: ir.Property, state: State) -> bool:
 
 
 def _together(state: State, width: int) -> set[tuple[int, ...]]:
-    # A collision of hashes can only hide a way.
+    # A collision of hashes can only hide a path.
     return set(combinations(sorted(map(hash, _parts(state))), width))
 
 

@@ -13,9 +13,9 @@ ALL_NAMES = "*"
 
 
 class NewerOption(click.Option):
-    """An option that got its first name after the command was released.
+    """An option that was added or renamed after its command was released.
 
-    Further names are former ones, which help and errors do not show. If a spec's scope has an
+    Help and errors show only its first name; the others are aliases. If a spec's scope has an
     option with the new name, the scope keeps that name.
     """
 

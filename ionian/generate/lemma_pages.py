@@ -1,8 +1,8 @@
 """Writes the pages of properties, lemmas and rules, and the picture of Raft's lemmas.
 
 A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
-uses from the ledger, and which of them it needs from the file of steps. The picture shows Raft's
-lemmas as a graph; its boxes lead to the sections of the page.
+uses from the proof hints, and which of them it needs from the stored counterexamples to induction.
+The picture shows Raft's lemmas as a graph; its boxes lead to the sections of the page.
 """
 
 from __future__ import annotations
@@ -33,11 +33,12 @@ PROOFS: dict[str, type[Protocol]] = {name: shipped_proof(name) for name in OF_TH
 
 
 def supports(protocol: type[Protocol]) -> dict[Obligation, tuple[Support, ...]]:
-    """What each obligation of a proof uses, by its ledger; IonianError where there is none."""
+    """What each obligation of a proof uses, by its hints. Raises IonianError if it has none."""
     found = read_hints(protocol)
     if not found:
         raise IonianError(
-            f"{hints_file_of(protocol)}: no ledger found; run `python -m ionian.generate.proof_hints`"
+            f"{hints_file_of(protocol)}: no proof hints found; "
+            "run `python -m ionian.generate.proof_hints`"
         )
     return {obligation: hint.support for obligation, hint in found.items()}
 
@@ -56,7 +57,7 @@ def page(name: str) -> str:
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
         "Written by `python -m ionian.generate`. "
         f"[How to read this page]({up}../README.md#how-to-read-a-lemma). "
-        f"For a step that goes wrong without a lemma: `ionian why LEMMA --spec {name} --full`.",
+        f"To see what fails without a lemma: `ionian why LEMMA --spec {name} --full`.",
         " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
     ]
     for topic, entries in by_topic.items():
@@ -74,7 +75,9 @@ def _section(entry: Entry, needs: Needs, up: str) -> Iterator[str]:
 
     lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
     for rule in entry.rules:
-        lines.append(f'- Rests on the rule ["{rule}"]({up}{pages.link_to(needs.protocol, rule)}).')
+        lines.append(
+            f'- Depends on the rule ["{rule}"]({up}{pages.link_to(needs.protocol, rule)}).'
+        )
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
     yield re.sub(r"`(\w+)`", linked, entry.reason)

@@ -1,4 +1,4 @@
-"""The cards of the rules as Markdown. `python -m ionian.generate` writes the pages."""
+"""The rules as Markdown. `python -m ionian.generate` writes the pages."""
 
 from __future__ import annotations
 
@@ -36,8 +36,8 @@ PAGES = {
         '(2014). "Dissertation" is Ongaro\'s "Consensus: Bridging Theory and Practice" (2014).',
         {
             "raft": "The rules of Figure 2",
-            "deployed-raft": "The rules of members, reads and leases",
-            "durable-raft": "The rules of a write that takes time",
+            "deployed-raft": "The rules of membership changes, reads and leases",
+            "durable-raft": "The rules of asynchronous disk writes",
         },
     ),
     "paxos": Page(
@@ -69,8 +69,8 @@ def page(name: str) -> str:
     chosen = PAGES[name]
     by_spec = {spec: _own_cards(spec) for spec in chosen.parts}
     introduction = (
-        "Each rule stands here with its place in the paper, its lines in the spec and in the code, "
-        "the lemmas that rest on it, and a run that breaks without it. "
+        "Each rule is listed with its place in the paper, its lines in the spec and the code, "
+        "the lemmas that depend on it, and a counterexample without it. "
         f'`ionian why "RULE" --spec {name} --full` shows the same in a terminal. '
         "`python -m ionian.generate` writes this page."
     )

@@ -2,7 +2,8 @@
 
 `python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With
 `--deployed`, it asks about AnyRaft, whose queries include those of DeployedRaft. cvc5 is an
-optional extra: `pip install -e '.[second-solver]'`. Supports come from the proof's ledger.
+optional extra: `pip install -e '.[second-solver]'`. The proof hints say which lemmas each query
+assumes.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ from ionian.spec.language import IonianError, Protocol
 PAGE = folder_of("proofs") / "trusted-base.md"
 
 SECONDS = 30.0
-"""How long each strategy may think about one query."""
+"""How long each strategy may spend on one query."""
 
 STRATEGIES: tuple[tuple[str, ...], ...] = (
     ("finite-model-find",),
@@ -37,8 +38,7 @@ STRATEGIES: tuple[tuple[str, ...], ...] = (
     ("full-saturate-quant",),
     ("nl-cov",),
 )
-"""cvc5's options, tried in turn until one decides. Instances for the elements of a small model are
-soon all that a refutation takes. The last one is for products of real numbers.
+"""cvc5's options, tried in turn until one decides. Instantiating quantifiers with the elements of a small model usually finds a refutation quickly. The last strategy is for products of real numbers.
 """
 
 
@@ -69,7 +69,7 @@ def script(prover: Prover, query: Query, support: Support, order: int = 1) -> st
 def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
     """cvc5's answer to a script; `unknown` where it does not decide in time.
 
-    IonianError where cvc5 is not installed.
+    Raises IonianError if cvc5 is not installed.
     """
     try:
         import cvc5  # noqa: PLC0415  # an optional extra

@@ -1,7 +1,7 @@
 """Joins the proofs in `proofs/` with the engines, for commands and pages.
 
-- `liveness.py`, `properties.py`: find a spec's theorems of progress, and its records of properties.
-- `named.py`: takes the names of `--property` and `--without` in any spelling.
+- `liveness.py`, `properties.py`: find a spec's liveness theorems, and its property records.
+- `named.py`: resolves the names that users give to `--property` and `--without`.
 - `inherited.py`: gives the lemmas to a subclass of a shipped spec.
 - `catalogue.py`, `property_cards.py`, `rules/`: what is shown of a lemma, a property and a rule.
 - `examples.py`: shows that the lemmas exclude no action.

@@ -1,4 +1,4 @@
-"""What a page of lemmas says, for the Markdown pages of this folder and for the browser."""
+"""What a page of lemmas says, for the Markdown pages in `proofs/` and for the browser."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def anchor(heading: str) -> str:
 
 
 def formula(protocol: type[Protocol], name: str) -> str:
-    """The body of a method as it stands in the code, without its docstring."""
+    """The body of a method as written in the source, without its docstring."""
     method = reading_of(protocol).methods[name]
     body = method.tree.body[ast.get_docstring(method.tree) is not None :]
     lines = linecache.getlines(method.source.file)[body[0].lineno - 1 : body[-1].end_lineno]

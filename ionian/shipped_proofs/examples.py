@@ -25,7 +25,7 @@ class Example:
 
 
 def examples(protocol: type[Protocol]) -> Iterator[Example]:
-    """An example for each action; IonianError where no small cluster has one."""
+    """An example for each action. Raises IonianError if no small cluster has one."""
     wanted = {a.name for a in protocol.ir.actions}
     for sizes in sizes_of_clusters(protocol):
         cluster = protocol(Scope(**sizes))

@@ -58,7 +58,7 @@ def prove_with_inherited(load: Load, **options: Any) -> Proof:
 
 
 def unproved(proof: Proof) -> set[str]:
-    """The claims with an open obligation, and all that rest on them."""
+    """The claims with an open obligation, and all that depend on them."""
     lost, more = set[str](), {outcome.obligation.lemma for outcome in proof.open}
     while more - lost:
         lost |= more
@@ -136,7 +136,7 @@ def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:
 
 
 def broken_lemmas_along(run: Trace) -> BrokenLemmas | None:
-    """The order in which a spec's own and inherited lemmas fall. None if none fit the run."""
+    """The order in which a run breaks a spec's own and inherited lemmas. None if none apply."""
     if run.origin.protocol is None:
         return None
     proof = with_all_lemmas(type(run.origin.protocol))
@@ -145,7 +145,7 @@ def broken_lemmas_along(run: Trace) -> BrokenLemmas | None:
 
 
 def _only_for(proof: type[Protocol], refinements: Collection[str]) -> list[str]:
-    """The lemmas that, by a proof's ledger, serve nothing but some refinements."""
+    """The lemmas that only the given refinements use, according to the proof hints."""
     hints, found = read_hints(proof) if refinements else {}, []
     for lemma in (claim.name for claim in proof.ir.properties if claim.topic):
         users = {obligation.lemma for obligation in users_of(lemma, hints)}
@@ -160,7 +160,7 @@ def _order(spec: type[Protocol], proof: type[Protocol]) -> tuple[type, ...]:
 
 
 def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
-    """Python would let one of two members with the same name stand for both."""
+    """Python would let one of two members with the same name silently override the other."""
     shared = [base for base in spec.__mro__ if base in proof.__mro__]
     lemmas = {p.name for p in spec.ir.properties if p.topic}
     lemmas &= {p.name for p in proof.ir.properties if p.topic}
@@ -194,7 +194,7 @@ def _refuse_idle_quorums(own: ir.ProtocolIR, joined: ir.ProtocolIR) -> None:
     if not own.quorum_kinds or any(claim.topic for claim in own.properties):
         return
     if _uses_plain_quorums(joined) and not _uses_plain_quorums(own):
-        found = "they speak of plain quorums, but this class uses only its own kinds"
+        found = "they refer to plain quorums, but this class uses only its own kinds"
         raise own.place.error(f"{found}; name the kind that they mean in `default_quorums`")
 
 

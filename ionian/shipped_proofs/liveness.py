@@ -1,4 +1,4 @@
-"""Finds the class with the theorems of progress that a command names."""
+"""Finds the class with the liveness theorems that a command names."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MODULES = {
 
 
 def find_liveness_proof(reference: str) -> type[Protocol]:
-    """The protocol with its theorems of progress that SPEC names."""
+    """The protocol with its liveness theorems that SPEC names."""
     name = reference.replace("_", "-")
     if name in SHIPPED:
         module = importlib.import_module(_MODULES[name])
@@ -26,5 +26,5 @@ def find_liveness_proof(reference: str) -> type[Protocol]:
         return found
     if name in SPECS:
         instead = f"write {', '.join(SHIPPED)}, or path/to/file.py:ClassName"
-        raise SpecError(f"`{reference}` comes with no proof of progress; {instead}")
+        raise SpecError(f"`{reference}` has no liveness proof; {instead}")
     return find_protocol(reference)

@@ -1,4 +1,4 @@
-"""Proves what a user has named, in any spelling. `without` may name lemmas as well as rules."""
+"""Resolves the names that a user gives, and proves them. `without` may name lemmas or rules."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def prove_named(
 
 
 def rule_for_search(spec: type[Protocol], text: str) -> str | None:
-    """The rule that the paper's words stand for, if any. Raises SpecError for a lemma."""
+    """The rule that a term from the paper refers to, if any. Raises SpecError for a lemma."""
     match names_of(with_all_lemmas(spec)).spelled(text):
         case [Meaning("rule", name)]:
             return name

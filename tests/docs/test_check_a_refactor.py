@@ -89,7 +89,7 @@ def test_the_correct_refactor_passes(ionian):
     for start in (
         "covered: impl/raft against deployed_raft.py, ",
         "  runs:",
-        "  rarest situations:",
+        "  least covered situations:",
         proof,
         "not covered: ",
     ):

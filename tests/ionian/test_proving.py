@@ -93,7 +93,7 @@ def test_a_class_of_the_tests_own_module_is_proved():
     result = assert_proved(LockProof)
     assert result
     assert (result.verdict, result.open, repr(result)) == ("proved", [], "<LockProof: proved>")
-    assert "\nCPython agrees in " in result.report
+    assert "\ncross-check: no violation in " in result.report
     assert str(result).endswith("PROVED  for any number of clients\n")
     assert result.to_json()["verdict"] == "proved"
 

@@ -63,11 +63,14 @@ def test_a_variant_gets_the_lemmas_of_its_base(capsys, tmp_path):
     (tmp_path / "hasty.py").write_text(HASTY)
     options = "--terms 1 --index 1 --engine interpreter --no-eager --property election_safety"
     text = says(capsys, f"check {tmp_path}/hasty.py {options}")
-    assert "step 3 leaders_were_elected step 4 election_safety First wrong step: 3, n1 WINS" in text
+    assert (
+        "step 3 leaders_were_elected step 4 election_safety The first lemma breaks in step 3, n1 WINS"
+        in text
+    )
 
 
 def test_a_spec_without_a_hints_file_gets_the_order(capsys, check_lock):
-    order = "step 2 one_owner step 4 mutex First wrong step: 2, grant(n=n2)"
+    order = "step 2 one_owner step 4 mutex The first lemma breaks in step 2, grant(n=n2)"
     text = says(capsys, f"{check_lock} --property mutex --itf run.json")
     assert order in text
     assert "It breaks one_owner: One node owns the lock, [bold]and it is not free." in text
@@ -86,7 +89,7 @@ def test_a_shipped_spec_shows_them_on_request(capsys):
     assert "turn false" not in says(capsys, command)
     assert "It breaks one_proposal_per_ballot" in says(capsys, f"{command} --broken-lemmas")
     command = "break consensus --rule choose-only-once --engine interpreter --broken-lemmas"
-    assert "no dominoes: Consensus has no lemmas" in says(capsys, command, 0)
+    assert "cannot show the broken lemmas: Consensus has no lemmas" in says(capsys, command, 0)
 
 
 def test_a_search_without_a_lemma_points_to_the_proof(capsys):

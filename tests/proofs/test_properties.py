@@ -163,14 +163,14 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
     text = says(capsys, "raft", "--why", "choosable_is_in_later_leaders")
     assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] all start" in text
     assert "a state (" not in text
-    assert "rests on the rule: candidate's log must be up to date" in text
+    assert "depends on the rule: candidate's log must be up to date" in text
     assert text.endswith("in the argument for: leader_completeness (claim 4)")
 
 
 @pytest.mark.usefixtures("no_solver")
 def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
     text = says(capsys, "multi-paxos", "--why", "agreement")
-    assert "rests on the rule: keep the promise" in text
+    assert "depends on the rule: keep the promise" in text
     assert "a state (" not in text
 
 

@@ -191,7 +191,7 @@ def test_a_lemma_that_follows_from_a_false_one_is_not_proved(tmp_path, capsys) -
         "(a bug only if " in out
     )
     assert (
-        "next, to see a run that goes wrong: "
+        "next, to see a counterexample: "
         "ionian break paxos --rule adopt-the-value-of-the-highest-vote" in out
     )
 

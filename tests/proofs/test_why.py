@@ -92,7 +92,7 @@ def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
     text = says(capsys, "paxos", "--why", "promises_report_the_highest", "--stats")
     assert "A promise reports the acceptor's highest vote below the promised ballot." in text
     assert "needs: votes_bind (phase_1b) promises_bind (phase_2b) needed by:" in text
-    assert "rests on the rule: report the highest vote" in text
+    assert "depends on the rule: report the highest vote" in text
     assert (
         "Without promises_report_the_highest, phase_2a breaks proposals_are_safe: 0 a state" in text
     )
@@ -224,7 +224,7 @@ def test_a_proof_without_files(capsys, lock):
     assert "needs: one_owner (take) needed by: no other lemma" in says(
         capsys, lock, "--why", "mutex"
     )
-    assert "No step goes wrong without holders_asked" in says(
+    assert "No obligation fails without holders_asked" in says(
         capsys, lock, "--why", "holders_asked"
     )
     assert [file.name for file in lock.parent.glob("*.json")] == []
@@ -255,7 +255,7 @@ def test_writing_a_hints_file_drops_a_needless_lemma_and_finds_the_rule(capsys, 
         in capsys.readouterr().out
     )
     assert "holders_asked" not in says(capsys, lock, "--why", "mutex")
-    assert "rests on the rule: grant only a free lock" in says(capsys, lock, "--why", "one_owner")
+    assert "depends on the rule: grant only a free lock" in says(capsys, lock, "--why", "one_owner")
 
 
 def test_a_lemma_that_has_no_hints_is_proved_again(capsys, tmp_path):

@@ -1,1 +1,8 @@
-"""The commands that test and measure an implementation."""
+"""The commands that test and measure an implementation.
+
+- `refine_impl.py`: `refine impl`, the refinement tests.
+- `run_cluster.py`: `run`. `run_simulated.py` makes its default runs, and `run_real.py` those of
+  `--real` and `--virtual`.
+- `trace.py`, `linearize.py`: the commands that check recorded files.
+- `latency.py`: `latency`.
+"""

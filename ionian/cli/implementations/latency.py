@@ -126,7 +126,8 @@ def latency(
     Runs Ionian's Raft on a simulated cluster. Times writes and reads, then crashes the leader and
     times how long no write succeeds.
 
-    Round-trip times come from the topology, and processing takes no time. See docs/how-to/simulate-a-cluster.md.
+    Round-trip times come from the topology, and processing takes no time. See
+    docs/how-to/simulate-a-cluster.md.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER

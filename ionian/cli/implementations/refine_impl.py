@@ -89,7 +89,7 @@ class _Command(GroupedCommand):
     "--seed",
     type=click.IntRange(min=0),
     default=None,
-    metavar="K",
+    metavar="N",
     help="Random seed. Replaces --seeds.",
 )
 @click.option(
@@ -143,8 +143,8 @@ def refine_impl(
 ) -> int:
     """Run refinement tests: does the code follow its spec?
 
-    NAME is raft, paxos or multi-paxos, for the code in impl/. For your own Raft in Python, name the function that creates a node: my_package.raft:make_node
-    (docs/how-to/check-your-own-raft.md).
+    NAME is raft, paxos or multi-paxos, for the code in impl/. For your own Raft in Python, name the
+    function that creates a node: my_package.raft:make_node (docs/how-to/check-your-own-raft.md).
 
     In the runs, messages are lost, delayed and duplicated, and nodes crash, even during a
     disk write. After each event, the state of the nodes must follow from steps of the spec. At the

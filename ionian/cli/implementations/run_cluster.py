@@ -72,7 +72,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     type=int,
     default=0,
     show_default=True,
-    metavar="K",
+    metavar="N",
     help="Random seed.",
 )
 @click.option(
@@ -188,7 +188,9 @@ def run_cluster(
 
     PROTOCOL is raft, multi-paxos or paxos, for the code in impl/.
 
-    Clients read and write while nodes crash, messages are lost, disks are slow, clocks drift and Raft's membership changes. The history must be linearizable. After the faults, the cluster must serve its clients again, even if a minority stays down.
+    Clients read and write while nodes crash, messages are lost, disks are slow, clocks drift and
+    Raft's membership changes. The history must be linearizable. After the faults, the cluster must
+    serve its clients again, even if a minority stays down.
 
     \b
     ionian run raft --runs 100                    stops at the first failure

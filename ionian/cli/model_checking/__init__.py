@@ -1,1 +1,8 @@
-"""The commands that check a spec in a finite scope."""
+"""The commands that check a spec in a finite scope.
+
+- `check.py`, `thorough.py`, `check_liveness.py`: `check`, its choice of scopes, and `--liveness`.
+- `simulate.py`, `refine.py`, `break_rules.py`, `replay.py`: the other explicit-state commands.
+- `bmc.py`, `induct.py`: bounded model checking and induction, with Z3.
+- `explore.py`: `explore` and `play`, which start the explorer.
+- `list_specs.py`, `export.py`: `list` and `export tla`.
+"""

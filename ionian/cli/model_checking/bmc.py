@@ -61,8 +61,8 @@ def bmc(
 ) -> int:
     """Run bounded model checking with Z3.
 
-    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to --max-depth, so the
-    first violation has the fewest steps. Longer behaviours are not checked.
+    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to --max-depth,
+    so the first violation has the fewest steps. Longer behaviours are not checked.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 stopped early.
     """

@@ -67,7 +67,7 @@ def break_rules(
     cover: bool | None,
     boxes: bool | None,
     full: bool,
-    dominoes: bool | None,
+    broken_lemmas: bool | None,
     stats: bool,
     engine: str,
     workers: int,
@@ -84,7 +84,7 @@ def break_rules(
     """
     if html_file is not None and len(rules) != 1:
         raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
-    if dominoes and not rules:
+    if broken_lemmas and not rules:
         raise click.UsageError(
             "--broken-lemmas follows the run of a rule; choose one with --rule RULE"
         )
@@ -104,7 +104,7 @@ def break_rules(
                 break
             if rules:
                 print_result(console(), removal.result, full=full, stats=stats)
-                show_broken_lemmas(removal.result.trace, dominoes)
+                show_broken_lemmas(removal.result.trace, broken_lemmas)
                 print_next(console(), after_counterexample(html_file))
             else:
                 _print(spec, removal, stats, engine, cover)

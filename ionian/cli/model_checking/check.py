@@ -107,13 +107,15 @@ def check(
 ) -> int:
     """Check every reachable state of a small cluster.
 
-    SPEC is a shipped spec (see `ionian list`) or path/to/file.py:ClassName. Options set the scope, which is the size of the cluster:
+    SPEC is a shipped spec (see `ionian list`) or path/to/file.py:ClassName. Options set the scope,
+    which is the size of the cluster:
 
     \b
     ionian check raft --nodes 3 --terms 2
     ionian check paxos --acceptors 5 --ballots 2
 
-    `ionian check SPEC --help` lists these options. With --without and no scope, Ionian picks a scope in which the rule matters.
+    `ionian check SPEC --help` lists these options. With --without and no scope, Ionian picks a
+    scope in which the rule matters.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
     """  # noqa: D301  # \b is for click

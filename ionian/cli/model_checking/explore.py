@@ -7,6 +7,7 @@ from typing import BinaryIO
 import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.progress import live_line
@@ -50,7 +51,7 @@ def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int |
     return _serve(protocol, host, port, "/", file)
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.argument("spec", type=click.Choice(["raft"]))
 @host_option
 @port_option

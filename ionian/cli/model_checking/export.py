@@ -47,23 +47,23 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     name = protocol.ir.name
     with blaming_nesting(protocol.ir):
         module, configuration = tla.export(protocol, symmetry, mapping)
-    texts = {f"{name}.tla": module, f"{name}.cfg": configuration}
+    contents = {f"{name}.tla": module, f"{name}.cfg": configuration}
     if mapping is not None:
         abstract, _ = abstraction(protocol, mapping.name)
         if abstract.ir.name == name:
             raise IonianError(
                 f"both specs are called {name}, and TLA+ needs two names; rename one of the classes"
             )
-        texts[f"{abstract.ir.name}.tla"] = tla.abstract_module(abstract)
+        contents[f"{abstract.ir.name}.tla"] = tla.abstract_module(abstract)
     try:
         output.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise IonianError(f"cannot create the folder {output}: {error.strerror}") from None
-    for file in texts:
+    for file in contents:
         check_writable(output / file)
-    for file, text in texts.items():
+    for file, text in contents.items():
         write_file(output / file, text)
-    click.echo(f"Wrote {', '.join(str(output / file) for file in texts)}")
+    click.echo(f"Wrote {', '.join(str(output / file) for file in contents)}")
     click.echo(
         f"To check {name} with TLC:\n"
         f"  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"

@@ -80,7 +80,7 @@ def induct(
     json_file: Path | None,
     **settings: Any,
 ) -> int:
-    """Test whether any step can break the invariants.
+    """Check whether the invariants are inductive.
 
     Invariants are inductive if every step from a state that satisfies all of them leads to another
     such state. Then they hold in every reachable state of this scope.

@@ -20,11 +20,11 @@ _PROPERTIES = {
     "invariant": "Invariants: true in every reachable state",
     "action_property": "Action properties: true for every step",
     "witness": "Witnesses: something that must be possible",
-    "eventually": "Liveness: what happens in the end",
-    "leads_to": "Liveness: what leads to what",
-    "infinitely_often": "Liveness: what happens again and again",
-    "eventually_always": "Liveness: what stays so in the end",
-    "may_end": "Where the protocol may end: no deadlock",
+    "eventually": "Liveness: eventually true",
+    "leads_to": "Liveness: one condition leads to another",
+    "infinitely_often": "Liveness: true infinitely often",
+    "eventually_always": "Liveness: eventually always true",
+    "may_end": "Final states: stopping here is not a deadlock",
     "constraint": "Constraints: bounds for a search, each used with --constraint NAME",
 }
 
@@ -88,7 +88,7 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
         )
         _section(out, title, {**built_in, **{p.name: p.doc for p in found.of_kind(kind)}})
     switches = {f"{switch_option(name)} 1": doc for name, doc in found.switches}
-    _section(out, "Switches: parts that a search has only on request", switches)
+    _section(out, "Switches: optional features of the spec", switches)
     _section(
         out,
         "Rules: to see what one prevents, remove it with --without RULE",

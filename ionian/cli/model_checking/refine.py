@@ -1,6 +1,6 @@
 """`ionian refine SPEC ABSTRACT`: check that a spec refines a simpler one.
 
-`ionian refine impl NAME` is in `implementations/refine_impl.py`.
+`ionian refine impl NAME` is in `../implementations/refine_impl.py`.
 """
 
 from __future__ import annotations
@@ -81,11 +81,10 @@ def refine(
     output: Output,
     **asked: Any,
 ) -> int:
-    """Check that a protocol behaves like a simpler one.
+    """Check that a spec refines a more abstract one.
 
-    SPEC says what its state means in ABSTRACT: its refinement mapping. Every step of SPEC must be a
-    step of ABSTRACT, or a stutter, which changes nothing there. Try: `ionian refine paxos voting`,
-    `ionian refine raft replicated-log`.
+    SPEC defines a refinement mapping to ABSTRACT. Every step of SPEC must map to a step of ABSTRACT
+    or to a stuttering step. Try: `ionian refine paxos voting`, `ionian refine raft replicated-log`.
 
     To check an implementation against its spec, see `ionian refine impl --help`.
     """

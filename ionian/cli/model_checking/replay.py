@@ -30,7 +30,7 @@ from ionian.spec.language import Protocol
 @full_option
 @broken_lemmas_option
 @html_option
-def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None) -> int:
+def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | None) -> int:
     """Check a saved counterexample step by step, and show it.
 
     FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
@@ -57,7 +57,7 @@ def replay(file: str, full: bool, dominoes: bool | None, html_file: Path | None)
             soft_wrap=True,
         )
         return 1
-    show_broken_lemmas(trace, dominoes)
+    show_broken_lemmas(trace, broken_lemmas)
     write_counterexample(None, html_file, protocol, trace)
     out.print(
         Text(

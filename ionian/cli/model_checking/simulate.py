@@ -70,11 +70,12 @@ def simulate(
     properties: tuple[str, ...],
     output: Output,
 ) -> int:
-    """Check random runs of a spec, also of large clusters.
+    """Check random runs of a cluster too large to explore.
 
     Every property of SPEC is checked at every step. If no violation is found, there may still be
-    one in a run that was not tried. The walks prefer rare actions and rare values. The verdict
-    names the actions and witnesses that they did not reach.
+    one in a run that was not tried. The runs prefer rare actions and values, and a seed gives the
+    same runs on any number of cores. The verdict names the actions and witnesses that they did not
+    reach.
     """
     with live_progress(console(stderr=True)) as progress:
         result = run_simulation(

@@ -1,4 +1,4 @@
-"""Lets the ladder of a spec choose the scopes of `check`: for `--thorough`, and for `--without`."""
+"""Takes the scopes of `check --thorough` and `check --without` from the spec's scope list."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ def refuse_beside_thorough() -> None:
     """Raise UsageError for options that choose one scope, or that bound the search."""
     if given := _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
         raise click.UsageError(
-            "--thorough explores each scope of the spec's ladder to its end; "
+            "--thorough explores each scope in the spec's list completely; "
             f"leave out {' and '.join(given)}, or --thorough"
         )
 
@@ -24,7 +24,8 @@ def refuse_beside_thorough() -> None:
 def showing_removed_rules(protocol: Protocol, *, is_reduced: bool) -> Protocol:
     """The protocol at a scope that can show a removed rule, unless the user has chosen a scope.
 
-    A rung's search need not end without the spec's own reductions, so the scope stays then, too.
+    Without the spec's default reductions, a listed scope may be too large, so the scope is then
+    left unchanged.
     """
     if not protocol.without or not is_reduced or _given(*_OF_ONE_SCOPE):
         return protocol

@@ -1,1 +1,5 @@
-"""The commands that run and inspect a real cluster."""
+"""The commands that run and inspect a real cluster.
+
+- `serve.py`: the flags of `ionian/serve`.
+- `inspect_replica.py`: `inspect`.
+"""

@@ -104,7 +104,7 @@ def _ask(address: str, tls: TLS | None, insecure: bool) -> Status:
         raise IonianError(f"{error}; {fix}") from None
     if found.status is None:
         earlier = f"node {found.roster.node} at {address} runs an earlier release"
-        raise IonianError(f"{earlier}, which tells no status; inspect its folder")
+        raise IonianError(f"{earlier}, which does not report its status; inspect its folder")
     try:
         return msgspec.json.decode(found.status, type=Status)
     except msgspec.DecodeError as error:
@@ -121,7 +121,7 @@ def _of_folder(contents: Contents) -> Iterator[str]:
     yield from (f"note: {note}" for note in contents.notes)
     yield from (f"damage: {damage}" for damage in contents.damage or ["none"])
     if contents.diverged_at is not None:
-        yield f"diverged: the node has differed from others at index {contents.diverged_at}"
+        yield f"diverged: the node differed from the others at index {contents.diverged_at}"
         yield "Start it while the others run, and with the same code as theirs."
     if contents.damage:
         yield f"The node cannot start. While a majority has its data, {REPLACE_IT}."
@@ -143,7 +143,7 @@ def _problem(status: Status) -> str:
     if status.error:
         return status.error
     if status.leader is None:
-        return "the node knows no leader"
+        return "the node does not know of a leader"
     return "some members are unreachable" if status.unreachable else ""
 
 

@@ -69,34 +69,36 @@ def _overridden(context: click.Context) -> Iterator[str]:
     "--local", type=click.IntRange(1, 9), metavar="N", help="Run a trial cluster of N members."
 )
 @_flag("name", "This member's name (default: default).", metavar="NAME")
-@_flag("data-dir", "Where it keeps its data (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
-@_urls("listen-client-urls", "For gRPC, JSON and monitoring (default: http://127.0.0.1:2379).")
-@_urls("advertise-client-urls", "The URLs announced to clients (default: the same).")
+@_flag("data-dir", "The data folder (default: NAME.ionian).", type=_FOLDER, metavar="DIR")
+@_urls("listen-client-urls", "Serves gRPC, JSON and metrics (default: http://127.0.0.1:2379).")
+@_urls("advertise-client-urls", "Announced to clients (default: --listen-client-urls).")
 @_urls(
     "listen-client-http-urls",
-    "A second port, without gRPC (default: 2381 if the first is not set).",
+    "Serves JSON and metrics (default: port 2381, unless --listen-client-urls is set).",
 )
-@_urls("listen-metrics-urls", "For monitoring alone.")
-@_urls("listen-peer-urls", "For the other members.")
-@_urls("initial-advertise-peer-urls", "The URL announced to them (default: the same).")
+@_urls("listen-metrics-urls", "Serves only metrics and health checks.")
+@_urls("listen-peer-urls", "Serves the other members.")
+@_urls("initial-advertise-peer-urls", "Announced to peers (default: --listen-peer-urls).")
 @_flag("initial-cluster", "All members at the first start.", metavar="NAME=URL,...")
 @_flag(
-    "initial-cluster-state", "Found a cluster, or join one.", type=click.Choice(["new", "existing"])
+    "initial-cluster-state",
+    "Create a cluster, or join one.",
+    type=click.Choice(["new", "existing"]),
 )
-@_flag("initial-cluster-token", "Tells clusters apart.", metavar="TEXT")
+@_flag("initial-cluster-token", "A name that is unique to this cluster.", metavar="TEXT")
 @_file("cert-file", "The certificate for https:// client URLs.")
-@_file("key-file", "The key of that certificate.")
+@_file("key-file", "The private key for --cert-file.")
 @_file("trusted-ca-file", "Serve only clients with a certificate from this authority.")
 @_switch("client-cert-auth", "Refuse to start without --trusted-ca-file.")
 @_file("peer-cert-file", "The certificate for https:// peer URLs.")
-@_file("peer-key-file", "The key of the peer certificate.")
-@_file("peer-trusted-ca-file", "The authority of the peers.")
+@_file("peer-key-file", "The private key for --peer-cert-file.")
+@_file("peer-trusted-ca-file", "The peers' certificate authority.")
 @_switch("peer-client-cert-auth", "Peers with TLS always check each other.")
 @click.option("--insecure", is_flag=True, help="Allow unencrypted connections beyond loopback.")
 @_number("election-timeout", "In milliseconds (default: 1000).", 10, 50_000)
-@_number("quota-backend-bytes", "For keys and history (default: 2 GiB).", 0, 2**40)
-@_number("max-request-bytes", "For one write (default: 1.5 MiB).", 1024, 4_000_000)
-@_number("max-txn-ops", "For one transaction (default: 128).", 1, 10_000)
+@_number("quota-backend-bytes", "Size limit of keys and history (default: 2 GiB).", 0, 2**40)
+@_number("max-request-bytes", "Size limit of one write (default: 1.5 MiB).", 1024, 4_000_000)
+@_number("max-txn-ops", "Operations per transaction (default: 128).", 1, 10_000)
 @_flag(
     "auto-compaction-mode",
     "Keep history by age (default), or by count.",
@@ -120,8 +122,8 @@ def _overridden(context: click.Context) -> Iterator[str]:
 def serve(*, local: int | None, **options: Any) -> int:
     """Serve etcd's API: locks, elections, configuration.
 
-    Without options, this is one durable member on 127.0.0.1:2379. It takes a part of etcd's flags,
-    and their variables, such as ETCD_NAME. See docs/how-to/serve-etcd-api.md.
+    Without options, this is one durable member on 127.0.0.1:2379. It accepts a subset of etcd's
+    flags and environment variables, such as ETCD_NAME. See docs/how-to/serve-etcd-api.md.
     """
     if not HAS_FOLDERS:
         raise IonianError(f"ionian serve cannot start: {NO_FOLDERS}")

@@ -143,13 +143,15 @@ def prove(
     """Prove a spec for clusters of any size.
 
     SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `durable-raft`, `any-raft`, `voting`,
-    or path/to/file.py:ClassName: a protocol with lemmas. Z3 shows that the initial states satisfy
-    every lemma, and that every action preserves every lemma. Each such pair of an action and a
-    lemma is an obligation. A subclass of a shipped spec gets the lemmas of that spec's proof.
+    or path/to/file.py:ClassName: a spec with lemmas.
 
-    Where an obligation stays open, the report shows a step of a small cluster that breaks the
-    lemma. The state before that step may be unreachable, so an open obligation is not a violation.
-    Before PROVED, CPython searches small scopes for a violation.
+    Z3 shows that the initial states satisfy every lemma, and that every action preserves every
+    lemma. Each such pair of an action and a lemma is an obligation. A subclass of a shipped spec
+    gets the lemmas of that spec's proof.
+
+    For an unproved obligation, the report shows a counterexample to induction. Its first state may
+    be unreachable, so it is not a violation. Before PROVED, CPython cross-checks the result in
+    small scopes.
 
     To prove the code in impl/, see `ionian prove impl --help`.
 

@@ -24,7 +24,7 @@ from ionian.report.implementations.code_proof import (
 from ionian.report.shared.printing import console
 
 _USUAL_JOBS = 3
-"""By default there are no more, because each takes about 300 MB."""
+"""The default uses at most this many processes, because each takes about 300 MB."""
 _MOST_JOBS = 64
 
 
@@ -85,7 +85,7 @@ class _Name(click.Choice[str]):
     type=click.IntRange(min=0),
     default=Settings.seed,
     show_default=True,
-    metavar="K",
+    metavar="N",
     help="Random seed. Selects the paths that CPython replays.",
 )
 @click.option(
@@ -108,11 +108,13 @@ def prove_impl(
 ) -> int:
     """Prove that an implementation follows its spec.
 
-    NAME is raft or paxos: the code in impl/, as it stands. Each call runs on symbolic values, from
-    any state that satisfies an invariant. Z3 shows that the spec makes the same change, and that
-    the invariant holds again. Code that no path reaches must belong to a named exclusion, except
-    with --nodes 1 or 2, and for raft with --nodes but without --membership-changes. A second run repeats only
-    what a change can reach. proofs/code/README.md has the argument.
+    NAME is raft or paxos, for the code in impl/.
+
+    Each call runs on symbolic values, from any state that satisfies an invariant. Z3 shows that the
+    spec makes the same change, and that the invariant holds again. Code that no path reaches must
+    belong to a named exclusion, except with --nodes 1 or 2, and for raft with --nodes but without
+    --membership-changes. A second run repeats only what a change can affect. proofs/code/README.md
+    has the argument.
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
     """

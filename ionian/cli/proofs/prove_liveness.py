@@ -1,4 +1,4 @@
-"""`ionian prove SPEC --liveness`: prove what happens in the end, or explain a stage."""
+"""`ionian prove SPEC --liveness`: prove the liveness theorems of a spec."""
 
 from __future__ import annotations
 

@@ -71,7 +71,7 @@ class Explainer:
         return 0
 
     def explain(self, text: str) -> int:
-        """Explain what a name stands for. If it has several meanings, list them."""
+        """Explain a name. If it has several meanings, list them."""
         meanings = names_of(self.proof).find(text)
         if meanings[1:]:
             self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
@@ -86,7 +86,7 @@ class Explainer:
             case "rule":
                 return self._rule(name)
             case "run":
-                return self._story(name)
+                return self._scenario(name)
             case "type":
                 found = defined_type(self.proof, name)
             case _:
@@ -143,15 +143,15 @@ class Explainer:
     def _rule(self, name: str) -> int:
         needs = Needs(self.proof)
         found = card(needs, name)
-        fallen = broken_lemmas_of(needs, found) if self._is_shipped else None
-        self._write({**found.to_json(), "dominoes": fallen and fallen.to_json()})
+        broken = broken_lemmas_of(needs, found) if self._is_shipped else None
+        self._write({**found.to_json(), "dominoes": broken and broken.to_json()})
         if self.brief:
             print_card_briefly(self.out, found)
         else:
-            print_card(self.out, found, fallen)
+            print_card(self.out, found, broken)
         return 0
 
-    def _story(self, title: str) -> int:
+    def _scenario(self, title: str) -> int:
         out = self.out
         for shown in property_cards(self.proof).values():
             for story in shown.record.scenarios:
@@ -170,5 +170,5 @@ class Explainer:
 
 
 def _status(found: Why) -> int:
-    """The status of an open proof if an obligation that the answer has tried is open."""
+    """3 if the answer has found an obligation that is not proved, otherwise 0."""
     return EXIT_STATUS["not_proved"] if found.open else 0

@@ -1,4 +1,4 @@
-"""`--broken-lemmas`: after a counterexample, the order in which the lemmas have turned false."""
+"""`--broken-lemmas`: the order in which a counterexample breaks the lemmas."""
 
 from __future__ import annotations
 
@@ -12,7 +12,6 @@ from ionian.report.shared.printing import console
 broken_lemmas_option = click.option(
     "--broken-lemmas/--no-broken-lemmas",
     "--dominoes/--no-dominoes",
-    "dominoes",
     cls=NewerOption,
     default=None,
     help="Show the order in which a counterexample breaks the lemmas (default: on for your "
@@ -21,5 +20,5 @@ broken_lemmas_option = click.option(
 
 
 def show_broken_lemmas(trace: Trace | None, asked: bool | None) -> None:
-    """Print the falls along a run, as the option asks."""
+    """Print the lemmas that a run breaks, as the option asks."""
     print_lemmas_along(console(), trace, asked)

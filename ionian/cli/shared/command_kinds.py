@@ -61,7 +61,7 @@ class SpecCommand(GroupedCommand):
                 ["--without"],
                 multiple=True,
                 metavar="RULE",
-                help="Remove a named rule of the protocol (may be repeated).",
+                help="Remove a rule of the spec (repeatable).",
             ),
             click.Option(
                 ["--quorums", "quorum_texts"],

@@ -1,4 +1,4 @@
-"""Reports a bug of Ionian.
+"""Reports a bug in Ionian.
 
 The user gets one message, the traceback in a file, and a status that no verdict has.
 """
@@ -18,7 +18,7 @@ from ionian.cli import INTERNAL_ERROR
 from ionian.spec.language.errors import InternalError
 
 _LONGEST = 600
-"""The most characters of the message. The file has all of it."""
+"""The maximum length of the message. The file has all of it."""
 
 
 def report_internal_error(error: Exception) -> int:
@@ -28,7 +28,7 @@ def report_internal_error(error: Exception) -> int:
         text = f"{type(error).__name__}: {text}"
     text = "".join(c if c.isprintable() else " " for c in text[:_LONGEST])
     click.echo(textwrap.fill(f"internal error: {text}", 80, subsequent_indent="  "), err=True)
-    click.echo("This is a bug of Ionian, not a verdict. Please report it as an issue in", err=True)
+    click.echo("This is a bug in Ionian, not a verdict. Please report it as an issue in", err=True)
     click.echo("Ionian's repository, with your input files and these details:", err=True)
     click.echo(_saved(_details(error)), err=True)
     return INTERNAL_ERROR

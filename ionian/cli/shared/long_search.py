@@ -38,7 +38,7 @@ def save_of(save: Path | None, resume: Path | None) -> Save | None:
     """The folder of the search, if there is one."""
     if save and resume:
         raise IonianError(
-            "--save begins a search and --resume goes on with one; leave one of them out"
+            "--save starts a search and --resume continues one; leave one of them out"
         )
     folder = resume or save
     return Save(folder, resume=resume is not None) if folder else None
@@ -59,7 +59,7 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
 
 
 def resume_command(saved: Save) -> str:
-    """The command that goes on with this search.
+    """The command that resumes this search.
 
     If it ended before it had written anything, that is the same command.
     """

@@ -1,7 +1,7 @@
 """Keeps the options of a scope apart from those of a command, and from each other.
 
-A sort `Walk` has the option `--walks`, and so has `simulate`. Such a sort also gets the option
-`--scope-walk`. The shared name goes to the command if the sort's size is given in another way.
+A sort `Seed` has the option `--seed`, and so has `simulate`. Such a sort also gets the option
+`--scope-seed`. The shared name goes to the command if the sort's size is given in another way.
 Otherwise it is an error. But the scope takes the name of an option that cannot change a verdict,
 and a name that it had to itself in an earlier release.
 """

@@ -43,7 +43,7 @@ class Output:
     json_file: Path | None
     itf_file: Path | None
     html_file: Path | None
-    dominoes: bool | None = None
+    broken_lemmas: bool | None = None
 
     def finish(
         self,
@@ -64,7 +64,7 @@ class Output:
                 write_counterexample(self.itf_file, self.html_file, protocol, result.trace)
         write_json(self.json_file, as_json(result))
         print_report(console(), result, full=self.full, stats=self.stats)
-        show_broken_lemmas(result.trace, self.dominoes)
+        show_broken_lemmas(result.trace, self.broken_lemmas)
         print_next(
             console(), next_step if result.trace is None else after_counterexample(self.html_file)
         )

@@ -1,7 +1,7 @@
 """`--watch`: runs a command again whenever its spec or its code is saved.
 
-Each run is a process of its own, so no class or module of an earlier text survives. A save ends a
-run that is still busy.
+Each run is a process of its own, so no class or module of an earlier version survives. A save ends
+a run that is still busy.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.spec.language.errors import short_path
 
 _PAUSE = 0.1
-"""The seconds between two looks at the files."""
+"""The polling interval, in seconds."""
 _PAUSE_FOR_A_FOLDER = 0.5
-"""A look at a hundred files takes milliseconds, and the command may wait all day."""
+"""Polling a hundred files takes milliseconds, and the command may wait all day."""
 
 
 class WatchableCommand(SpecCommand):
@@ -41,7 +41,7 @@ class WatchableCommand(SpecCommand):
         if "--watch" not in args or reference is None or options & set(ctx.help_option_names):
             return super().parse_args(ctx, args)
         if options & {"--save", "--resume"}:
-            ctx.fail("a saved search belongs to one text of the spec; leave --watch out")
+            ctx.fail("a saved search belongs to one version of the spec; leave --watch out")
         ctx.exit(
             watch(
                 file_of(reference), [str(self.name), *(word for word in args if word != "--watch")]
@@ -80,15 +80,15 @@ def _repeat(
     status = EXIT_STATUS["inconclusive"]
     with suppress(KeyboardInterrupt):
         while True:
-            texts, status = _settled(read), EXIT_STATUS["inconclusive"]
-            names = title or ", ".join(short_path(str(path)) for path in texts)
-            for path in texts:
+            contents, status = _read_when_stable(read), EXIT_STATUS["inconclusive"]
+            names = title or ", ".join(short_path(str(path)) for path in contents)
+            for path in contents:
                 # Python would use old bytecode after two saves of equal length within one second.
                 with suppress(OSError):
                     Path(importlib.util.cache_from_source(str(path))).unlink()
             click.secho(f"--- {time.strftime('%H:%M:%S')} ---", dim=True, err=True)
-            # With -P, the run imports the same Ionian as the installed command, whatever lies in
-            # the present folder.
+            # With -P, the run imports the same Ionian as the installed command, whatever is in the
+            # current folder.
             with subprocess.Popen(
                 [
                     sys.executable,
@@ -99,7 +99,7 @@ def _repeat(
                 ]
             ) as run:
                 try:
-                    while read() == texts:
+                    while read() == contents:
                         if run.returncode is None and (ended := run.poll()) is not None:
                             status = ended
                             click.secho(f"watching {names}; Ctrl-C stops\n", dim=True, err=True)
@@ -110,8 +110,8 @@ def _repeat(
     return status
 
 
-def _settled(read: Callable[[], dict[Path, str]]) -> dict[Path, str]:
-    """The texts, once they stay the same for a moment. An editor may save in several steps."""
+def _read_when_stable(read: Callable[[], dict[Path, str]]) -> dict[Path, str]:
+    """The files' contents, once they stop changing. An editor may save in several steps."""
     before = None
     while (now := read()) != before:
         before = now

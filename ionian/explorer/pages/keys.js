@@ -1,4 +1,4 @@
-// The pages work without this. It adds the arrow keys, shows a step without loading the page anew, and updates a search.
+// The pages work without this. It adds the arrow keys, shows a step without reloading the page, and updates a search.
 addEventListener("keydown", (event) => {
   const to = { ArrowLeft: "prev", ArrowRight: "next" }[event.key];
   if (!to || event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select, textarea, .canvas")) return;
@@ -28,7 +28,7 @@ function patch(old, fresh) {
   if (old.isEqualNode(fresh)) return;
   if (old.nodeName !== fresh.nodeName) return old.replaceWith(fresh);
   if (old.nodeType !== Node.ELEMENT_NODE) return void (old.nodeValue = fresh.nodeValue);
-  // A spec's own drawing may have animations and controls, which begin anew when it changes.
+  // A spec's own drawing may have animations and controls, which restart when it changes.
   if (fresh.classList.contains("drawing")) return old.replaceWith(fresh);
   for (const name of old.getAttributeNames()) {
     if (!fresh.hasAttribute(name)) old.removeAttribute(name);
@@ -62,7 +62,7 @@ async function show(query) {
   document.querySelector("main :focus")?.blur();
   for (const field of document.querySelectorAll("[type=number]")) field.value = field.defaultValue;
   for (const part of [".tabs", ".now", ".moves"]) document.querySelector(part)?.replaceChildren(...(page.querySelector(part)?.childNodes ?? []));
-  // What is done or broken stands at the top.
+  // What is done or broken is shown at the top.
   scrollTo(0, document.querySelector(".done, .violated, .level .note, .message") ? 0 : top);
   scrollToChosen();
 }

@@ -16,7 +16,7 @@ from ionian.former.names.lookup import add_former_names, has_former_names, stand
 from ionian.former.names.modules import RENAMED, present_module, remains_of
 
 _AT_STARTUP = "IonianAtStartup"
-"""The finder in `ionian.pth`, which `setup.py` writes. It stands in until `ionian` is imported."""
+"""The finder in `ionian.pth`, which `setup.py` writes. It is a placeholder until `ionian` is imported."""
 
 
 def install() -> None:
@@ -33,7 +33,7 @@ def forget_aliases() -> None:
 
 
 class FormerNames:
-    """Finds `spec.raft` and its like, and the modules that have moved within `ionian`."""
+    """Finds `spec.raft` and similar names, and the modules that have moved within `ionian`."""
 
     @staticmethod
     def find_spec(
@@ -78,7 +78,7 @@ def _is_plain_folder(module: ModuleType | None) -> bool:
 
 
 def _is_users(found: ModuleSpec | None) -> bool:
-    """A folder without Python, such as one with TLA+ specs, is no module of the user."""
+    """A folder without Python, such as one with TLA+ specs, is not a user's module."""
     if found is None:
         return False
     folders = [Path(folder) for folder in found.submodule_search_locations or ()]
@@ -126,7 +126,7 @@ class _WithFormerNames(SourceFileLoader):
 
     def exec_module(self, module: ModuleType) -> None:
         assert module.__spec__ is not None, "Python has set it"
-        # The guard against stale bytecode judges only modules with Python's own loader.
+        # The guard against stale bytecode checks only modules with Python's own loader.
         module.__loader__ = module.__spec__.loader = SourceFileLoader(self.name, self.path)  # type: ignore[assignment, unused-ignore]  # the stubs of 3.15, as above
         super().exec_module(module)
         add_former_names(module)

@@ -22,7 +22,7 @@ def assert_conforms(
 ) -> Campaign:
     """Check a Raft as `ionian refine impl` does with these options, and return the result.
 
-    Raises AssertionError with the whole report unless the Raft conforms, and IonianError for a slip
+    Raises AssertionError with the whole report unless the Raft conforms, and IonianError for a bug
     in the adapter. The result's `caveats` say what was not covered.
     """
     __tracebackhide__ = True

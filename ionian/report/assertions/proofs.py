@@ -1,8 +1,8 @@
 """`prove(MyProof)`, `assert_proved(MyProof)` and `prove_impl("raft")`, for tests of your own.
 
-The solver runs in the caller's process. So it proves the very class that it is given, also one
-that no other process could import. Z3 is imported at the first call: a spec's `import *` stays
-quick.
+The solver runs in the caller's process. It therefore proves exactly the class that it is given,
+even one that no other process could import. Z3 is imported on the first call, so that a spec's
+`import *` stays quick.
 """
 
 from __future__ import annotations
@@ -100,13 +100,13 @@ def prove(
         seed: The solver's random seed.
 
     Raises:
-        IonianError: An argument is wrong. Its subclass SpecError: the spec has a mistake, or a
-            construct without an unbounded form.
+        IonianError: An argument is wrong. Its subclass SpecError: the spec has an error, or a
+            construct that the prover cannot translate.
     """
-    from ionian.model_check.prove.proof_obligations import selection  # noqa: PLC0415  # likewise
-    from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove.proof_obligations import selection  # noqa: PLC0415  # imports Z3
+    from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # imports Z3
     from ionian.report.proofs.proof import print_proof  # noqa: PLC0415  # imports Z3
-    from ionian.shipped_proofs.named import prove_named  # noqa: PLC0415  # likewise
+    from ionian.shipped_proofs.named import prove_named  # noqa: PLC0415  # imports Z3
 
     _check_spec(spec)
     _check_limits(timeout, seed)
@@ -145,13 +145,13 @@ def assert_liveness(
     timeout: float = 20.0,
     seed: int = 0,
 ) -> None:
-    """Prove the named theorems of progress, or all, as `ionian prove --liveness` does.
+    """Prove the named liveness theorems, or all, as `ionian prove --liveness` does.
 
     Raises AssertionError with the whole report unless the verdict is `proved`. The other arguments
     are those of `prove`.
     """
-    from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # likewise
-    from ionian.model_check.prove_liveness.proof import prove_liveness  # noqa: PLC0415  # likewise
+    from ionian.model_check.prove.solving import processes, prover  # noqa: PLC0415  # imports Z3
+    from ionian.model_check.prove_liveness.proof import prove_liveness  # noqa: PLC0415  # imports Z3
     from ionian.report.proofs.liveness_proof import print_liveness_proof  # noqa: PLC0415  # imports Z3
 
     __tracebackhide__ = True
@@ -183,25 +183,25 @@ def prove_impl(
 ) -> CodeProofResult:
     """Prove the code of `impl/raft` or `impl/paxos`, as `ionian prove impl` does.
 
-    It proves the functions that this process has, also those that were replaced after the import.
-    No other thread may use them meanwhile.
+    It proves the functions that this process has loaded, including those that were replaced after
+    the import. No other thread may use them meanwhile.
 
     Args:
         name: `raft` or `paxos`.
         nodes: The number of fixed members, from 1 to 5. None proves any number, and for Raft
             also membership changes among any number of ids.
-        members: Prove only the changes of Raft's members, among `nodes` ids, by default 3.
+        members: Prove Raft with membership changes among only `nodes` ids, by default 3.
         timeout: Seconds for one query to the solver.
         seed: Chooses the paths that CPython replays.
-        fresh: Repeat all obligations, also those that no change has reached since their proof.
+        fresh: Ignore the cache, and prove every obligation again.
 
     Raises:
         IonianError: An argument is wrong.
     """
     check_sources()
     from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
-    from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # likewise
-    from ionian.report.assertions.code_proof_result import CodeProofResult  # noqa: PLC0415  # likewise
+    from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # imports Z3
+    from ionian.report.assertions.code_proof_result import CodeProofResult  # noqa: PLC0415  # imports Z3
 
     _check_limits(timeout, seed)
     if nodes == 0:
@@ -231,7 +231,7 @@ def _check_limits(timeout: object, seed: object) -> None:
 
 
 def _names(argument: str, given: object) -> tuple[str, ...]:
-    """The names in an argument. A single name may stand without a tuple."""
+    """The names in an argument. A single name needs no tuple."""
     if isinstance(given, str):
         return (given,)
     if not isinstance(given, Collection) or not all(isinstance(name, str) for name in given):

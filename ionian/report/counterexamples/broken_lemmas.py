@@ -1,4 +1,4 @@
-"""Prints the order in which the lemmas fall along a run."""
+"""Prints the order in which a run breaks the lemmas."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ _MOST_ASIDE = 2
 
 
 def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
-    """Print a line for each step with a fall. The lemmas that lead to the property come first."""
+    """Print each step that breaks lemmas. Those that lead to the violation come first."""
     if found.broken:
         put(out, "The lemmas turn false in this order:", 0, style="bold")
     elif found.is_whole:
@@ -26,7 +26,7 @@ def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
         put(out, f"step {step:>2}  {text}", 9, first=2)
     if not found.is_whole:
         step = len(found.run.steps) + 1
-        put(out, f"The proof's history cannot follow step {step}; later falls are unknown.", 0)
+        put(out, f"Lemmas are not checked from step {step} on: the proof's spec cannot take it.", 0)
 
 
 def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
@@ -34,13 +34,13 @@ def print_first_broken_lemma(out: Console, found: BrokenLemmas) -> None:
     if not found.broken:
         return
     first = found.first()
-    where = "The initial state is wrong already"
+    where = "The first lemma breaks in the initial state"
     if first.step:
         run = found.run
         step, after = run.steps[first.step - 1]
         caption = Columns(found.proof).caption(step, run.states[first.step - 1], after, run.initial)
         action = "" if caption.startswith(step.action) else f" ({step.action})"
-        where = f"First wrong step: {first.step}, {' '.join(caption.split())}{action}"
+        where = f"The first lemma breaks in step {first.step}, {' '.join(caption.split())}{action}"
     put(out, where, 0, style="bold")
     says = next(summary_of(p.doc) for p in found.proof.ir.properties if p.name == first.lemma)
     put(out, f"It breaks {first.lemma}{f': {says}' if says else '.'}", 0, first=2)

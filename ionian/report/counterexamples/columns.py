@@ -1,4 +1,4 @@
-"""Draws behaviours in lanes, in the terminal and in HTML.
+"""Draws a run as a table with one column for each node, in the terminal and in HTML.
 
 The page of a run and the explorer both use the HTML.
 """
@@ -18,13 +18,13 @@ from ionian.report.shared.terminal import TextConsole
 
 _CAUSES = 3
 _CAPTION = 34
-"""The least number of columns for a caption beside the lanes."""
+"""The minimum width of a caption beside the nodes' columns."""
 _REASON = 18
 """The number of lines that notes, reason and verdict may need."""
 
 
 class DrawingConsole(TextConsole, ABC):
-    """A console that has a better form for lanes than lines of text."""
+    """A console that draws a run as a table, instead of printing lines of text."""
 
     @abstractmethod
     def draw_lanes(self, found: Diagram) -> None:
@@ -83,7 +83,7 @@ def print_columns(out: Console, found: Diagram) -> None:
 
 
 def _beside(out: Console, lanes: Text, text: str, style: str = "") -> None:
-    """Print a text to the right of the lanes, wrapped there."""
+    """Print text to the right of the lanes, wrapped there."""
     for line in textwrap.wrap(
         text,
         max(out.width - len(lanes) - 1, _CAPTION // 2),

@@ -32,7 +32,7 @@ def print_end(
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
-    """Print a behaviour in lanes. `full` shows all variables that each step changes."""
+    """Print a run with one column for each node. `full` shows all variables that each step changes."""
     if full or trace.origin.protocol is None:
         print_steps(out, "initial state", [step for step, _ in trace.steps], trace.states)
         if trace.loop is not None:
@@ -50,7 +50,7 @@ def print_steps(
 ) -> None:
     """Print the first state, then each step with its changes.
 
-    If the last step has no value, there is no state after it.
+    If the last step evaluates an undefined expression, there is no state after it.
 
     `matters` names the variables of the first state that are shown first; the others follow,
     marked. None for no such order.

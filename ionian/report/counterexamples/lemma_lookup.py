@@ -1,4 +1,4 @@
-"""Decides whether dominoes follow a counterexample. Z3 is imported only if there are lemmas."""
+"""Decides whether to show the lemmas that a run breaks. Imports Z3 only if there are lemmas."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 def print_lemmas_along(out: Console, trace: Trace | None, asked: bool | None = None) -> None:
-    """Print the falls along a run. Unless the user has `asked`, only if they tell something new."""
+    """Print the lemmas that a run breaks, if the user has `asked` or if they add information."""
     if trace is None or trace.origin.protocol is None or asked is False:
         return
     spec = type(trace.origin.protocol)
@@ -25,13 +25,13 @@ def print_lemmas_along(out: Console, trace: Trace | None, asked: bool | None = N
         return
     try:
         found = _along(spec, trace)
-    except IonianError as error:  # the verdict stands, whatever is wrong with the proof
+    except IonianError as error:  # the verdict remains valid, whatever is wrong with the proof
         if asked:
-            put(out, f"no dominoes: {error}", 0, style="yellow")
+            put(out, f"cannot show the broken lemmas: {error}", 0, style="yellow")
         return
     from ionian.report.counterexamples import broken_lemmas as report  # noqa: PLC0415  # imports Z3
 
-    if asked or any(fall.lemma != trace.violates for fall in found.broken):
+    if asked or any(breakage.lemma != trace.violates for breakage in found.broken):
         report.print_broken_lemmas(out, found)
         report.print_first_broken_lemma(out, found)
 

@@ -1,9 +1,9 @@
 """A trace as an HTML page.
 
-It shows the steps in lanes, the state beside them, and why the last step violates a property.
+It shows the steps in a table, the state beside them, and why the last step violates a property.
 
-The page needs no network: `page.html` is the template with its script, `columns.py` draws the steps,
-and the states are put into it as JSON.
+The page needs no network: `page.html` is the template with its script, `columns.py` draws the
+steps, and the states are put into it as JSON.
 """
 
 from __future__ import annotations

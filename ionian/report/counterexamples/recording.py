@@ -75,7 +75,7 @@ class Recording:
         return self.trace.origin.protocol
 
     def beside(self) -> list[str]:
-        """What stands beside each step in the lanes.
+        """The event that is shown beside each step.
 
         An event that causes several steps is named once.
         """
@@ -142,7 +142,7 @@ class Recording:
 
 
 def renamed(shown: T, names: Mapping[str, str]) -> T:
-    """The contents of a page, with the implementation's names for nodes in all texts."""
+    """The contents of a page, with the implementation's names for nodes in all strings."""
 
     def rename(part: Any) -> Any:
         if isinstance(part, str):

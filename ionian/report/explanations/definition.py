@@ -31,8 +31,8 @@ def print_definition(out: Console, found: Defined) -> None:
 
 
 def print_meanings(out: Console, spec: str, text: str, meanings: Sequence[Meaning]) -> None:
-    """Print what some words may stand for, each with its sentence."""
-    put(out, f"`{text}` leads to {len(meanings)} names:", 0, style="bold")
+    """Print the names that a query matches, each with its summary."""
+    put(out, f"`{text}` matches {len(meanings)} names:", 0, style="bold")
     for meaning in meanings:
         name = f'"{meaning.name}"' if " " in meaning.name else meaning.name
         put(out, f"{name} ({meaning.kind}){': ' if meaning.says else ''}{meaning.says}", 0)

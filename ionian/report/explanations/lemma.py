@@ -1,6 +1,6 @@
-"""The report of `ionian why`.
+"""The report of `ionian why LEMMA`.
 
-It shows a step that goes wrong, and then the lemma's place in the proof.
+It shows a counterexample to induction, and then the lemma's place in the proof.
 """
 
 from __future__ import annotations
@@ -92,22 +92,24 @@ def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> N
 
 
 def _print_run(out: Console, found: Why, run: BrokenLemmas) -> None:
-    """Print a run from the initial state, up to the first effect of the lemma's fall."""
+    """Print a run from the initial state, up to the first consequence of the broken lemma."""
     name, trace = found.stated.name, run.run
-    fall, effects = run.of_lemma(name), run.effects_of(name)
-    assert fall is not None, "the run was chosen because the lemma falls in it"
-    effect = next((e for e in effects if e.lemma in run.chain()), effects[0] if effects else fall)
+    breakage, effects = run.of_lemma(name), run.effects_of(name)
+    assert breakage is not None, "the run was chosen because it breaks the lemma"
+    effect = next(
+        (e for e in effects if e.lemma in run.chain()), effects[0] if effects else breakage
+    )
     rules = [f'"{_written(found, rule)}"' for rule in trace.origin.without]
     cause = f"without {listed(rules)}" if rules else "with quorums that do not intersect"
-    put(out, f"Run: {cause}, step {fall.step} breaks {name}.", 0, style="bold")
+    put(out, f"Run: {cause}, step {breakage.step} breaks {name}.", 0, style="bold")
     print_columns(out, diagram(run.proof, trace.until(effect.step)))
-    condition, values = where_false(run.proof, name, trace.states[: fall.step + 1])
-    put(out, f"After step {fall.step}, this is false{f' for {values}' if values else ''}:", 0)
+    condition, values = where_false(run.proof, name, trace.states[: breakage.step + 1])
+    put(out, f"After step {breakage.step}, this is false{f' for {values}' if values else ''}:", 0)
     put(out, condition, 2, style="yellow")
     if effects:
         action = trace.steps[effect.step - 1][0].action
         put(out, f"Without {name}, {action} breaks {effect.lemma} (step {effect.step}).", 0)
-    elif fall.causes:
+    elif breakage.causes:
         print_broken_lemmas(out, run)
 
 
@@ -159,7 +161,7 @@ def _print_links(out: Console, found: Why) -> None:
                     out, f"{'no expression is undefined' if name == DEFINED else name} ({where})", 2
                 )
     for rule in found.rules:
-        put(out, f"rests on the rule: {_written(found, rule)}", 0)
+        put(out, f"depends on the rule: {_written(found, rule)}", 0)
 
 
 def _by_lemma(links: Sequence[tuple[str, Link]]) -> Mapping[str, list[Link]]:
@@ -172,8 +174,8 @@ def _by_lemma(links: Sequence[tuple[str, Link]]) -> Mapping[str, list[Link]]:
 def _no_example(found: Why) -> str:
     name = found.stated.name
     if found.needs or found.needed_by or found.open:
-        return f"No step was found that goes wrong without {name}."
-    return f"No step goes wrong without {name}: the proof of no other lemma assumes it."
+        return f"No counterexample to induction was found without {name}."
+    return f"No obligation fails without {name}: the proof of no other lemma assumes it."
 
 
 def _print_example(out: Console, found: Confirmed) -> None:
@@ -182,7 +184,7 @@ def _print_example(out: Console, found: Confirmed) -> None:
     goal = question.obligation.lemma
     put(out, _heading(found), 0, style="bold")
     sizes = ", ".join(f"{sort}={size}" for sort, size in cluster.scope.sizes.items())
-    put(out, f"   0  a state ({sizes}), as at the start but:", 6, first=0)
+    put(out, f"   0  a state ({sizes}), like the initial state except:", 6, first=0)
     for line in _differences(cluster.initial_states()[0], found.states[0], _read_variables(found)):
         put(out, line, 8)
     for lost in question.lost[:1]:

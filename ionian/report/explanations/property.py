@@ -18,7 +18,7 @@ from ionian.spec.language.errors import short_path, shown_place
 from ionian.spec.language.values import rule_id
 
 _NARROWEST = 16
-"""The least number of columns for the text in a table."""
+"""The minimum width of the text in a table."""
 
 
 def print_property_briefly(out: Console, card: PropertyCard) -> None:
@@ -58,7 +58,7 @@ def print_property(out: Console, card: PropertyCard, *, details: bool = False) -
 
 
 def print_paragraph(out: Console, text: str) -> None:
-    """Print a text whose lines all begin at the margin."""
+    """Print a paragraph whose lines all begin at the margin."""
     put(out, text, -2, first=0)
 
 
@@ -106,13 +106,13 @@ def _by_file(places: Sequence[ir.Place]) -> list[str]:
 
 
 def print_scenario(out: Console, run: ScenarioRun, *, with_claims: bool = True) -> None:
-    """Print one row for each moment of a run. `with_claims` refers to the argument above it."""
+    """Print one row for each phase of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
-    rows = [["step", *run.columns, "what happens", "what turns false"]]
-    for scene in run.phase_ends:
-        false = scene.turns_false.replace(", ", ",\n")
-        rows.append([f"{scene.step:>4}", *scene.cells, scene.says, false])
-    _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.columns) + 1)
+    rows = [["step", *run.lanes, "what happens", "what turns false"]]
+    for phase in run.phase_ends:
+        false = phase.turns_false.replace(", ", ",\n")
+        rows.append([f"{phase.step:>4}", *phase.cells, phase.says, false])
+    _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.lanes) + 1)
     put(out, f"key: {run.legend}", 0, style="dim")
     if run.scenario.comment:
         print_paragraph(out, run.scenario.comment)

@@ -18,15 +18,15 @@ from ionian.shipped_proofs.rules.card import ASSUMED, Card, place_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt
 
 
-def print_card(out: Console, card: Card, fallen: BrokenLemmas | None = None) -> None:
+def print_card(out: Console, card: Card, broken: BrokenLemmas | None = None) -> None:
     """Print the run first and the rule last, so that the rule stays on the screen."""
     run, record = card.run, card.record
     if run is not None and run.origin.protocol is not None:
         steps = counted(len(run.steps), "step")
         put(out, f"Run: without the rule, {steps} violate {run.violates}.", 0, style="bold")
         print_columns(out, diagram(run.origin.protocol, run))
-        if fallen is not None:
-            print_broken_lemmas(out, fallen)
+        if broken is not None:
+            print_broken_lemmas(out, broken)
         out.print()
     for excerpt in card.spec:
         _print_excerpt(out, "Spec", excerpt)

@@ -1,1 +1,8 @@
-"""The reports on refinement tests, traces, histories and simulated clusters."""
+"""The reports on refinement tests, traces, histories and simulated clusters.
+
+- `refinement_tests.py`, `conformance.py`: `refine impl`, and a run that diverges from the spec.
+- `refactor.py`: `refine impl --against`.
+- `code_proof.py`: `prove impl`.
+- `traces.py`, `histories.py`, `files.py`: `trace validate`, `linearize`, and their caveats.
+- `simulated_runs.py`, `latency.py`: `run` and `latency`.
+"""

@@ -18,12 +18,12 @@ from ionian.report.shared.printing import put, verdict_line
 _BAR = 20
 _MOST_DOUBTS = 3
 _MOST_ALIKE = 2
-"""Of the lines of a counterexample that have the same label."""
+"""A counterexample shows at most this many lines with the same label."""
 _LABEL = 9
 
 
 def bars(proof: CodeProof) -> Text:
-    """A bar of progress, with the first call that is not done."""
+    """A progress bar, with the first call that is not done."""
     done, count, waiting = len(proof.outcomes), len(proof.subject.obligations), proof.unfinished
     bar = ("#" * (_BAR * done // count)).ljust(_BAR, ".")
     next_call = f"; next: {waiting[0].name}" if waiting else ""
@@ -32,7 +32,7 @@ def bars(proof: CodeProof) -> Text:
 
 
 def count_of(proof: CodeProof) -> Text:
-    """The progress in one line, for an output that is no terminal."""
+    """The progress in one line, for an output that is not a terminal."""
     return Text(f"{len(proof.outcomes)} of {len(proof.subject.obligations)} obligations done")
 
 
@@ -87,7 +87,7 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
     if reused := sum(outcome.is_reused for outcome in outcomes):
         put(
             out,
-            f"{reused} from an earlier run: no change reaches them (--no-cache repeats them)",
+            f"{reused} from an earlier run: no change affects them (--no-cache repeats them)",
             2,
         )
     replays = counted(sum(outcome.replays for outcome in outcomes), "path")
@@ -113,7 +113,7 @@ def _print_unreached(out: Console, proof: CodeProof, full: bool) -> None:
     if not counts:
         put(out, f"some path reaches each of the {counted(total, 'line')}", 0)
     elif proof.excluded is None:
-        put(out, f"{head}; full reach is not required in this scope", 0)
+        put(out, f"{head}; full coverage is not required in this scope", 0)
     else:
         put(out, f"{head}; each belongs to a limit above", 0)
     if full:
@@ -141,7 +141,7 @@ def line_ranges(lines: list[int]) -> str:
 def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full: bool) -> None:
     example = outcome.counterexample
     assert example is not None, "it is refuted"
-    put(out, "This Python repeats the call:", 0, style="bold")
+    put(out, "This Python code reproduces the call:", 0, style="bold")
     for line in reproduction(proof).splitlines():
         out.print(line, soft_wrap=True)
     out.print()
@@ -160,7 +160,7 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
     put(out, "The first state satisfies the invariant, but it may be unreachable.", 0)
     where = f"node {outcome.refuted_node} of {proof.nodes}: {outcome.name}"
     out.print(verdict_line(proof.verdict, f"{_place(proof)} at {where}"))
-    put(out, f"next: ionian refine impl {proof.subject.name} (looks for a run that goes wrong)", 0)
+    put(out, f"next: ionian refine impl {proof.subject.name} (looks for a failing run)", 0)
 
 
 def _print_labelled(out: Console, label: str, text: str) -> None:
@@ -185,7 +185,9 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
             put(out, f"to do: {doubt.advice}", 2)
     if not full and len(doubts) > _MOST_DOUBTS:
         put(
-            out, f"{counted(len(doubts) - _MOST_DOUBTS, 'more doubt')}: {_command(proof)} --full", 0
+            out,
+            f"{counted(len(doubts) - _MOST_DOUBTS, 'more problem')}: {_command(proof)} --full",
+            0,
         )
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
     if proof.stopped:

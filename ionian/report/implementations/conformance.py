@@ -206,7 +206,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         if length < failure.length
         else counted(length, "event")
     )
-    whole += " (fewer may do)" if failure.scenario is None and not failure.minimal else ""
+    whole += " (not minimal)" if failure.scenario is None and not failure.minimal else ""
     part = (
         f", of which {number(events)} {'is' if events == 1 else 'are'} shown"
         if events < length
@@ -222,7 +222,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
 
 
 def describe_setting(name: str, value: object) -> str:
-    """A setting of a run. A limit without a name is called by its digits."""
+    """A setting of a run. A limit without a name is identified by its value."""
     return f"{value} in place of {name}" if name.isdigit() else f"{name}={value!r}"
 
 
@@ -231,7 +231,7 @@ def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
 
     Also name the event after which it could not recover, and say who waits for what.
     """
-    _section(out, "The nodes then:", error.nodes)
+    _section(out, "The nodes at that point:", error.nodes)
     out.print()
     if error.timeouts:  # the timers are a likelier cause than any single event
         put(out, f"{error.timeouts}.", 0)
@@ -333,7 +333,7 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
         "The state, from the spec's before the event to the implementation's after it:",
         d.changes,
     )
-    _section(out, "Steps of the spec that come nearest:", d.steps)
+    _section(out, "The closest steps of the spec:", d.steps)
     _section(
         out,
         "What still differs then:" if d.steps else "What differs:",

@@ -22,6 +22,6 @@ def print_file_caveats(out: Console, caveats: Iterable[Caveat]) -> None:
 
 
 def print_caveats_of_runs(out: Console, runs: Sequence[Sequence[Caveat]]) -> None:
-    """Print each caveat of some green runs once, except for the line on what is not covered."""
+    """Print each caveat of some passing runs once, except for the line on what is not covered."""
     found = dict.fromkeys(caveat for caveats in runs for caveat in caveats)
     print_file_caveats(out, (caveat for caveat in found if caveat.what != NOT_COVERED))

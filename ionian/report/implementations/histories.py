@@ -38,7 +38,7 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
     elif result.objection and caveats[0].kind == "skipped" and result.history.open_line:
-        where = f"{name}: a violation rests on the last line alone"
+        where = f"{name}: a violation depends on the last line alone"
     elif result.objection and caveats[0].kind == "assumed":
         where = f"{name}: a valid order exists, but on a doubtful assumption"
     elif result.objection:
@@ -102,7 +102,7 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
     if UNOBSERVED in reason:
         put(
             out,
-            f'"{UNOBSERVED}" stands for what the key held before the history began. '
+            f'"{UNOBSERVED}" means whatever the key held before the history began. '
             "No value fits here.",
             0,
         )
@@ -141,7 +141,7 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     if pending:
         put(
             out,
-            f"Pending at that time, and of no help: {', '.join(abridged(pending, _MOST_LISTED))}.",
+            f"Pending operations, which do not explain it: {', '.join(abridged(pending, _MOST_LISTED))}.",
             0,
         )
 

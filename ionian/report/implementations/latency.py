@@ -56,7 +56,7 @@ def _region(study: Study) -> str:
 def _fsync(study: Study, settings: Settings) -> str:
     """What the writes to disks add.
 
-    `--fsync` may stand for several fsyncs of another system, so the answer gives the time, not
+    `--fsync` may represent several fsyncs of another system, so the answer gives the time, not
     their number.
     """
     time = _exact(study.fsyncs * settings.fsync)

@@ -51,7 +51,7 @@ def check_refactor(
     *,
     may_skip: bool = False,
 ) -> Refactor:
-    """Make the check, and print each rung as it ends."""
+    """Run the check, and print each stage as it ends."""
 
     def line(now: Campaign | Proof) -> Text:
         if isinstance(now, Campaign):
@@ -75,7 +75,7 @@ def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: 
         same = f"{refactor.campaign.system.place} has the same code as {refactor.revision}"
         out.print(verdict_line(refactor.verdict, f"{same} ({duration(refactor.seconds)})"))
         return
-    # Lists give way, so that the verdict and all four answers stay on the screen.
+    # Lists are shortened, so that the verdict and all four answers stay on the screen.
     room = _MOST_EVENTS
     report = _Report(refactor, context, None if full else room)
     while not full and room > 1 and (excess := _height(report.print_all, out.width) - SCREEN) > 0:
@@ -106,7 +106,7 @@ class _Report:
             "Behaviour": self._behaviour(),
             "Proof": self._proof(),
             "Runs": self._runs(),
-            "Reach": self._reach(),
+            "Coverage": self._reach(),
         }
         for label, (first, *others) in parts.items():
             put(out, f"{label:<{_LABEL}}{first}", _LABEL - 2, first=0)
@@ -125,7 +125,7 @@ class _Report:
         return [name for caveat in self._caveats if caveat.what == what for name in caveat.names]
 
     def _print_detail(self, out: Console, text: str) -> None:
-        """If the screen is short of room, a long text is cut."""
+        """If the screen is short of room, long text is cut."""
         parts = [f"  {text}"]
         if self._room is not None:
             most = {1: 1, _MOST_EVENTS: 4}.get(self._room, 2)
@@ -199,7 +199,7 @@ class _Report:
                 yield f"refuted at {proof.refutation.call}"
                 yield f"broken: {proof.refutation.claim}"
             case Status.NOT_APPLICABLE:
-                yield "does not apply to this code, so the rest decides"
+                yield "does not apply to this code, so the other checks decide"
             case Status.OPEN if proof.proved == proof.obligations:
                 yield "open, because unreached code belongs to no exclusion"
             case Status.OPEN:
@@ -225,7 +225,7 @@ class _Report:
             if caveat.kind == "assumed":
                 yield f"note: {caveat}"
 
-    # --- Reach
+    # --- Coverage
 
     def _reach(self) -> Iterator[str]:
         refactor, reach = self._refactor, self._refactor.reach
@@ -241,7 +241,7 @@ class _Report:
             if gaps[len(shown) :]:
                 yield f"also {self._places(gaps[len(shown) :])}"
             if refactor.proof.status is Status.PROVED and any(g.has_new_threshold for g in gaps):
-                yield "a new threshold needs a run, because the proof leaves out progress"
+                yield "a new threshold needs a run, because the proof leaves out liveness"
         elif reach.statements:
             changed = counted(reach.statements, "changed statement")
             if reach.branches:
@@ -340,7 +340,7 @@ def _last_events(example: Example, room: int) -> Iterator[str]:
 def _repeated(obligations: int, reused: int) -> str:
     if not reused:
         return "all were proved now: no earlier proof in the cache still holds"
-    return f"{obligations - reused} were repeated; no change reaches the {reused} in the cache"
+    return f"{obligations - reused} were repeated; no change affects the {reused} in the cache"
 
 
 def _gap(gap: Gap) -> str:

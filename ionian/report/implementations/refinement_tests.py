@@ -25,7 +25,7 @@ from ionian.report.shared.printing import put, verdict_line
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
 _RAREST = 3
-"""The report names so many of the rarest situations."""
+"""The report names this many of the rarest situations."""
 
 
 def progress_line(seeds: int, now: Campaign) -> Text:
@@ -73,7 +73,7 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
         put(
             out,
-            f"rarest situations: {', '.join(f'{_words(name)} {times}' for name, times in rarest)}",
+            f"least covered situations: {', '.join(f'{_words(name)} ({times})' for name, times in rarest)}",
             2,
         )
     if kinds := [
@@ -96,7 +96,7 @@ def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
         if caveat.effect == "not_green" or caveat.what == NOT_COVERED:
             continue
         if caveat.what == UNSEEN_BY_MONITOR:
-            put(out, f"monitor: all states are safe; {caveat}", 2)
+            put(out, f"safety monitor: no violation; {caveat}", 2)
         elif caveat.routine:
             put(out, str(caveat), 0)
         else:
@@ -167,7 +167,7 @@ def failure_summary(campaign: Campaign) -> str:
         return ""
     words: dict[type, str] = {
         RefinementViolation: f"does not follow {campaign.spec_file}",
-        ContractViolation: "breaks a duty beyond the spec",
+        ContractViolation: "violates its interface contract",
         Stuck: "gets stuck",
     }
     what = words.get(type(campaign.failure.error), "fails")

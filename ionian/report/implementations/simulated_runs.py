@@ -48,9 +48,9 @@ class Run(BaseResult):
         faults: The injected faults.
         result: The verdict on the clients' history; None if a node raised an error.
         error: That error.
-        unserved_from: The time from which on the cluster has not served its clients, if it is
+        unserved_from: The time since which the cluster has not served its clients, if it is
             stuck.
-        change_completed: False if it serves them, but is stuck in a change of members.
+        change_completed: False if it serves them, but is stuck in a membership change.
     """
 
     simulation: Simulation
@@ -76,7 +76,7 @@ class Run(BaseResult):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """Those of the history, and what a green run leaves out."""
+        """Those of the history, and what a passing run leaves out."""
         if self.result is None or self.verdict == "diverges":
             return ()
         beyond = not_covered("skipped", "other seeds") if self else ()
@@ -94,10 +94,10 @@ class Run(BaseResult):
 
     def to_json(self) -> Json:
         """The run as `--json` writes it."""
-        judged = {"verdict": self.verdict, "caveats": as_json(self.caveats)}
+        verdict = {"verdict": self.verdict, "caveats": as_json(self.caveats)}
         if self.result is None:
             error = f"{type(self.error).__name__}: {self.error}"
-            return {"seed": self.simulation.seed, **judged, "error": error}
+            return {"seed": self.simulation.seed, **verdict, "error": error}
         stuck = (
             "clients are not served"
             if self.change_completed
@@ -106,7 +106,7 @@ class Run(BaseResult):
         return {
             "seed": self.simulation.seed,
             **self.result.to_json(),
-            **judged,
+            **verdict,
             "events": self.simulation.events,
             "refused": len(self.simulation.refused),
             "changes_of_members": self.simulation.operator.completed,
@@ -155,10 +155,10 @@ def print_runs(out: Console, done: Sequence[Run], full: bool, next_command: str)
         put(out, f"covered: {nodes}, {faults}; afterwards, clients were served", 0)
         if name == "raft":
             changes = counted(
-                sum(run.simulation.operator.completed for run in done), "completed change"
+                sum(run.simulation.operator.completed for run in done), "membership change"
             )
             leases = counted(sum(run.has_leases for run in done), "run")
-            put(out, f"{changes} of members; {leases} with leases and drifting clocks", 2)
+            put(out, f"{changes}; {leases} with leases and drifting clocks", 2)
         elif leased := sum(run.has_leases for run in done):
             put(out, f"{counted(leased, 'run')} with leases and clock errors", 2)
         put(out, _operations(done), 0)
@@ -215,8 +215,8 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         and run.result.verdict != "not_linearizable"
     ):
         _print_stuck(out, simulation, run.unserved_from)
-        duty = "serve its clients" if run.change_completed else "complete a change of members"
-        out.print(verdict_line("diverges", f"{where} does not {duty} (seed {simulation.seed})"))
+        task = "serve its clients" if run.change_completed else "complete a membership change"
+        out.print(verdict_line("diverges", f"{where} does not {task} (seed {simulation.seed})"))
     elif run.result is not None:
         if run.result.violation is not None and not full:
             _print_faults(out, run, simulation.history[run.result.violation.operation.line - 1])

@@ -83,7 +83,7 @@ def _print_next(out: Console, advice: tuple[str, str] | None) -> None:
 
 
 def _monitor_line(report: MonitorReport, caveats: Sequence[Caveat]) -> str:
-    """What a quiet safety monitor has seen, and what not."""
+    """What the safety monitor has checked without finding a violation, and what it has not."""
     seen = (
         f"monitor: safe with {counted(report.leaders, 'leader')}, up to commit index "
         f"{report.commit_index:,}"
@@ -91,8 +91,8 @@ def _monitor_line(report: MonitorReport, caveats: Sequence[Caveat]) -> str:
     return "; ".join([seen, *(str(caveat) for caveat in caveats if caveat.what == NOT_SEEN)])
 
 
-def _print_harm(out: Console, result: Result) -> None:
-    """Print the breaches of safety that the monitor has found, besides the invalid lines."""
+def _print_safety_violations(out: Console, result: Result) -> None:
+    """Print the safety violations that the monitor has found, besides the invalid lines."""
     told = {line.reason.why for line in result.invalid_lines}
     for finding in result.monitor.findings if result.monitor else ():
         if finding.why not in told:
@@ -111,7 +111,7 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
         others = f", and {counted(len(more), 'line')} like it: {_numbers(more)}" if more else ""
         put(out, f"line {first.line}{others}", 2)
         out.print()
-    _print_harm(out, result)
+    _print_safety_violations(out, result)
     found = (
         f"{counted(len(result.invalid_lines), 'line')} of {counted(len(kinds), 'kind')} in "
         f"{result.file} ({took})"
@@ -267,10 +267,11 @@ def _shown(found: dict[str, Any]) -> str:
     """A line of a trace, without the logger's prefix, and with long lists of entries shortened."""
     try:
         shown = json.dumps(
-            found["event"] if isinstance(found["event"], dict) else _shortened(found)
+            found["event"] if isinstance(found["event"], dict) else _shortened(found),
+            ensure_ascii=False,
         )
     except RecursionError:  # the note is nested almost too deeply
-        shown = json.dumps(_shortened(found | {"note": "..."}))
+        shown = json.dumps(_shortened(found | {"note": "..."}), ensure_ascii=False)
     return shown if len(shown) <= _LONGEST_SHOWN else shown[:_LONGEST_SHOWN] + " ..."
 
 

@@ -1,1 +1,7 @@
-"""The reports of searches in a finite scope."""
+"""The reports of searches in a finite scope.
+
+- `check.py`, `thorough.py`: `check`, `refine` and `simulate`, and `check --thorough`.
+- `search_progress.py`: the status line of a running search, and its estimate.
+- `bounded.py`: `bmc` and `induct`.
+- `cross_check.py`: CPython's cross-check of a solver's result.
+"""

@@ -38,7 +38,12 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
     if result.no_diagrams == ONE_PROCESS:
         put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
     if result.proved and result.found_nothing:
-        put(out, f"shown by Z3, to keep the reductions: {', '.join(result.proved)}", 0, style="dim")
+        put(
+            out,
+            f"proved by Z3, so that the reductions apply: {', '.join(result.proved)}",
+            0,
+            style="dim",
+        )
     print_warnings(out, result)
     if stats:
         _print_reductions(out, result)
@@ -68,7 +73,7 @@ def _searched(result: Result) -> str:
         )
     if result.endless_ends:
         found.append(
-            f"{counted(result.endless_ends, 'endless run')} not judged, because the scope ends "
+            f"{counted(result.endless_ends, 'endless run')} not checked, because the scope ends "
             f"{'it' if result.endless_ends == 1 else 'them'}"
         )
     if bounds.max_depth is not None:
@@ -105,7 +110,7 @@ def _states(result: Result) -> str:
     if result.boxes:
         return f"{kept(result)} ({BOX})"
     if result.diagrams:
-        return f"{kept(result)}{' after reductions' * bool(result.ignored)} (in diagrams)"
+        return f"{kept(result)}{' after reductions' * bool(result.ignored)} (in decision diagrams)"
     return f"{kept(result)} after reductions" if reductions(result) else kept(result)
 
 
@@ -134,11 +139,16 @@ def _print_reductions(out: Console, result: Result) -> None:
         put(out, f"certificate: checked in {duration(result.certify_seconds)}", 0, style="dim")
     if result.loose:
         loose = ", ".join(result.loose)
-        put(out, f"the boxes also hold unreachable states; loose: {loose}", 0, style="dim")
+        put(
+            out,
+            f"the boxes also hold unreachable states; over-approximated: {loose}",
+            0,
+            style="dim",
+        )
     if result.no_boxes:
         put(out, f"no boxes: {result.no_boxes}", 0, style="dim")
     if result.no_diagrams not in ("", ONE_PROCESS):
-        put(out, f"no diagrams: {result.no_diagrams}", 0, style="dim")
+        put(out, f"no decision diagrams: {result.no_diagrams}", 0, style="dim")
     if result.depths_are_bounds:
         put(out, "depths are lower bounds: they leave out steps of a single node", 0, style="dim")
 
@@ -265,7 +275,7 @@ def _shortest(result: Result) -> str:
         return "; --no-eager finds the shortest run"
     if result.eager or result.bounds.constraints or result.bounds.actions:
         return "; a shorter run may exist"
-    # A limit of the depth does not matter: the search is breadth-first.
+    # A depth limit does not matter: the search is breadth-first.
     return (
         f", the fewest from {result.bounds.start}"
         if result.bounds.start
@@ -313,7 +323,7 @@ def print_simulation(
     """Print the report of random walks. The options are those of `print_result`."""
     print_origin(out, result.origin)
     walked = (
-        f"{counted(result.walks, 'walk')}, {counted(result.steps, 'step')}, "
+        f"{counted(result.walks, 'run')}, {counted(result.steps, 'step')}, "
         f"{counted(result.distinct_states, 'state')}"
     )
     put(
@@ -332,5 +342,5 @@ def print_simulation(
 def _after_walks(result: Simulation) -> str:
     """The meaning of the verdict on random walks."""
     if result.trace is not None:
-        return f"{result.property} in walk {result.walks}; a shorter run may exist"
-    return "in these walks"
+        return f"{result.property} in run {result.walks}; a shorter run may exist"
+    return "in these random runs"

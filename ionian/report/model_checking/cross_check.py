@@ -1,4 +1,4 @@
-"""Reports what CPython searched before a solver's green, and the violation that it found."""
+"""Reports how CPython has cross-checked a solver's result, and any violation that it found."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from ionian.report.counterexamples.counterexample import (
 )
 from ionian.report.shared.printing import print_origin, put
 
-MISSED = "CPython found this run and the solver did not; please report it as a bug of Ionian"
+MISSED = "CPython found this run and the solver did not; please report it as a bug in Ionian"
 
 
 def print_cross_check(out: Console, found: CrossCheck | None, stats: bool = False) -> None:
@@ -22,7 +22,7 @@ def print_cross_check(out: Console, found: CrossCheck | None, stats: bool = Fals
         return
     scopes = [each for each in found.searched if each.states]
     where = f" of {len(scopes)} small scopes" if len(scopes) > 1 else ""
-    put(out, f"CPython agrees in {_extent(scopes, where)}", 0, style="dim")
+    put(out, f"cross-check: no violation in {_extent(scopes, where)}", 0, style="dim")
     if stats and len(found.searched) > 1:
         for each in found.searched:
             sizes = " ".join(f"{name}={size}" for name, size in each.scope.items())

@@ -50,7 +50,7 @@ def expectation(result: Result) -> str:
     if result.boxes:
         return "estimate: none for boxes; --no-boxes estimates the slower search over states"
     if result.diagrams:
-        return "estimate: none for diagrams; --estimate is for the slower search over states"
+        return "estimate: none for decision diagrams; --estimate uses a slower search"
     expected = estimate(result.levels, result.bounds.max_depth)
     if expected is None:
         return "estimate: too early to say how many states there are"
@@ -75,5 +75,5 @@ def _long(seconds: float) -> str:
 
 
 def _range(expected: tuple[int, int]) -> str:
-    """Two numbers with two digits that count: `1,200,000 to 8,500,000`."""
+    """Two numbers with two significant digits: `1,200,000 to 8,500,000`."""
     return " to ".join(number(int(float(f"{count:.1e}"))) for count in expected)

@@ -25,7 +25,7 @@ _COLOURS: dict[int | None, str] = {1: "bad", 2: "good", 3: "doubtful"}
 
 
 class Cell(DrawingConsole):
-    """Collects text, lanes and pictures in the order of their printing."""
+    """Collects text, tables and pictures in the order of their printing."""
 
     def __init__(self) -> None:
         self._printed = io.StringIO()

@@ -37,7 +37,7 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
     print_verdict(out, found.verdict, f"still open: {', '.join(found.open)}")
     put(
         out,
-        "next: run it without --suggest to see a step that the proof cannot exclude",
+        "next: run it without --suggest to see a counterexample to induction",
         0,
         style="dim",
     )

@@ -1,4 +1,4 @@
-"""The reports of `ionian prove --liveness`, and of its `--why`."""
+"""The reports of `ionian prove --liveness` and `ionian why --liveness`."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ from ionian.spec.language.types import BOOL, SetType
 def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False) -> None:
     """Print the theorems with their assumptions, or else what is wrong; and last the verdict."""
     spec, lasso = proof.protocol, proof.lasso
-    out.print(Text(f"{spec.ir.name}: progress", style="bold"))
+    out.print(Text(f"{spec.ir.name}: liveness", style="bold"))
     if lasso is None:
         found = _print_obligations(out, proof, stats)
     else:
@@ -62,17 +62,17 @@ def _print_obligations(out: Console, proof: LivenessProof, stats: bool) -> str:
     print_open_claims(out, spec, proof.without, proof.open)
     if lemmas is not None and lemmas.cross_check and lemmas.cross_check.refutation:
         print_refutation(out, lemmas.cross_check.refutation)
-        return refuted(lemmas.cross_check.refutation, "the proof of progress needs this property")
+        return refuted(lemmas.cross_check.refutation, "the liveness proof needs this property")
     if proof.stopped:
         return proof.stopped
     if lemmas is not None and lemmas.open:
         print_open(out, lemmas)
         names = ", ".join(dict.fromkeys(each.obligation.lemma for each in lemmas.open))
-        return f"the stages need what is not proved: {names}"
+        return f"the stages need unproved lemmas: {names}"
     if proof.open:
         return f"open in {', '.join(dict.fromkeys(each.theorem for each in proof.open))}"
-    count = counted(len(proof.theorems), "theorem")
-    return f"{count} of progress, under these assumptions, for {scope_of(spec)}"
+    count = counted(len(proof.theorems), "liveness theorem")
+    return f"{count}, under these assumptions, for {scope_of(spec)}"
 
 
 def _print_figures(out: Console, proof: LivenessProof, stats: bool) -> None:
@@ -82,7 +82,7 @@ def _print_figures(out: Console, proof: LivenessProof, stats: bool) -> None:
     put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
     if proof.verdict == "proved":
         runs = counted(sum(each.reached for each in proof.played.values()), "fair run")
-        put(out, f"CPython agrees: {runs} led from a reachable start to the goal", 0, style="dim")
+        put(out, f"cross-check: {runs} led from a reachable start to the goal", 0, style="dim")
     for name, played in proof.played.items() if stats else ():
         queries = counted(sum(len(each.support) for each in proof.claims[name]), "query", "queries")
         seconds = duration(sum(each.seconds for each in proof.claims[name]))
@@ -117,10 +117,10 @@ def print_open_claims(
     start = "a state that satisfies all lemmas" + (f" ({sizes})" if sizes else "")
     print_steps(out, start, found.steps, found.states, case.read)
     out.print()
-    put(out, f"If state 0 cannot be reached, add a lemma. Else {first.fix}.", 0)
+    put(out, f"If state 0 cannot be reached, add a lemma. Otherwise {first.fix}.", 0)
 
 
-# --- `--why`
+# --- `ionian why`
 
 
 def print_outline(out: Console, theorem: Theorem) -> None:
@@ -143,10 +143,10 @@ def print_stage(out: Console, spec: type[Protocol], theorem: Theorem, stage: Sta
     if position:
         put(out, f"Already true: {', '.join(s.name for s in theorem.stages[:position])}", 0)
     if stage.unless is not None:
-        put(out, "If it were false again and again, this step would reach the goal:", 0)
+        put(out, "If it were false infinitely often, this step would reach the goal:", 0)
         put(out, f"- {stage.unless.fair.says}", 2)
     if stage.by:
-        put(out, "Until it is true, one of these fair steps stays possible:", 0)
+        put(out, "Until it is true, one of these fair steps stays enabled:", 0)
     for helpful in stage.by:
         put(out, f"- {helpful.fair.says}", 2)
         if helpful.when is not None:
@@ -184,4 +184,4 @@ def _direction(part: RankPart) -> str:
         return f"rises to {part.bound.name}"
     if isinstance(type_, SetType):
         return "shrinks"
-    return "becomes false" if type_ == BOOL else "falls"
+    return "becomes false" if type_ == BOOL else "decreases"

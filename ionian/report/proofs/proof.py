@@ -1,6 +1,6 @@
 """The report of `ionian prove`: what is proved and assumed.
 
-For an open obligation, a step in a small cluster shows why it is open.
+For an open obligation, a counterexample to induction shows why it is open.
 """
 
 from __future__ import annotations
@@ -79,7 +79,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         own = proof.inherited.own if proof.inherited else proof.protocol
         thorough = " --thorough" if ScopeList.of(own).entries else ""
         search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
-        command = f"to look for a run that goes wrong: {search}"
+        command = f"to look for a counterexample: {search}"
     if proof.without_lemmas and proof.open:
         spec = _shipped_name(proof.protocol) or _reference(proof.protocol)
         command = f"to see its purpose: ionian why {proof.without_lemmas[0]} --spec {spec}"
@@ -155,7 +155,7 @@ def _print_extent(out: Console, proof: Proof) -> None:
 
 
 def print_open(out: Console, proof: Proof) -> str:
-    """Print the open obligations, then a step of a small cluster that shows why.
+    """Print the open obligations, then a counterexample to induction.
 
     Returns the command that searches for the step's first state.
     """
@@ -196,7 +196,7 @@ def _run_without(protocol: type[Protocol], without: frozenset[str]) -> str:
     shipped = _shipped_name(protocol)
     if not (without and shipped):
         return ""
-    return f"to see a run that goes wrong: ionian break {shipped} --rule {min(without)}"
+    return f"to see a counterexample: ionian break {shipped} --rule {min(without)}"
 
 
 def _what_is_open(proof: Proof, found: Discharge) -> str:
@@ -243,7 +243,7 @@ def _print_small_step(
 ) -> str:
     """Print a counterexample to induction.
 
-    Returns the next command: it shows a run that goes wrong, or searches for the first state.
+    Returns the next command: it shows a counterexample, or searches for the first state.
     """
     found = step.counterexample(protocol, without)
     word = (
@@ -315,16 +315,16 @@ def _part(proof: Proof) -> str:
     """What is proved if only some actions were checked."""
     actions = dict.fromkeys(f.obligation.action for f in proof.outcomes)
     steps = [name for name in actions if name not in (INITIATION, IMPLICATION)]
-    subjects = (["initial state"] if INITIATION in actions else []) + (
+    checked = (["initial state"] if INITIATION in actions else []) + (
         [f"step of {' or '.join(steps)}"] if steps else []
     )
-    if not subjects:
+    if not checked:
         return (
             f"{' and '.join(proof.selection.lemmas) or 'every theorem'} follows from the lemmas, "
             "which were not checked"
         )
     return (
-        f"no {' and no '.join(subjects)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
+        f"no {' and no '.join(checked)} breaks {' or '.join(proof.selection.lemmas) or 'a lemma'}"
     )
 
 

@@ -1,4 +1,4 @@
-"""Theorems of progress in words, the runs that refute them, and the report of their check."""
+"""Liveness theorems in words, the runs that refute them, and the report of their check."""
 
 from __future__ import annotations
 
@@ -40,9 +40,9 @@ def print_theorem(
             put(out, f"assumes no more than {whole.name}", 2, style="dim")
             return
     weak, strong = ([a for a in theorem.fair if a.strong == kind] for kind in (False, True))
-    _print_assumptions(out, "if this never happens before the goal:", theorem.never)
-    _print_assumptions(out, "if this happens whenever it stays possible:", weak)
-    _print_assumptions(out, "if this happens whenever it is possible again and again:", strong)
+    _print_assumptions(out, "assuming that this never happens before the goal:", theorem.never)
+    _print_assumptions(out, "assuming weak fairness of:", weak)
+    _print_assumptions(out, "assuming strong fairness of:", strong)
     if theorem.through:
         put(out, f"through: {', '.join(other.name for other in theorem.through)}", 2, style="dim")
 
@@ -69,7 +69,7 @@ def print_lasso(out: Console, lasso: Lasso, full: bool = False) -> str:
     print_trace(out, lasso.trace, full=full)
     out.print()
     given = f" for {values_of(lasso.given)}" if lasso.given else ""
-    put(out, f"The start is true{given} at step {lasso.start}, and the goal never comes.", 0)
+    put(out, f"The premise holds{given} at step {lasso.start}, but the goal is never reached.", 0)
     return f"{lasso.trace.violates}: this run meets all assumptions"
 
 
@@ -79,7 +79,7 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
     states = f"{'' if result.is_complete else 'at least '}{counted(result.states, 'state')}"
     put(out, f"{states}, searched by CPython in {duration(result.seconds)}", 0, style="dim")
     meaning = "in all fair runs of this scope"
-    how = "starts always lead to" if result.is_complete else "sampled runs reach"
+    how = "start states always lead to" if result.is_complete else "sampled runs reach"
     for theorem, found in zip(result.theorems, result.found.values(), strict=False):
         if found.lasso is None:
             share = f"{number(found.reached)} of {number(found.started)}"

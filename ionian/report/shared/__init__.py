@@ -1,1 +1,6 @@
-"""The console, verdicts and caveats of all reports."""
+"""The console, verdicts and caveats of all reports.
+
+- `printing.py`, `caveats.py`: wrapped text, the verdict with its caveats, and the next command.
+- `terminal.py`: escapes the control characters in users' text.
+- `sources.py`: says which checkout was checked, and refuses a wrong one.
+"""

@@ -1,7 +1,7 @@
-"""Words the caveats of a result. Every caveat is shown, and no report has others.
+"""Formats the caveats of a result. Every caveat is shown, and no report has others.
 
-An obstacle to a green verdict is that verdict's meaning. Findings follow in the same line. Routine
-limits get lines of their own.
+If a caveat rules out a passing verdict, it is printed as the reason. Other findings follow in the
+same line. Routine limits get lines of their own.
 """
 
 from __future__ import annotations

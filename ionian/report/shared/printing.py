@@ -21,7 +21,7 @@ _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 def console(
     file: IO[str] | None = None, *, stderr: bool = False, width: int | None = None
 ) -> Console:
-    """A console that prints texts unchanged. Without a terminal, it has 80 columns."""
+    """A console that prints text unchanged. Without a terminal, it has 80 columns."""
     # In a notebook, rich would write into the cell instead of the file, and would force colours.
     return TextConsole(
         file=file,
@@ -37,7 +37,7 @@ def console(
 
 
 def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
-    """Print an indented text.
+    """Print indented text.
 
     It is wrapped at the console's width, and the lines after the first are indented further.
     """

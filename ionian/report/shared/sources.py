@@ -1,4 +1,4 @@
-"""Makes sure that a command checks the present checkout.
+"""Makes sure that a command checks the current checkout.
 
 It could otherwise check an installed copy of the specs and implementations.
 """

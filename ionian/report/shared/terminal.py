@@ -1,4 +1,4 @@
-"""A console on which users' text stays text."""
+"""A console that escapes the control characters in users' text."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _VISIBLE = {code: f"\\x{code:02x}" for code in _CONTROLS}
 
 
 def visible(text: str) -> str:
-    """A text with its control characters written out, so that no terminal obeys them."""
+    """A string with its control characters escaped, so that no terminal interprets them."""
     return text.translate(_VISIBLE)
 
 

@@ -107,7 +107,7 @@ def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:
 
 
 def broken_lemmas_of(needs: Needs, found: Card) -> BrokenLemmas | None:
-    """The falls along a card's run, in the proof of the spec that has the rule."""
+    """The lemmas that a card's run breaks, in the proof of the spec that has the rule."""
     if found.run is None:
         return None
     proof = shipped_proof(found.run.origin.spec)

@@ -1,4 +1,4 @@
-"""The lines that keep a rule: guards in a spec, and marked statements in `impl/`."""
+"""The lines that enforce a rule: guards in a spec, and marked statements in `impl/`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The run that breaks a spec without a rule.
+"""The stored counterexample for each removed rule.
 
 `python -m ionian.shipped_proofs.rules.runs [SPEC...]` finds them.
 """
@@ -111,7 +111,7 @@ def of_scenarios(protocol: type[Protocol]) -> list[Counterexample]:
 def breaking(proof: type[Protocol], name: str) -> dict[str, Trace]:
     """The stored runs in which a lemma or a property turns false, by their removed rule.
 
-    The runs in which it is among the first to fall come first.
+    The runs in which it is among the first to break come first.
     """
     known = [*of_scenarios(proof), *stored_for(proof)]
     direct = {run.rule for run in known if name in (*run.broken_lemmas, run.violates)}
@@ -144,7 +144,7 @@ def search(name: str) -> Iterator[Counterexample]:
 
 
 def main(names: Sequence[str]) -> None:
-    """Search anew for these specs, or for all, and write the file."""
+    """Repeat the searches for these specs, or for all, and write the file."""
     runs = [run for run in stored() if names and run.spec not in names]
     runs += [run for name in names or SPECS for run in search(name)]
     runs.sort(key=lambda run: SPECS.index(run.spec))

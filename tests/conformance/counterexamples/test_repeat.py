@@ -117,7 +117,7 @@ def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
     with named("committed entries beyond the first batch are never applied").in_place():
         out = Console(file=StringIO())
         print_failure(out, shorten(RUNS.run(0, 3).failure, RUNS))
-    assert "(fewer may do)" in out.file.getvalue()
+    assert "(not minimal)" in out.file.getvalue()
 
 
 def test_nodes_are_renamed_in_steps_and_in_faults_that_stay():

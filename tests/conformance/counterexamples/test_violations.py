@@ -235,7 +235,7 @@ def test_an_implementation_that_conforms(capsys, tmp_path):
         f"covered: impl/raft against deployed_raft.py, {result['events']:,} events, "
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
-    assert lines[3].startswith("  rarest situations: ")
+    assert lines[3].startswith("  least covered situations: ")
     assert "not covered: 1, 2, 4, 5, 7 nodes; " in "\n".join(lines)
     assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
     assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (

@@ -152,7 +152,7 @@ def test_a_renamed_field_keeps_the_proof_away_and_unreached_lines_decide(reposit
     found = repository.ionian(f"{QUICK} --json {tmp_path / 'result.json'}")
     line = repository.line_of(PROPOSER, "5_000_000")
     assert found.status == 3
-    assert "Proof does not apply to this code, so the rest decides" in found.text
+    assert "Proof does not apply to this code, so the other checks decide" in found.text
     assert re.search("proofs/code/paxos/invariant.py.* to do: .* use the new name", found.text)
     assert re.search(r"not reached, but only for invalid input: proposer.py:\d+ ", found.text)
     assert "Behaviour differs" in found.text

@@ -170,7 +170,10 @@ def test_the_page_opens_on_the_properties_and_unfolds_on_request(raft, page):
     look(page)
     follow(section.get_by_role("link", name="Step through this run").first)
     assert page.locator(".violated h2").all_inner_texts() == ["Broken: leader completeness"]
-    assert page.locator(".domino").first.inner_text() == "Then, in step 10: winner_has_choosable."
+    assert (
+        page.locator(".later-lemmas").first.inner_text()
+        == "Then, in step 10: winner_has_choosable."
+    )
 
 
 def test_an_unbroken_run_does_not_wait_for_the_proof():

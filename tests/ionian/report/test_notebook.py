@@ -120,7 +120,9 @@ def test_a_refinement_names_the_abstract_spec():
 @pytest.mark.slow
 def test_a_variant_shows_its_first_wrong_step():
     variant = find_protocol(str(DOCS.parent / "examples/variants/careless_paxos.py"))
-    assert re.search(r"First wrong step: \d+, ballot 1 proposes", words(check(variant)))
+    assert re.search(
+        r"The first lemma breaks in step \d+, ballot 1 proposes", words(check(variant))
+    )
 
 
 def test_a_graph_calls_nothing_proved_that_is_open():

@@ -54,7 +54,7 @@ def test_the_run_is_written_as_json(command, tmp_path):
 @pytest.mark.parametrize(
     ("words", "message"),
     [
-        ("prove voting", "comes with no proof of progress"),
+        ("prove voting", "has no liveness proof"),
         ("prove paxos --suggest", "leave out --suggest"),
         ("prove paxos --property choise", "did you mean `choice`"),
         ("prove paxos --why has_votd", "did you mean `has_voted`"),

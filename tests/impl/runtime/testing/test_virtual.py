@@ -172,8 +172,8 @@ def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
     ("words", "message"),
     [
         ("paxos --virtual", "paxos has no runtime"),
-        ("raft --virtual --real", "--real does not go with --virtual"),
-        ("raft --virtual --duration 3", "--duration does not go with --virtual"),
+        ("raft --virtual --real", "--real cannot be combined with --virtual"),
+        ("raft --virtual --duration 3", "--duration cannot be combined with --virtual"),
         ("raft --virtual --nodes 10", "at most 9"),
         ("raft --virtual --faults drift", "unknown kind of fault"),
         ("raft --faults cancel", "`cancel` needs --virtual"),

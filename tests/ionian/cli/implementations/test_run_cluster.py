@@ -254,13 +254,13 @@ def test_a_change_that_waits_for_idle_clients_without_need(monkeypatch, capsys):
     monkeypatch.setattr(membership, "have_caught_up", have_caught_up)
     monkeypatch.setattr(Clients, "stop", stop)
     assert run(["run", "raft", "--duration", "1", "--clients", "1", "--faults", "members"]) == 1
-    assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
+    assert "DIVERGES  impl/raft does not complete a membership change" in capsys.readouterr().out
 
 
 def test_a_change_of_members_that_never_ends(monkeypatch, capsys):
     monkeypatch.setattr(membership, "proceed", lambda node: None)
     assert run(["run", "raft", "--duration", "1", "--clients", "1", "--faults", "members"]) == 1
-    assert "DIVERGES  impl/raft does not complete a change of members" in capsys.readouterr().out
+    assert "DIVERGES  impl/raft does not complete a membership change" in capsys.readouterr().out
 
 
 def test_the_trace_of_joint_changes_is_valid(tmp_path):
