@@ -1,4 +1,4 @@
-"""The built-in replicated objects `Dict`, `Queue` and `Lock`, which share one `Replica(Objects())`."""
+"""The built-in objects `Dict`, `Queue` and `Lock`, which share one `Replica(Objects())`."""
 
 from ionian.impl.runtime.errors import ClaimLost
 from ionian.impl.runtime.objects.handles import Dict, Lock, Queue

@@ -31,7 +31,7 @@ __all__ = [
 
 @dataclass(frozen=True)
 class Settings:
-    """The former signature of `ionian.impl.latency.study.Settings`. `disk` is its `fsync`, in microseconds."""
+    """The former form of the study's `Settings`. `disk` is its `fsync`, in microseconds."""
 
     disk: int = 0
     operations: int = 300

@@ -38,7 +38,8 @@ STRATEGIES: tuple[tuple[str, ...], ...] = (
     ("full-saturate-quant",),
     ("nl-cov",),
 )
-"""cvc5's options, tried in turn until one decides. Instantiating quantifiers with the elements of a small model usually finds a refutation quickly. The last strategy is for products of real numbers.
+"""cvc5's options, tried in turn until one decides. Instantiating quantifiers with the elements of a
+small model usually finds a refutation quickly. The last strategy is for products of real numbers.
 """
 
 

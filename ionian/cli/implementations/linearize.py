@@ -118,7 +118,8 @@ def linearize(
         if result.violation is not None and began_empty and is_about_first_value(result.violation):
             put(
                 out,
-                "next: if the key had a value before the history began, add --initial-values unknown",
+                "next: if the key had a value before the history began, "
+                "add --initial-values unknown",
                 0,
             )
         results.append(result)

@@ -16,7 +16,7 @@ from ionian.former.names.lookup import add_former_names, has_former_names, stand
 from ionian.former.names.modules import RENAMED, present_module, remains_of
 
 _AT_STARTUP = "IonianAtStartup"
-"""The finder in `ionian.pth`, which `setup.py` writes. It is a placeholder until `ionian` is imported."""
+"""The finder in `ionian.pth`, which `setup.py` writes. It is used until `ionian` is imported."""
 
 
 def install() -> None:

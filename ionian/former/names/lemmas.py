@@ -27,6 +27,6 @@ RENAMED = {
 
 
 def present_name(name: str, known: Collection[str]) -> str:
-    """The current name for a former one, if it is among the known names. Otherwise the name itself."""
+    """The current name for a former one, if it is known. Otherwise the name itself."""
     present = RENAMED.get(name, name)
     return present if present in known and name not in known else name

@@ -132,7 +132,7 @@ def columns_in_html(
     )
     legend = f"<caption>{escape(found.legend)}</caption>" if found.legend else ""
     return (
-        f'<table class="lanes">{legend}<thead><tr><th scope="col">step</th>{head}<th '
+        f'<table class="columns">{legend}<thead><tr><th scope="col">step</th>{head}<th '
         f'scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
     )
 

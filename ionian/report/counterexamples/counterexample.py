@@ -32,7 +32,7 @@ def print_end(
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
-    """Print a run with one column for each node. `full` shows all variables that each step changes."""
+    """Print a run as a table. `full` shows all variables that each step changes."""
     if full or trace.origin.protocol is None:
         print_steps(out, "initial state", [step for step, _ in trace.steps], trace.states)
         if trace.loop is not None:

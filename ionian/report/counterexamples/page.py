@@ -70,7 +70,7 @@ def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[
     parts = {
         "style": _STYLE.read_text(encoding="utf-8"),
         "causes": causes_in_html(shown, link) if data["reason"] and shown.loop is None else "",
-        "lanes": columns_in_html(shown, link, beside=beside),
+        "columns": columns_in_html(shown, link, beside=beside),
         # Within a script element, only "<" could end the script.
         "trace": json.dumps(
             {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")

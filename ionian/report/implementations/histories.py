@@ -141,7 +141,7 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     if pending:
         put(
             out,
-            f"Pending operations, which do not explain it: {', '.join(abridged(pending, _MOST_LISTED))}.",
+            f"No pending operation explains it: {', '.join(abridged(pending, _MOST_LISTED))}.",
             0,
         )
 

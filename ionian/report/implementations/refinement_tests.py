@@ -71,11 +71,8 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     put(out, f"runs: {', '.join(sizes)}", 2)
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
-        put(
-            out,
-            f"least covered situations: {', '.join(f'{_words(name)} ({times})' for name, times in rarest)}",
-            2,
-        )
+        counts = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
+        put(out, f"least covered situations: {counts}", 2)
     if kinds := [
         f"{number(campaign.covered[kind])} {kind}"
         for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)

@@ -9,6 +9,7 @@ import json
 import re
 import shlex
 from collections.abc import Sequence
+from functools import partial
 from typing import Any
 
 from rich.console import Console
@@ -16,6 +17,7 @@ from rich.text import Text
 
 from ionian.model_check.shared.inputs.file import cut_off_caveat
 from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.printable import as_json
 from ionian.model_check.shared.words.wording import counted, duration
 from ionian.model_check.traces.monitor.rules import MonitorReport
 from ionian.model_check.traces.raft_rules import NAMED, OFTEN
@@ -265,14 +267,11 @@ def _summary(line: dict[str, Any]) -> str:
 
 def _shown(found: dict[str, Any]) -> str:
     """A line of a trace, without the logger's prefix, and with long lists of entries shortened."""
+    show = partial(as_json, longest=_LONGEST_SHOWN, head=_LONGEST_SHOWN)
     try:
-        shown = json.dumps(
-            found["event"] if isinstance(found["event"], dict) else _shortened(found),
-            ensure_ascii=False,
-        )
+        return show(found["event"] if isinstance(found["event"], dict) else _shortened(found))
     except RecursionError:  # the note is nested almost too deeply
-        shown = json.dumps(_shortened(found | {"note": "..."}), ensure_ascii=False)
-    return shown if len(shown) <= _LONGEST_SHOWN else shown[:_LONGEST_SHOWN] + " ..."
+        return show(_shortened(found | {"note": "..."}))
 
 
 def _shortened(line: dict[str, Any]) -> dict[str, Any]:

@@ -11,7 +11,7 @@ from pathlib import Path
 from ionian.folders import folder_of
 from ionian.spec.language import IonianError
 
-_MARKS = {"spec": "language/parsing/parser.py", "impl": "simulation/nemesis.py"}
+_MARKS = {"spec": "language/protocol.py", "impl": "simulation/nemesis.py"}
 """The packages that users edit. Each has a file that distinguishes it from other packages of the
 same name.
 """

@@ -84,7 +84,7 @@ def violated():
 def test_a_violation_and_its_run_show_their_steps(violated):
     walked = simulate(Lock(without=("wait",)), engine="interpreter")
     for result in (violated, violated.trace, walked):
-        assert '<table class="lanes">' in result._repr_html_()
+        assert '<table class="columns">' in result._repr_html_()
         for shown in (words(result), str(result)):
             assert "c2 <u>takes</u> it [bold]\\x1b[2J" in shown
             assert "with the rule: not possible" in shown
