@@ -64,8 +64,8 @@ def test_a_variant_gets_the_lemmas_of_its_base(capsys, tmp_path):
     options = "--terms 1 --index 1 --engine interpreter --no-eager --property election_safety"
     text = says(capsys, f"check {tmp_path}/hasty.py {options}")
     assert (
-        "step 3 leaders_were_elected step 4 election_safety The first lemma breaks in step 3, n1 WINS"
-        in text
+        "step 3 leaders_were_elected step 4 election_safety "
+        "The first lemma breaks in step 3, n1 WINS" in text
     )
 
 

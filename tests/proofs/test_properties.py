@@ -231,7 +231,7 @@ def test_a_proof_without_a_lemma(load_spec):
     needed = prove(lock, without="One Owner")
     assert [(o.action, o.lemma) for o in needed.open] == [("take", "mutex")]
     assert needed.to_json()["without_lemmas"] == ["one_owner"]
-    assert needed.report.rstrip().endswith("--why one_owner")
+    assert "ionian why one_owner --spec " in needed.report.splitlines()[-1]
     needless = prove(lock, without="holders_asked")
     assert needless.verdict == "proved"
     assert "removed lemmas: holders_asked" in needless.report

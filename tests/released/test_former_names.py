@@ -39,6 +39,7 @@ def in_empty_folder(tmp_path, monkeypatch):
         ("latency", "--disk"),
         ("prove", "--resume"),
         ("prove", "--smt"),
+        ("prove", "--why"),
     ],
 )
 def test_help_hides_them(command, hidden, capsys):

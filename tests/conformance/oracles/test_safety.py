@@ -72,7 +72,7 @@ def test_no_run_is_no_conformance():
 
 @pytest.mark.parametrize(
     ("is_decided", "status", "said"),
-    [(True, 0, "monitor: all"), (False, 3, "1 run got no verdict")],
+    [(True, 0, "safety monitor: no violation"), (False, 3, "1 run got no verdict")],
 )
 def test_a_run_with_undecided_progress_is_inconclusive(
     is_decided, status, said, monkeypatch, capsys

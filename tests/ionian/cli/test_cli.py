@@ -202,9 +202,9 @@ def test_help_of_a_spec_shows_its_scope(capsys):
     assert run(["check", "raft", "--help"]) == 0
     out = capsys.readouterr().out
     for part in (
-        "--node, --nodes",
-        "--index, --indexes N",
-        "--term, --terms",
+        "  --nodes N",
+        "  --index N",
+        "  --terms N",
         "default 2",
         "--without",
         "--symmetry",

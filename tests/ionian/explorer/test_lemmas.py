@@ -149,7 +149,7 @@ def test_broken_leader_completeness_leads_to_the_lemmas_and_the_rule(raft, page)
     spec, code = (card.locator("pre").nth(number) for number in (0, 1))
     assert "self.log[n][i].term == self.current_term[n]" in spec.inner_text()
     assert "node.log.term(index) != node.current_term" in code.inner_text()
-    assert spec.bounding_box()["y"] == code.bounding_box()["y"], "they stand side by side"
+    assert spec.bounding_box()["y"] == code.bounding_box()["y"], "they are side by side"
     look(page)
     follow(page.locator(":target").get_by_role("link", name="Step through this run"))
     assert page.locator(".violated h2").all_inner_texts() == ["Broken: leader completeness"]

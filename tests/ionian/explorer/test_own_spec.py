@@ -28,9 +28,9 @@ def test_ways_are_the_shortest_and_lead_to_their_states() -> None:
         distances = nx.single_source_shortest_path_length(graph, source)
         for target in graph:
             found = graph_view(behaviours, Address.of(protocol), str(source), str(target))
-            assert len(found["way"]) - 1 == distances.get(target, -1)
+            assert len(found["path"]) - 1 == distances.get(target, -1)
             states = behaviours.trace(found["walk"]).states[found["walk"].at :]
-            assert list(states) == [graph.nodes[n]["state"] for n in found["way"] or [source]]
+            assert list(states) == [graph.nodes[n]["state"] for n in found["path"] or [source]]
     assert found["complete"]
     assert len({box.lines for box in found["boxes"]}) == len(graph)
 

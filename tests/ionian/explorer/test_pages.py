@@ -68,7 +68,7 @@ def test_a_wrong_address_says_what_is_wrong(raft: str) -> None:
     assert fetched(f"{url}../server.py")[0] == 404
     assert "open the same file" in fetched(f"{url}file/0")[1]
     assert "does not return to the state" in fetched(f"{url}Raft?path=a0&loop=0")[1]
-    assert "the most are 2,000" in fetched(f"{url}Raft?path={'a0' * 5_000}")[1]
+    assert "the limit is 2,000" in fetched(f"{url}Raft?path={'a0' * 5_000}")[1]
     # The server may hang up before it has read the rest.
     with suppress(ConnectionError, urllib.error.URLError):
         assert fetched(f"{url}Raft?path={'a0' * 50_000}")[0] in (400, 431)

@@ -172,7 +172,7 @@ def test_an_unknown_first_value_is_explained(tmp_path, capsys) -> None:
     assert linearize(str(path)) == 1
     shown = " ".join(capsys.readouterr().out.split())
     assert (
-        'but the value was "(first value)". "(first value)" stands for what the key held before '
+        'but the value was "(first value)". "(first value)" means whatever the key held before '
         "the history began." in shown
     )
 

@@ -55,3 +55,27 @@ def test_a_cut_answer_counts_the_lines_that_full_adds(why):
 def test_a_typo_gets_the_nearest_name_of_either_protocol(why):
     assert "did you mean `agreement`?" in why("agrement", status=2)
     assert "did you mean `log_matching`?" in why("log maching", status=2)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("words", "part"),
+    [
+        (["agreement", "--stats"], "The place of agreement in the proof"),
+        (["has_voted", "--liveness", "--timeout", "100"], "Z3 proves"),
+        (["--liveness"], "stage 1"),
+    ],
+)
+def test_it_answers_like_the_former_option_of_prove(capsys, words, part):
+    assert run(["why", *words, "--spec", "paxos", "--full"]) == 0
+    answer = capsys.readouterr().out
+    assert part in answer
+    assert run(["prove", "paxos", "--why", *words]) == 0
+    assert capsys.readouterr().out == answer
+
+
+@pytest.mark.slow
+def test_a_name_chooses_the_liveness_proof(why):
+    assert "next: ionian why choice --spec paxos --liveness" in why("paxos", "--liveness")
+    assert "proofs/paxos/liveness.py:" in why("choice", "--liveness")
+    assert "did you mean `choice`" in why("choise", "--liveness", status=2)

@@ -7,7 +7,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.cli.shared.option_groups import MOST_WITHOUT_GROUPS, UNGROUPED
-from ionian.generate.commands import commands
+from ionian.generate.commands import commands, current
 
 COMMANDS = dict(commands())
 
@@ -31,29 +31,16 @@ def test_help_shows_each_option_once_and_in_a_group(name, capsys):
 
 def test_the_size_of_the_cluster_comes_first(capsys):
     text = help_of("check paxos", capsys)
-    parts = ["Cluster size:", "  --ballot,", "Common options:", "Engine:", "--print-code"]
+    parts = ["Cluster size:", "  --ballots N", "Common options:", "Engine:", "--print-code"]
     assert sorted(parts, key=text.index) == parts
 
 
-@pytest.mark.parametrize(
-    ("name", "former", "present"),
-    [
-        ("prove", "--jobs", "--workers"),
-        ("prove impl", "--jobs", "--workers"),
-        ("bmc", "--depth", "--max-depth"),
-        ("bmc", "--timeout", "--max-time"),
-        ("induct", "--timeout", "--max-time"),
-        ("linearize", "--timeout", "--max-time"),
-        ("inspect", "--certificate", "--cert-file"),
-        ("inspect", "--key", "--key-file"),
-        ("inspect", "--authority", "--trusted-ca-file"),
-    ],
-)
-def test_a_former_name_is_a_hidden_alias(name, former, present, capsys):
-    assert [present, former] in [option.opts for option in COMMANDS[name].params]
-    shown = re.findall(r"--[\w-]+", help_of(name, capsys))
-    assert present in shown
-    assert former not in shown
+def test_the_reference_describes_a_shared_option_once():
+    shared, _, commands_part = current("").partition("## ionian ")
+    for name in ("json", "html", "seed", "workers", "max-time", "max-depth", "full", "runs"):
+        assert len(re.findall(rf"^- `--{name}[ `]", shared, flags=re.MULTILINE)) == 1
+        assert not re.search(rf"^- `--{name}[ `]", commands_part, flags=re.MULTILINE)
+    assert "`--max-time` (only with --suggest; default: 360)" in commands_part
 
 
 CLOCK = """

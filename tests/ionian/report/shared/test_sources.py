@@ -13,15 +13,14 @@ from ionian.report.shared.sources import elsewhere
 ROOT = Path(__file__).parents[4]
 
 
-@pytest.mark.parametrize(
-    "package", ["spec/language/parsing/parser.py", "impl/simulation/nemesis.py"]
-)
+@pytest.mark.parametrize("package", ["spec/language/protocol.py", "impl/simulation/nemesis.py"])
 @pytest.mark.parametrize("below", [".", "docs"])
 @pytest.mark.parametrize("command", [["list"], ["refine", "impl", "raft"], ["check", "my_raft.py"]])
 def test_another_checkout_is_not_passed_over(
     tmp_path, monkeypatch, capsys, package: str, below: str, command: list[str]
 ) -> None:
     """Whoever changes a file here would be told that all is well, for the file was never read."""
+    assert (ROOT / package).is_file(), "a real checkout has this file"
     (tmp_path / package).parent.mkdir(parents=True)
     (tmp_path / package).touch()
     (tmp_path / below).mkdir(exist_ok=True)
