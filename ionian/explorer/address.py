@@ -40,7 +40,7 @@ class Address:
         at: The number of the step after which the page shows the state. Later steps can be taken
             again.
         recorded: The number of steps of a recorded run that come before the path.
-        loop: For an endless run, the number of the step after which the path repeats.
+        loop: For an infinite run, the number of the step after which the path repeats.
     """
 
     sizes: tuple[tuple[str, int], ...]

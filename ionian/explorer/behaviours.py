@@ -27,7 +27,7 @@ class Behaviours:
         self._step = lru_cache(2 * MOST_STEPS)(self._take)
         self._whole = lru_cache(_KEPT)(self._replay)
         self.diagram = lru_cache(_KEPT)(self._diagram)
-        """The lanes for the address of a path's end."""
+        """The columns for the address of a path's end."""
 
     def protocol(self, address: Address) -> Protocol:
         """The protocol of an address."""

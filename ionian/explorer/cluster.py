@@ -100,9 +100,9 @@ class Picture:
     history: tuple[Fact, ...]
 
 
-def draw_cluster(protocol: Protocol, lanes: Columns, state: State) -> Picture:
+def draw_cluster(protocol: Protocol, columns: Columns, state: State) -> Picture:
     """The picture of a state."""
-    return _Painter(protocol, lanes, state).picture()
+    return _Painter(protocol, columns, state).picture()
 
 
 def own_drawing(protocol: Protocol, state: State) -> str:
@@ -131,9 +131,9 @@ def own_drawing(protocol: Protocol, state: State) -> str:
 
 
 class _Painter:
-    def __init__(self, protocol: Protocol, lanes: Columns, state: State) -> None:
-        self.protocol, self.lanes, self.state = protocol, lanes, state
-        sort = type(lanes.elements[0]) if lanes.elements else None
+    def __init__(self, protocol: Protocol, columns: Columns, state: State) -> None:
+        self.protocol, self.columns, self.state = protocol, columns, state
+        sort = type(columns.elements[0]) if columns.elements else None
         variables = [v for v in protocol.ir.variables if v.kind != "history"]
         self.own = [v for v in variables if v.keys and v.keys[0].cls is sort]
         self.shared = [v for v in variables if v not in self.own]
@@ -155,7 +155,10 @@ class _Painter:
             if v.kind == "history"
         ]
         return Picture(
-            tuple(map(self._node, self.lanes.elements)), tuple(shared), tuple(sent), tuple(history)
+            tuple(map(self._node, self.columns.elements)),
+            tuple(shared),
+            tuple(sent),
+            tuple(history),
         )
 
     def _node(self, element: Any) -> Node:

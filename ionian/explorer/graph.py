@@ -57,7 +57,7 @@ def graph_view(
     `source` and `target` are the numbers of two states; `target` may be empty.
     """
     protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
-    graph, lanes = _neighbourhood(protocol, trace.states[-1]), Columns(protocol)
+    graph, columns = _neighbourhood(protocol, trace.states[-1]), Columns(protocol)
     graph.nodes[0]["arrival"] = trace
     marks: dict[str, int] = {}
     if not graph.graph["complete"]:
@@ -75,9 +75,9 @@ def graph_view(
     elif marks and not target and not first:
         last = next(iter(marks.values()))
         path = nx.shortest_path(graph, 0, last)
-    boxes = _boxes(graph, lanes, trace.initial, path)
+    boxes = _boxes(graph, columns, trace.initial, path)
     captions = {
-        (a, b): readable(lanes.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"]))
+        (a, b): readable(columns.caption(step, graph.nodes[a]["state"], graph.nodes[b]["state"]))
         for a, b, step in graph.edges(data="step")
     }
     on_path, approach = list(pairwise(path)), list(pairwise(nx.shortest_path(graph, 0, first)))
@@ -149,7 +149,7 @@ def _add_paths(
     marks = {}
     for to_witness in found:
         number = 0
-        for step, after in to_witness.way:
+        for step, after in to_witness.steps:
             if after not in numbers:
                 numbers[after] = len(graph)
                 arrival = Trace(Origin.of(protocol), graph.nodes[number]["state"], ((step, after),))
@@ -182,7 +182,7 @@ def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] 
     return next(((a, b) for a, b, names in graph.edges(data="broken") if names), None)
 
 
-def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, path: list[int]) -> list[Box]:
+def _boxes(graph: nx.DiGraph[int], columns: Columns, initial: State, path: list[int]) -> list[Box]:
     """The states with their places, by number.
 
     The path runs along the top. Any other state is placed near the states that lead to it.
@@ -190,7 +190,7 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, path: list[int]
     boxes: dict[int, Box] = {}
     x = _LINE
     for column in nx.bfs_layers(graph, 0):
-        labels = {n: _label(lanes, initial, graph.nodes[n]["arrival"]) for n in column}
+        labels = {n: _label(columns, initial, graph.nodes[n]["arrival"]) for n in column}
         y, width = (
             _LINE,
             round(
@@ -225,14 +225,14 @@ def _boxes(graph: nx.DiGraph[int], lanes: Lanes, initial: State, path: list[int]
     return [boxes[n] for n in graph]
 
 
-def _label(lanes: Columns, initial: State, arrival: Trace) -> tuple[str, ...]:
+def _label(columns: Columns, initial: State, arrival: Trace) -> tuple[str, ...]:
     """What a state is: its nodes and shared variables.
 
     Messages would take too much room, so the last step represents them.
     """
     state = arrival.states[-1]
-    picture = draw_cluster(lanes.protocol, lanes, state)
-    cells = [cell or "-" for cell in lanes.cells(initial, state)]
+    picture = draw_cluster(columns.protocol, columns, state)
+    cells = [cell or "-" for cell in columns.cells(initial, state)]
     lines = (
         [" | ".join(cells)]
         if len(" | ".join(cells)) <= _LONGEST
@@ -242,7 +242,7 @@ def _label(lanes: Columns, initial: State, arrival: Trace) -> tuple[str, ...]:
         f"{fact.label}: {fact.value}" for fact in picture.shared if not fact.empty or not cells
     ]
     if picture.messages and arrival.steps:
-        lines.append(readable(lanes.caption(arrival.steps[-1][0], arrival.states[-2], state)))
+        lines.append(readable(columns.caption(arrival.steps[-1][0], arrival.states[-2], state)))
     return tuple(filter(None, lines)) or ("-",)
 
 

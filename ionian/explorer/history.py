@@ -97,7 +97,7 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
         for found in (violation.orders[:1] if violation else ())
         for place, o in enumerate(found, start=1)
     }
-    texts = {
+    labels = {
         _identity(o): _shortened(order.get(_identity(o), "") + readable(str(o))) for o in operations
     }
     ends = _ends(operations)
@@ -105,7 +105,7 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
     x: dict[float, int] = {}
     for time in times:
         room = (
-            x.get(o.invoked, 0) + round(len(texts[_identity(o)]) * _LETTER) + 2 * _TICK
+            x.get(o.invoked, 0) + round(len(labels[_identity(o)]) * _LETTER) + 2 * _TICK
             for o in operations
             if ends[_identity(o)] == time
         )
@@ -120,7 +120,7 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
         right = x[ends[_identity(o)]] + (_TICK // 3 if o.returned is not None else -_TICK // 3)
         timelines.setdefault(f"client {o.client}", []).append(
             Bar(
-                texts[_identity(o)],
+                labels[_identity(o)],
                 f"{readable(str(o))} ({o.place})",
                 kind,
                 x[o.invoked],

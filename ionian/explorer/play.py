@@ -55,9 +55,9 @@ def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str,
     Raises IonianError if one is not possible.
     """
     protocol = behaviours.protocol(address)
-    lanes = Columns(protocol)
+    columns = Columns(protocol)
     for caption in captions:
-        possible, _ = steps_from(protocol, lanes, behaviours.trace(address).states[-1])
+        possible, _ = steps_from(protocol, columns, behaviours.trace(address).states[-1])
         step = next((found for found in possible if found.caption == caption), None)
         if step is None:
             raise IonianError(

@@ -44,7 +44,7 @@ class Possible:
     move: Move
     step: Step
     caption: str
-    lane: int | None
+    column: int | None
     receives: bool
     only_sends: bool
     effects: tuple[str, ...]
@@ -56,7 +56,7 @@ class Impossible:
     """A step that a guard forbids or that would change nothing: what it is, and why."""
 
     what: str
-    lane: int | None
+    column: int | None
     why: str
     values: str
     section: str
@@ -66,7 +66,7 @@ class Impossible:
 
 def steps_from(
     protocol: Protocol,
-    lanes: Columns,
+    columns: Columns,
     state: State,
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
@@ -84,15 +84,15 @@ def steps_from(
             steps = choices(protocol, act, state)
         for choice, step in enumerate(steps):
             after = outcome(protocol, state, step)
-            lane = lanes.acting(step)
+            column = columns.acting(step)
             if isinstance(after, ForbiddenByRule):
-                by_rule[lane] = step
+                by_rule[column] = step
             if not isinstance(after, State):
-                refused[lane][step] = after
+                refused[column][step] = after
                 continue
             # Without a caption in the spec, the effects say what changes.
-            caption = readable(lanes.caption(step, state, after)) if act.caption else str(step)
-            enabled.add(lane)
+            caption = readable(columns.caption(step, state, after)) if act.caption else str(step)
+            enabled.add(column)
             if after in shown[caption]:
                 # Two choices that nobody can tell apart, such as the majority that a leader asks.
                 continue
@@ -101,24 +101,26 @@ def steps_from(
                 # Only if a condition of the spec is the reason. A message that has done its work
                 # needs no mention.
                 impossible += (
-                    _explained(protocol, act, reason, f"{caption}: no effect", lane)
+                    _explained(protocol, act, reason, f"{caption}: no effect", column)
                     for reason in false_helpers(protocol, state, step)[:1]
                 )
                 continue
             effects = _effects(protocol, state, after, step)
-            texts = tuple(abridged([text for _, text in effects], _SHOWN_EFFECTS))
+            summaries = tuple(abridged([text for _, text in effects], _SHOWN_EFFECTS))
             rule = _what_rules_do(with_rules, state, step, after)
             place, sends = (number, choice), effects[0][0] >= _SENDS
-            found = Possible(place, step, caption, lane, _receives(act), sends, texts, rule)
+            found = Possible(place, step, caption, column, _receives(act), sends, summaries, rule)
             possible.append(found)
-        for lane in refused.keys() - enabled:
-            nearest = nearest_of(protocol, state, refused[lane])
-            impossible.append(_explained(protocol, act, nearest, act.name.replace("_", " "), lane))
+        for column in refused.keys() - enabled:
+            nearest = nearest_of(protocol, state, refused[column])
+            impossible.append(
+                _explained(protocol, act, nearest, act.name.replace("_", " "), column)
+            )
         # A rule is worth a mention even if the action is possible with other arguments.
         impossible += (
-            _explained(protocol, act, refusal(protocol, state, step), str(step), lane)
-            for lane, step in by_rule.items()
-            if lane in enabled
+            _explained(protocol, act, refusal(protocol, state, step), str(step), column)
+            for column, step in by_rule.items()
+            if column in enabled
         )
     return sorted(_with_distinct_captions(possible), key=lambda found: found.only_sends), impossible
 
@@ -245,7 +247,7 @@ def words(name: str) -> str:
 
 
 def _explained(
-    protocol: Protocol, act: ir.Action, reason: Refusal, what: str, lane: int | None
+    protocol: Protocol, act: ir.Action, reason: Refusal, what: str, column: int | None
 ) -> Impossible:
     """A refusal in words: the spec's comment at the guard, and the values that make it false."""
     denied, values = false_values(reason.step, reason)
@@ -268,7 +270,7 @@ def _explained(
     rule = rule_of(reason)
     return Impossible(
         what,
-        lane,
+        column,
         re.sub(r" \((?:[^()]*(?:[Ss]ection|Figure)[^()]*)\)", "", why),
         shown,
         section[1] if section else "",

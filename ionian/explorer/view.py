@@ -25,7 +25,7 @@ from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28
-"""If the states in a row of the lanes have more letters, only dots fit beside the cluster."""
+"""If the states in a row of the columns have more letters, only dots fit beside the cluster."""
 
 
 @dataclass(frozen=True)
@@ -109,14 +109,14 @@ def _cluster(
     names: Mapping[str, str] | None = None,
     beside: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """What every page of a state has: the nodes, their steps, and the lanes."""
+    """What every page of a state has: the nodes, their steps, and the columns."""
     protocol, states = behaviours.protocol(address), behaviours.trace(address).states
-    lanes, state = Columns(protocol), states[address.at]
-    possible, impossible = steps_from(protocol, lanes, state, behaviours.choices)
+    columns, state = Columns(protocol), states[address.at]
+    possible, impossible = steps_from(protocol, columns, state, behaviours.choices)
     shown = renamed(behaviours.diagram(address.go(address.length)), names or {})
     contents = {
-        "picture": draw_cluster(protocol, lanes, state),
-        "before": draw_cluster(protocol, lanes, states[max(0, address.at - 1)]),
+        "picture": draw_cluster(protocol, columns, state),
+        "before": draw_cluster(protocol, columns, states[max(0, address.at - 1)]),
         "possible": possible,
         "impossible": impossible,
     }
@@ -129,7 +129,7 @@ def _cluster(
         "caption": readable(shown.rows[address.at].caption),
         "steps": columns_in_html(shown, _link(address), address.at, beside),
         "wide_cells": sum(
-            max(map(len, lane)) for lane in zip(*(row.cells for row in shown.rows), strict=True)
+            max(map(len, column)) for column in zip(*(row.cells for row in shown.rows), strict=True)
         )
         > _WIDEST_CELLS,
         "first": 0,
@@ -167,7 +167,7 @@ def _locked(behaviours: Behaviours, address: Address, rule: str) -> list[Possibl
 
 
 def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
-    """The first temporal property that is false for an endless run; empty if there is none."""
+    """The first temporal property that is false for an infinite run; empty if there is none."""
     return next(
         (
             p.name

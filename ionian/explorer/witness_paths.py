@@ -28,7 +28,7 @@ class WitnessPath:
     """A witness, and the steps after which it is true."""
 
     witness: str
-    way: Steps
+    steps: Steps
 
 
 @lru_cache(maxsize=32)

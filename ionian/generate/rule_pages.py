@@ -140,19 +140,19 @@ def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:
 def _table(run: Trace) -> Iterator[str]:
     """One row for each step, with the states that have changed."""
     assert run.origin.protocol is not None, "CPython has replayed the run"
-    lanes = diagram(run.origin.protocol, run)
-    yield f"| step | {' | '.join(lanes.columns)} | what happens |"
-    yield "|---" * (len(lanes.columns) + 2) + "|"
-    before = ("",) * len(lanes.columns)
-    for row in lanes.rows:
+    table = diagram(run.origin.protocol, run)
+    yield f"| step | {' | '.join(table.columns)} | what happens |"
+    yield "|---" * (len(table.columns) + 2) + "|"
+    before = ("",) * len(table.columns)
+    for row in table.rows:
         changed = [new if new != old else "" for old, new in zip(before, row.cells, strict=True)]
         cells = " | ".join(f"`{cell.strip()}`" if cell.strip() else "" for cell in changed)
         caption = " ".join(row.caption.replace("->", "→").split())
         note = " **This step breaks the rule.**" if row.note else ""
         yield f"| {row.number} | {cells} | {caption}{'.' if note else ''}{note} |"
         before = row.cells
-    if lanes.legend:
-        yield f"\nKey: {lanes.legend}"
+    if table.legend:
+        yield f"\nKey: {table.legend}"
 
 
 def _wrapped(text: str) -> str:

@@ -20,8 +20,8 @@ def property_cards(protocol: type[Protocol]) -> dict[str, PropertyCard]:
     if not spec:
         return {}
     proof = shipped_proof(spec)
-    ledger, places = read_hints(proof), partial(_places, proof)
-    return {r.name: PropertyCard(spec, proof, r, ledger, places) for r in records_of(protocol)}
+    hints, places = read_hints(proof), partial(_places, proof)
+    return {r.name: PropertyCard(spec, proof, r, hints, places) for r in records_of(protocol)}
 
 
 def _places(proof: type[Protocol], rule: str) -> Places:

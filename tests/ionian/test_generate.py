@@ -4,13 +4,12 @@ from functools import partial
 
 import pytest
 
-from ionian.generate import clone, commands, lemma_pages, second_solver
-from ionian.generate import liveness_hints as progress_ledger
+from ionian.generate import clone, commands, lemma_pages, liveness_hints, second_solver
 
 PROGRAMS = {
     "commands": commands.main,
     "lemma_pages": lemma_pages.main,
-    "progress_ledger": partial(progress_ledger.main, ["--cvc5"]),
+    "liveness_hints": partial(liveness_hints.main, ["--cvc5"]),
     "second_solver": partial(second_solver.main, []),
 }
 

@@ -53,7 +53,7 @@ _UNCHECKED = Caveat("skipped", "the run left no history or no trace to check", e
 
 
 @dataclass
-class _Run(Judged):
+class _Run(BaseResult):
     """A run, and the results of its checks. A run without any operation has none."""
 
     plan: Plan

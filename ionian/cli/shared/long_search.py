@@ -22,7 +22,7 @@ long_search_options = together(
     click.option("--resume", type=_FOLDER, metavar="DIR", help="Resume a saved search."),
     click.option(
         "--on",
-        type=click.Choice(FLEETS),
+        type=click.Choice(BACKENDS),
         help="Search on the Ray cluster at RAY_ADDRESS, or on a local one.",
     ),
     click.option(

@@ -54,7 +54,7 @@ def watch(file: Path, arguments: list[str]) -> int:
 
     Returns the exit status of the last run.
     """
-    return _repeat(partial(_texts, file), arguments)
+    return _repeat(partial(_sources, file), arguments)
 
 
 def watch_folder(folder: Path, arguments: list[str]) -> int:
@@ -119,7 +119,7 @@ def _read_when_stable(read: Callable[[], dict[Path, str]]) -> dict[Path, str]:
     return now
 
 
-def _texts(file: Path) -> dict[Path, str]:
+def _sources(file: Path) -> dict[Path, str]:
     """The text of a spec, and of all that it imports from nearby.
 
     Imports are looked up in its folder and in the two folders above. The files need not be valid

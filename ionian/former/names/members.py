@@ -14,6 +14,7 @@ _EXPLAIN = "ionian.model_check.explain_proofs"
 _RAFT_CODE = "ionian.proofs.code.raft"
 _JUDGE, _SCENE = "judge=refinement", "scene=pre_state"
 MEMBERS: dict[str, dict[str, str]] = {
+    "ionian.cli.shared.output": {"Output": "dominoes=broken_lemmas"},
     "ionian.conformance.campaign": {"Campaign": "subject=system"},
     "ionian.conformance.own_raft.harness.loop": {"NodeLoop": "settle=run_until_idle"},
     "ionian.conformance.raft.cluster": {"RaftCluster": "hand_over=transfer_to_next stand=campaign"},
@@ -26,6 +27,13 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_CHECK}.versions": {"Versions": "judge=checker_files judge_reads=checker_reads"},
     "ionian.conformance.scenarios.outcome": {"Failure": "duty=scenario"},
     "ionian.conformance.scenarios.runs": {"Runs": "rivalry=diverge_logs strained_runs=outage_runs"},
+    "ionian.explorer.cluster": {"draw_cluster": "lanes=columns"},
+    "ionian.explorer.steps": {
+        "Impossible": "lane=column",
+        "Possible": "lane=column",
+        "steps_from": "lanes=columns",
+    },
+    "ionian.explorer.witness_paths": {"WitnessPath": "way=steps"},
     "ionian.model_check.checking.thorough": {"ThoroughResult": "green=passed ladder=scope_list"},
     "ionian.model_check.explore.common.scope_lists": {
         "ScopeList": "on_no_rung=rules_without_scope rungs=entries"
@@ -135,6 +143,12 @@ MEMBERS: dict[str, dict[str, str]] = {
         **dict.fromkeys(("advance", "compact", "ready", "write_goes_on"), _JUDGE),
         **dict.fromkeys(("new_storage", "start"), _SCENE),
     },
+    "ionian.report.explanations.rule": {"print_card": "fallen=broken"},
+    "ionian.report.model_checking.thorough": {
+        "print_scope_row": "climb=thorough rung=entry",
+        "print_thorough_result": "climb=thorough",
+    },
+    "ionian.report.notebook.cell": {"Cell": "draw_lanes=draw_columns"},
 }
 """For each module, and each class or function: `former=present`.
 

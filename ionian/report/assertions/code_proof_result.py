@@ -8,7 +8,7 @@ from typing import Any
 
 from ionian.conformance.code_proofs import reproduction
 from ionian.folders import path_of
-from ionian.model_check.shared.verdicts.verdict import Judged
+from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.symbolic.proving.results import CodeProof
 from ionian.report.implementations.code_proof import print_code_proof
@@ -17,7 +17,7 @@ from ionian.report.shared.printing import console
 
 
 @dataclass(frozen=True, repr=False)
-class CodeProofResult(Judged):
+class CodeProofResult(BaseResult):
     """The result of `prove_impl`. It is true only if the verdict is `proved`.
 
     Attributes:

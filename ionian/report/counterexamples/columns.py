@@ -27,24 +27,24 @@ class DrawingConsole(TextConsole, ABC):
     """A console that draws a run as a table, instead of printing lines of text."""
 
     @abstractmethod
-    def draw_lanes(self, found: Diagram) -> None:
-        """Show the lanes after all that was printed so far."""
+    def draw_columns(self, found: Diagram) -> None:
+        """Show the columns after all that was printed so far."""
 
 
 def print_columns(out: Console, found: Diagram) -> None:
     """Print one line for each step, which says what happened.
 
-    Each node has a lane that shows its state whenever the state changes.
+    Each node has a column that shows its state whenever the state changes.
     """
     if isinstance(out, DrawingConsole):
-        out.draw_lanes(found)
+        out.draw_columns(found)
         return
     widths = [
         max(map(len, column)) + 2
         for column in zip(found.columns, *(row.cells for row in found.rows), strict=True)
     ]
     if sum(widths) + _CAPTION > out.width:
-        # The terminal is too narrow for all lanes. Show each step only with the state of its own
+        # The terminal is too narrow for all columns. Show each step only with the state of its own
         # node.
         widths = []
     header = "".join(
@@ -53,12 +53,12 @@ def print_columns(out: Console, found: Diagram) -> None:
     out.print(Text(f"step {header} what happens", style="bold"))
     before: tuple[str, ...] = ("",) * len(found.columns)
     for row in found.rows:
-        lanes = Text(f"{'↻' if found.repeats(row) else ' '}{row.number:>3} ")
-        for lane, width in enumerate(widths):
-            changed = row.cells[lane] != before[lane]
-            lanes.append("●" if row.acting == lane else " ", style="bold")
-            lanes.append(
-                f"{row.cells[lane] if changed else '│':<{width - 1}}",
+        columns = Text(f"{'↻' if found.repeats(row) else ' '}{row.number:>3} ")
+        for column, width in enumerate(widths):
+            changed = row.cells[column] != before[column]
+            columns.append("●" if row.acting == column else " ", style="bold")
+            columns.append(
+                f"{row.cells[column] if changed else '│':<{width - 1}}",
                 style="bold" if changed else "dim",
             )
         beside = (
@@ -66,9 +66,9 @@ def print_columns(out: Console, found: Diagram) -> None:
             if not widths and row.acting is not None
             else ""
         )
-        _beside(out, lanes, row.caption + beside)
+        _beside(out, columns, row.caption + beside)
         if row.note:
-            _beside(out, Text(" " * len(lanes)), f"^ with the rule: {row.note}", "yellow")
+            _beside(out, Text(" " * len(columns)), f"^ with the rule: {row.note}", "yellow")
         before = row.cells
     if widths and out.is_terminal and len(found.rows) + _REASON > out.height:
         out.print(Text(f"     {header}", style="bold"))  # the first line will scroll off the screen
@@ -82,17 +82,17 @@ def print_columns(out: Console, found: Diagram) -> None:
             out.print(Text(line, style="dim"), soft_wrap=True)
 
 
-def _beside(out: Console, lanes: Text, text: str, style: str = "") -> None:
-    """Print text to the right of the lanes, wrapped there."""
+def _beside(out: Console, columns: Text, text: str, style: str = "") -> None:
+    """Print text to the right of the columns, wrapped there."""
     for line in textwrap.wrap(
         text,
-        max(out.width - len(lanes) - 1, _CAPTION // 2),
+        max(out.width - len(columns) - 1, _CAPTION // 2),
         subsequent_indent="  ",
         drop_whitespace=True,
         break_on_hyphens=False,
     ):
-        out.print(lanes + Text(f" {line}", style=style), soft_wrap=True)
-        lanes = Text(" " * len(lanes))
+        out.print(columns + Text(f" {line}", style=style), soft_wrap=True)
+        columns = Text(" " * len(columns))
 
 
 def readable(caption: str) -> str:
@@ -106,7 +106,7 @@ def columns_in_html(
     chosen: int | None = None,
     beside: Sequence[str] = (),
 ) -> str:
-    """The lanes as an HTML table, for which `style.css` has the style.
+    """The columns as an HTML table, for which `style.css` has the style.
 
     `link` gives the address of the state after a step; None makes no links. `chosen` is the step
     that the page shows. `beside` has an implementation's events, from step 1 on.
@@ -172,20 +172,20 @@ def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
     return f'<ul class="causes">{"".join(map(item, [*noted, found.rows[-1]]))}</ul>'
 
 
-def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event: str) -> str:
-    """A step: its number, what changes in each lane, and what happens."""
+def _row(found: Diagram, row: Row, columns: int, address: str, chosen: bool, event: str) -> str:
+    """A step: its number, what changes in each column, and what happens."""
     before = found.rows[row.number - 1].cells if row.number else ("",) * len(row.cells)
-    acting = (row.acting if row.acting is not None else lanes - 1) if row.number else None
+    acting = (row.acting if row.acting is not None else columns - 1) if row.number else None
     sender = found.rows[row.sent].acting if row.sent else None
     wires = (
-        _wires(lanes - 1 if sender is None else sender, acting)
+        _wires(columns - 1 if sender is None else sender, acting)
         if row.sent and acting is not None
         else {}
     )
-    states = [*row.cells, *[""] * (lanes - len(row.cells))]
+    states = [*row.cells, *[""] * (columns - len(row.cells))]
     cells = "".join(
-        f'<td class="{wires.get(lane, "")}">{_cell(text, before, lane, lane == acting)}</td>'
-        for lane, text in enumerate(states)
+        f'<td class="{wires.get(column, "")}">{_cell(text, before, column, column == acting)}</td>'
+        for column, text in enumerate(states)
     )
     far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
     note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
@@ -200,9 +200,9 @@ def _row(found: Diagram, row: Row, lanes: int, address: str, chosen: bool, event
     )
 
 
-def _cell(text: str, before: tuple[str, ...], lane: int, acting: bool) -> str:
-    """The state of a lane if it has changed, else a dot if the step happens there."""
-    if text and text != before[lane]:
+def _cell(text: str, before: tuple[str, ...], column: int, acting: bool) -> str:
+    """The state of a column if it has changed, else a dot if the step happens there."""
+    if text and text != before[column]:
         return (
             f'<b class="cell{" acting" if acting else ""}" '
             f'title="{escape(text)}"><span>{escape(text)}</span></b>'
@@ -213,7 +213,7 @@ def _cell(text: str, before: tuple[str, ...], lane: int, acting: bool) -> str:
 def _wires(sender: int, receiver: int) -> dict[int, str]:
     """The classes of the cells that a message crosses.
 
-    It leaves the sender's lane and ends in the receiver's.
+    It leaves the sender's column and ends in the receiver's.
     """
     if sender == receiver:
         return {}

@@ -108,11 +108,11 @@ def _by_file(places: Sequence[ir.Place]) -> list[str]:
 def print_scenario(out: Console, run: ScenarioRun, *, with_claims: bool = True) -> None:
     """Print one row for each phase of a run. `with_claims` refers to the argument above it."""
     put(out, f"{run.heading}:", 0, style="bold")
-    rows = [["step", *run.lanes, "what happens", "what turns false"]]
+    rows = [["step", *run.columns, "what happens", "what turns false"]]
     for phase in run.phase_ends:
         false = phase.turns_false.replace(", ", ",\n")
         rows.append([f"{phase.step:>4}", *phase.cells, phase.says, false])
-    _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.lanes) + 1)
+    _print_table(out, [row if with_claims else row[:-1] for row in rows], len(run.columns) + 1)
     put(out, f"key: {run.legend}", 0, style="dim")
     if run.scenario.comment:
         print_paragraph(out, run.scenario.comment)

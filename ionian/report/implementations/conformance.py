@@ -99,17 +99,17 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
     """
     earlier: dict[int | None, list[str]] = {}
     for line, effect in enumerate(effects, start=1):
-        texts = earlier.setdefault(effect.event.host if effect.event else None, [])
-        summary = "; ".join(dict.fromkeys([*texts[1 - _FEWEST_EVENTS :], str(effect)]))
+        summaries = earlier.setdefault(effect.event.host if effect.event else None, [])
+        summary = "; ".join(dict.fromkeys([*summaries[1 - _FEWEST_EVENTS :], str(effect)]))
         yield Event(
             f"event {line}",
             summary,
             "  # ".join(filter(None, (as_call(effect.move), effect.comment()))),
         )
         if line in with_steps:
-            texts.clear()
+            summaries.clear()
         elif not effect.is_minor():
-            texts.append(str(effect))
+            summaries.append(str(effect))
 
 
 def print_failure(

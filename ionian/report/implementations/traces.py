@@ -205,16 +205,16 @@ def recording_of(result: Result) -> Recording:
         line: Event(f"line {line}", _summary(_fields(found)), _shown(found))
         for line, found in result.fields.items()
     }
-    subject, divergence = f"{counted(result.events, 'event')} match the spec", None
+    headline, divergence = f"{counted(result.events, 'event')} match the spec", None
     if result.monitor is not None:
-        subject += f"; {_monitor_line(result.monitor, result.caveats)}"
+        headline += f"; {_monitor_line(result.monitor, result.caveats)}"
     if at is not None:
         logged = {
             name: json.dumps(value, ensure_ascii=False).strip('"')
             for name, value in _fields(result.fields[at.line]).items()
         }
         values = tuple((name, value, logged.get(name, "")) for name, value in at.state)
-        subject, divergence = (
+        headline, divergence = (
             f"at line {at.line}",
             Divergence(
                 events[at.line],
@@ -224,16 +224,16 @@ def recording_of(result: Result) -> Recording:
                 f"{at.node} in the spec, before",
             ),
         )
-    subject = "; ".join([subject, *map(labelled, _own_caveats(result))])
+    headline = "; ".join([headline, *map(labelled, _own_caveats(result))])
     if result.left_out:
-        subject += (
+        headline += (
             f"; the spec's logs and indexes leave out {result.left_out:,} entries that "
             "no line shows"
         )
     names = {f"n{i}": name for i, name in enumerate(result.nodes, start=1)}
     return Recording(
         result.verdict.upper(),
-        subject,
+        headline,
         trace,
         tuple(events[line] for line in trace.lines),
         names,

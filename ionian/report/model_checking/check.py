@@ -73,7 +73,7 @@ def _searched(result: Result) -> str:
         )
     if result.endless_ends:
         found.append(
-            f"{counted(result.endless_ends, 'endless run')} not checked, because the scope ends "
+            f"{counted(result.endless_ends, 'infinite run')} not checked, because the scope ends "
             f"{'it' if result.endless_ends == 1 else 'them'}"
         )
     if bounds.max_depth is not None:

@@ -20,24 +20,24 @@ _WIDEST_SCOPE = 31
 """With wider headings, a row must be tighter to fit into 80 columns."""
 
 
-def print_scope_row(out: Console, climb: ThoroughResult, rung: ThoroughScope) -> None:
-    """Print the row of the rung that has just ended. The first row comes with the headings."""
-    names = dict.fromkeys(name for each in climb.scope_list.entries for name in each.scope.sizes)
+def print_scope_row(out: Console, thorough: ThoroughResult, entry: ThoroughScope) -> None:
+    """Print the row of the scope that has just ended. The first row comes with the headings."""
+    names = dict.fromkeys(name for each in thorough.scope_list.entries for name in each.scope.sizes)
     headings = {name: scope_option(name).removeprefix("--") for name in names}
-    result = climb.results[-1]
+    result = thorough.results[-1]
     is_tight = len("  ".join(headings.values())) > _WIDEST_SCOPE
     row = partial(_row, " " if is_tight else "  ")
     unit = "boxes" if result.boxes else "states"
-    if len(climb.results) == 1:
-        removed = [word for rule in climb.origin.without for word in ("--without", rule)]
-        put(out, shlex.join([climb.origin.spec, "--thorough", *removed]), 0, style="bold")
+    if len(thorough.results) == 1:
+        removed = [word for rule in thorough.origin.without for word in ("--without", rule)]
+        put(out, shlex.join([thorough.origin.spec, "--thorough", *removed]), 0, style="bold")
         out.print(row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
-    sizes = (f"{rung.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
-    tests = f", tests {counted(len(rung.shows), 'new rule')}" if rung.shows else ""
-    if is_tight and rung.shows:
-        tests = f", {counted(len(rung.shows), 'rule')}"
+    sizes = (f"{entry.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
+    tests = f", tests {counted(len(entry.shows), 'new rule')}" if entry.shows else ""
+    if is_tight and entry.shows:
+        tests = f", {counted(len(entry.shows), 'rule')}"
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
-    if result.boxes != climb.results[0].boxes:
+    if result.boxes != thorough.results[0].boxes:
         verdict += f" (counts {unit})"
     seconds = duration(result.total_seconds)
     out.print(row(sizes, number(result.distinct_states), seconds, verdict), soft_wrap=True)
@@ -48,31 +48,33 @@ def _row(gap: str, sizes: Iterable[str], states: str, seconds: str, verdict: str
 
 
 def print_thorough_result(
-    out: Console, climb: ThoroughResult, *, full: bool = False, stats: bool = False
+    out: Console, thorough: ThoroughResult, *, full: bool = False, stats: bool = False
 ) -> None:
-    """Print what follows the rows. A rung that is not green gets its whole report."""
-    for rung, result in zip(climb.scope_list.entries, climb.results, strict=False):
+    """Print what follows the rows. A scope that does not pass gets its whole report."""
+    for entry, result in zip(thorough.scope_list.entries, thorough.results, strict=False):
         if stats or result.verdict != "holds":
             out.print()
-            if stats and rung.shows:
-                put(out, f"for the rules: {climb.scope_list.written(rung.shows)}", 0)
+            if stats and entry.shows:
+                put(out, f"for the rules: {thorough.scope_list.written(entry.shows)}", 0)
             print_result(out, result, full=full, stats=stats)
-    if climb.trace is not None:
+    if thorough.trace is not None:
         return
-    green = climb.passed
-    if any(result.boxes for result in green):
+    passed = thorough.passed
+    if any(result.boxes for result in passed):
         put(out, f"boxes are {BOX}", 0, style="dim")
-    elif any(map(reductions, green)):
+    elif any(map(reductions, passed)):
         put(out, "states are counted after reductions", 0, style="dim")
-    for warning in dict.fromkeys(text for result in green for text in result.warnings):
+    for warning in dict.fromkeys(text for result in passed for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()
-    print_verdict_and_caveats(out, climb, _meaning(climb) + CERTIFIED * climb.certified, "; but ")
+    print_verdict_and_caveats(
+        out, thorough, _meaning(thorough) + CERTIFIED * thorough.certified, "; but "
+    )
 
 
-def _meaning(climb: ThoroughResult) -> str:
-    ladder = climb.scope_list
-    found = f"in every reachable state of {counted(len(ladder.entries), 'scope')}"
-    if ladder.spec.ir.rules and not ladder.rules_without_scope and not climb.origin.without:
-        return f"{found}; the spec's ladder has one for each named rule"
+def _meaning(thorough: ThoroughResult) -> str:
+    scopes = thorough.scope_list
+    found = f"in every reachable state of {counted(len(scopes.entries), 'scope')}"
+    if scopes.spec.ir.rules and not scopes.rules_without_scope and not thorough.origin.without:
+        return f"{found}; the spec lists a scope for each named rule"
     return found

@@ -43,7 +43,7 @@ class Cell(DrawingConsole):
             emoji=False,
         )
 
-    def draw_lanes(self, found: Diagram, beside: Sequence[str] = ()) -> None:
+    def draw_columns(self, found: Diagram, beside: Sequence[str] = ()) -> None:
         """Add a run. `beside` has an implementation's events."""
         self._add(columns_in_html(found, None, beside=beside))
         if found.loop is not None:

@@ -73,11 +73,11 @@ def _print_last_steps(out: Console, result: TraceResult) -> None:
     if result.behaviour is None:
         return
     recording = traces.recording_of(result)
-    lanes = renamed(diagram(recording.protocol, recording.trace), recording.names)
+    table = renamed(diagram(recording.protocol, recording.trace), recording.names)
     if isinstance(out, Cell):
-        out.draw_lanes(lanes, recording.beside())
+        out.draw_columns(table, recording.beside())
     else:
-        print_columns(out, lanes)
+        print_columns(out, table)
     if result.left_out:
         put(out, f"These logs leave out {result.left_out:,} entries that no line shows.", 0)
     out.print()

@@ -111,8 +111,8 @@ def broken_lemmas_of(needs: Needs, found: Card) -> BrokenLemmas | None:
     if found.run is None:
         return None
     proof = shipped_proof(found.run.origin.spec)
-    ledger = needs.outcomes if proof is needs.protocol else read_hints(proof)
-    return find_broken_lemmas(proof, found.run, ledger)
+    hints = needs.outcomes if proof is needs.protocol else read_hints(proof)
+    return find_broken_lemmas(proof, found.run, hints)
 
 
 def cards(needs: Needs) -> list[Card]:

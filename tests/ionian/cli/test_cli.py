@@ -331,7 +331,7 @@ def test_a_spec_in_a_file(capsys, toggle):
 
 
 def test_a_search_goes_on_from_a_trace_of_a_spec_in_a_file(capsys, toggle, tmp_path):
-    """The trace's protocol and the one to check are one class: its twin's elements would be other
+    """The trace's protocol and the one to check are one class: a copy's elements would be other
     ones.
     """
     trace = tmp_path / "trace.itf.json"

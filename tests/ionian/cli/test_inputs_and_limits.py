@@ -162,7 +162,7 @@ def _replay(**options):
     return subprocess.run(command, cwd=ROOT, check=False, timeout=200, **options)
 
 
-def test_lanes_in_the_encoding_of_windows():
+def test_columns_in_the_encoding_of_windows():
     done = _replay(capture_output=True, env=os.environ | {"PYTHONIOENCODING": "cp1252"})
     assert done.returncode == 0
     assert b"*C1 []   |" in done.stdout

@@ -1,4 +1,4 @@
-"""Ctrl-C and SIGTERM end a run in good order, whatever Python is doing at that moment; a second
+"""Ctrl-C and SIGTERM end a run cleanly, whatever Python is doing at that moment; a second
 Ctrl-C ends it at once.
 
 Every signal goes to a process of its own. One that reached pytest a moment too late would end the
@@ -31,7 +31,7 @@ from ionian.spec.abstract.consensus import Consensus
 from tests.terminal import ROOT, all_gone
 
 # The command line's work replaced: it interrupts itself where Python discards exceptions, once, and
-# would then go on to its end.
+# would then run to its end.
 WORK = """
 import gc, os, signal, weakref
 from ionian import __main__ as ionian
@@ -166,7 +166,7 @@ ionian.main()
 
 def test_the_solver_leaves_ctrl_c_to_python() -> None:
     """Z3's own way of ending a call loses an interrupt that comes as the call ends; the check would
-    then go on to its end.
+    then run to its end.
     """
     program = """
 import itertools, os, signal, threading
@@ -256,7 +256,7 @@ def test_a_batch_system_s_stop_leaves_the_figures_so_far(
         env={**os.environ, "IONIAN_CACHE_DIR": str(tmp_path)},
     )
     assert process.stderr is not None
-    # Two lines a second: a text that never comes fails, and does not hang.
+    # Two lines a second: output that never comes fails, and does not hang.
     assert any(begun in line for line in islice(process.stderr, 120))
     os.killpg(process.pid, signal.SIGTERM)
     os.killpg(process.pid, signal.SIGTERM)

@@ -1,4 +1,4 @@
-"""Histories as lanes: the drawing keeps the order of events, shows the faults, and marks the
+"""Histories as timelines: the drawing keeps the order of events, shows the faults, and marks the
 response that does not fit.
 """
 
@@ -35,7 +35,7 @@ def test_pages_show_every_operation_and_bars_overlap_as_operations_do(tmp_path: 
     for _, line in history_view(result, "")["keys"]:
         while line:
             page = history_view(result, str(line))
-            bars = [bar for _, lane in page["timelines"] for bar in lane if bar.line]
+            bars = [bar for _, timeline in page["timelines"] for bar in timeline if bar.line]
             for a, b in itertools.permutations(bars, 2):
                 assert operations[a.line].outcome != "ok" or (a.right < b.left) == (
                     operations[a.line].returned < operations[b.line].invoked

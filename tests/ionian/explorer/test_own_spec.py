@@ -57,7 +57,7 @@ def test_a_large_graph_says_that_it_is_a_part() -> None:
         ("None", "as a string; got NoneType"),
     ],
 )
-def test_a_mistake_in_draw_is_shown(tmp_path: Path, body: str, message: str) -> None:
+def test_an_error_in_draw_is_shown(tmp_path: Path, body: str, message: str) -> None:
     text = Path(LOCK).read_text(encoding="utf-8") + f"def draw(state): return {body}\n"
     (tmp_path / "lock.py").write_text(text, encoding="utf-8")
     protocol = find_protocol(str(tmp_path / "lock.py"))()

@@ -89,7 +89,7 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
 
 @pytest.mark.slow
 def test_a_search_can_be_cancelled(raft: str, page: Any) -> None:
-    """With all rules there is nothing to find, so the search would go on for long."""
+    """With all rules there is nothing to find, so the search would take a long time."""
     page.goto(f"{raft}/Raft?term=3")
     follow(page.get_by_role("button", name="Find the shortest way"))
     page.get_by_text("states so far").wait_for()

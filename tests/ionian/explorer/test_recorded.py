@@ -1,4 +1,4 @@
-"""Runs of implementations: each step stands beside the event that caused it, the divergence is
+"""Runs of implementations: each step appears beside the event that caused it, the divergence is
 marked, and the reader can branch off.
 """
 
@@ -52,9 +52,9 @@ def branch_off(behaviours: RecordedBehaviours) -> None:
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("file", "invalid"), [(CONSUL, 123), (ETCD, 108)], ids=["consul", "etcd"])
-def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) -> None:
+def test_each_step_appears_beside_a_line_of_its_node(file: Path, invalid: int) -> None:
     behaviours, lines = opened(file.read_bytes()), gzip.decompress(file.read_bytes()).splitlines()
-    recording, lanes = behaviours.recording, Columns(behaviours.usual)
+    recording, columns = behaviours.recording, Columns(behaviours.usual)
     assert recording.divergence.event.place == f"line {invalid}"
     assert len(recording.events) > 50
     for (step, _), event in zip(recording.trace.steps, recording.events, strict=True):
@@ -68,7 +68,7 @@ def test_each_step_stands_beside_a_line_of_its_node(file: Path, invalid: int) ->
                 step.action == "persist" and line["event"].get("msg", {}).get("from"),
             }
         )
-        assert recording.names[f"n{lanes.acting(step) + 1}"] in nodes
+        assert recording.names[f"n{columns.acting(step) + 1}"] in nodes
     branch_off(behaviours)
 
 

@@ -1,4 +1,4 @@
-"""Each command of docs/how-to/explore-in-the-browser.md starts a server that shows its first page."""
+"""Each command of docs/how-to/explore-in-the-browser.md starts a server that shows a page."""
 
 import re
 from urllib.request import ProxyHandler, build_opener

@@ -27,32 +27,32 @@ SMALL = Raft(Scope(node=3, term=1, index=1, value=1))
 @pytest.mark.parametrize("name", [*SHIPPED, "docs/two_phase_commit.py"])
 def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None:
     protocol = find_protocol(name)()
-    lanes, behaviours, chance = Columns(protocol), Behaviours(protocol), random.Random(7)
+    columns, behaviours, chance = Columns(protocol), Behaviours(protocol), random.Random(7)
     address = Address.of(protocol)
     for _ in range(12):
         state = behaviours.trace(address).states[-1]
-        possible, impossible = steps_from(protocol, lanes, state)
+        possible, impossible = steps_from(protocol, columns, state)
         found = {found.step for found in possible}
         reached = {step: after for step, after in protocol.successors(state) if after != state}
         assert found <= set(reached)
         assert {reached[step] for step in found} == set(reached.values())
-        offered = {(found.step.action, found.lane) for found in possible}
-        enabled = {(step.action, lanes.acting(step)) for step in protocol.enabled(state)}
+        offered = {(found.step.action, found.column) for found in possible}
+        enabled = {(step.action, columns.acting(step)) for step in protocol.enabled(state)}
         refused = {
-            (step.action, lanes.acting(step))
+            (step.action, columns.acting(step))
             for act in protocol.ir.actions
             for step in protocol.choices(act, state)
         } - enabled
         assert offered <= enabled
         forbidden = [found for found in impossible if not found.what.endswith("no effect")]
         assert {
-            (found.what.replace(" ", "_"), found.lane)
+            (found.what.replace(" ", "_"), found.column)
             for found in forbidden
             if "(" not in found.what
         } == refused
         assert all(found.rule for found in forbidden if "(" in found.what)
         assert all(found.why and found.place for found in impossible)
-        assert len(draw_cluster(protocol, lanes, state).nodes) == len(lanes.elements)
+        assert len(draw_cluster(protocol, columns, state).nodes) == len(columns.elements)
         assert all(truth.holds for truth in view(behaviours, address)["must_hold"])
         if not possible:
             break
@@ -69,7 +69,7 @@ def _reasons(path: str) -> dict[str, str]:
     address = read_address(SMALL, {"path": path}, [])
     _, impossible = steps_from(SMALL, Columns(SMALL), behaviours.trace(address).states[-1])
     return {
-        f"n{(found.lane or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}"
+        f"n{(found.column or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}"
         for found in impossible
     }
 
@@ -102,7 +102,7 @@ def test_a_rule_is_named_although_the_action_is_possible_with_another_message() 
     found = view(behaviours, read_address(behaviours.usual, {"path": "a0b0d0c0a1b1d1e1"}, []))[
         "impossible"
     ]
-    assert [(step.what, step.rule) for step in found if step.lane is None] == [
+    assert [(step.what, step.rule) for step in found if step.column is None] == [
         ("store(m=Write(client=c1, token=1))", "refuse old tokens")
     ]
 

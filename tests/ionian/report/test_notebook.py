@@ -36,7 +36,7 @@ class Client(Sort):
 
 
 class Lock(Protocol):
-    """Each of its texts looks like markup."""
+    """Each of its strings looks like markup."""
 
     default_scope = Scope(client=2)
     leaves_out = "<u>crashes</u> \x1b[31m"

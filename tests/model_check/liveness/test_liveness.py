@@ -306,7 +306,7 @@ def test_a_run_that_only_the_scope_ends_is_no_counterexample() -> None:
     out = io.StringIO()
     print_result(console(out), result)
     text = " ".join(out.getvalue().split())
-    assert "1 endless run not checked, because the scope ends it" in text
+    assert "1 infinite run not checked, because the scope ends it" in text
     assert f"INCONCLUSIVE {result.unjudged.violates} fails in the run above" in text
     stops = check(Clock(), engine="interpreter", properties=("it_gets_late",), unfair=("tick",))
     assert (stops.property, stops.trace.loop, len(stops.trace.steps)) == ("it_gets_late", 0, 0)

@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ionian import SpecError, check, refine
-from ionian.cli.shared.watch import _texts
+from ionian.cli.shared.watch import _sources
 from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.infer_lemmas.candidates.filtering import with_templates
 from ionian.model_check.shared.loading import spec_modules
@@ -138,7 +138,7 @@ def test_relative_imports(folder, is_package, head, tmp_path):
     assert verdict(path) == "holds"
     edit_behind_bytecode(root / "counter_limit.py", "3", "6")
     assert verdict(path) == "violated"
-    assert root / "counter_limit.py" in _texts(path), "--watch must see it"
+    assert root / "counter_limit.py" in _sources(path), "--watch must see it"
 
 
 def test_a_shipped_spec_by_its_path_is_the_target_of_a_mapping():

@@ -219,7 +219,7 @@ def test_a_cluster_that_serves_nobody(monkeypatch, capsys, tmp_path):
         (["raft", "--drift", "5", "--no-leases"], "leave --no-leases out"),
     ],
 )
-def test_a_mistake_is_one_message(arguments, message, capsys):
+def test_a_usage_error_is_one_message(arguments, message, capsys):
     assert run(["run", *arguments]) == 2
     err = capsys.readouterr().err
     assert err.startswith("error: ")

@@ -1,4 +1,4 @@
-"""`ionian run raft --real` passes the runtime, and each of its judges can fail."""
+"""`ionian run raft --real` passes the runtime, and each of its checks can fail."""
 
 import json
 import sys

@@ -196,7 +196,7 @@ def test_a_worker_that_dies_leaves_its_obligation_open():
     assert "process ended (SIGKILL" in next(iter(proof.doubts)).reason
 
 
-def test_options_stand_after_impl(capsys):
+def test_options_come_after_impl(capsys):
     assert run(["prove", "--jobs", "2", "impl", "raft"]) == 2
     assert "write `impl` first" in capsys.readouterr().err
 

@@ -1,4 +1,4 @@
-"""Help groups the options, and one idea has one name in all commands."""
+"""Help groups the options, and the reference lists a shared option once."""
 
 import re
 

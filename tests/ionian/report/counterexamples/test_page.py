@@ -119,7 +119,7 @@ def test_the_page_says_what_was_checked_and_why_it_is_violated(paxos_page):
 def test_a_received_message_leads_back_to_the_step_that_sent_it(paxos_page):
     rows = data_of(paxos_page)["rows"]
     assert (rows[3]["caption"], rows[3]["sent"]) == ("a1 promises ballot 0", 1)
-    # Ballots have no lane of their own, so the message comes from the last column, and a1 is the
+    # Ballots have no column of their own, so the message comes from the last column, and a1 is the
     # first.
     drawn = re.findall(r"<tr>.*?</tr>", paxos_page)[4]
     assert re.findall(r'<td class="([^"]*)">(?:<b class="([^"]*)")?', drawn) == [
@@ -152,7 +152,7 @@ def test_the_page_needs_no_network(paxos_page):
     assert re.findall(r"https?://[^\"\s]+", paxos_page) == []
 
 
-def test_a_protocol_without_lanes_has_its_steps():
+def test_a_protocol_without_columns_has_its_steps():
     protocol = Consensus(Scope(value=2), without=("choose only once",))
     page = write_page(protocol, check(protocol, engine="interpreter").trace)
     data = data_of(page)

@@ -47,8 +47,8 @@ def shown(file: Path) -> dict[str, object]:
     return data
 
 
-def lanes(file: Path) -> list[str]:
-    """The names of the lanes that a page draws."""
+def columns(file: Path) -> list[str]:
+    """The names of the columns that a page draws."""
     return re.findall(r'<th scope="col">(.*?)</th>', file.read_text(encoding="utf-8"))[1:-1]
 
 
@@ -63,7 +63,7 @@ def test_an_invalid_line_ends_the_page(
     broken.write_text("\n".join([*lines[:number], json.dumps(last), ""]), encoding="utf-8")
     assert run(["trace", "validate", str(broken), "--html", str(page)]) == 1
     data = shown(page)
-    assert lanes(page) == [str(name) for name in nodes]
+    assert columns(page) == [str(name) for name in nodes]
     reason = data["reason"]
     assert isinstance(reason, dict)
     assert (reason["verdict"], reason["name"]) == ("INVALID", f"at line {number + 1}")
@@ -135,7 +135,7 @@ def test_a_trace_of_etcd_has_a_page(
     )
     data = shown(page)
     reason, rows = data["reason"], data["rows"]
-    assert lanes(page) == ["1", "2", "3"]
+    assert columns(page) == ["1", "2", "3"]
     assert (reason["name"] if isinstance(reason, dict) else reason) == name
     assert isinstance(rows, list)
     assert len(rows) > 100
