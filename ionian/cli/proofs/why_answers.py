@@ -154,14 +154,14 @@ class Explainer:
     def _scenario(self, title: str) -> int:
         out = self.out
         for shown in property_cards(self.proof).values():
-            for story in shown.record.scenarios:
-                if story.title == title and (run := shown.run(story)):
+            for scenario in shown.record.scenarios:
+                if scenario.title == title and (run := shown.run(scenario)):
                     self._write(run.broken_lemmas.run_as_json())
                     if not self.brief:
                         print_broken_lemmas(out, run.broken_lemmas)
                         out.print()
                     print_scenario(out, run, with_claims=False)
-                    print_next_why(out, shown.spec, rule_id(story.without))
+                    print_next_why(out, shown.spec, rule_id(scenario.without))
                     return 0
         raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")
 

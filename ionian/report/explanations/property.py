@@ -49,8 +49,8 @@ def print_property(out: Console, card: PropertyCard, *, details: bool = False) -
         _print_details(out, card)
     out.print()
     _print_rules(out, card)
-    for story in record.scenarios if details else record.scenarios[:1]:
-        if run := card.run(story):
+    for scenario in record.scenarios if details else record.scenarios[:1]:
+        if run := card.run(scenario):
             out.print()
             print_scenario(out, run)
     out.print()
@@ -122,7 +122,7 @@ def _print_next(out: Console, card: PropertyCard) -> None:
     record = card.record
     removed = record.scenarios[0].without
     names = [claim.lemmas[0] for claim in record.argument if removed in claim.rules]
-    names += [story.title or rule_id(story.without) for story in record.scenarios[1:]]
+    names += [scenario.title or rule_id(scenario.without) for scenario in record.scenarios[1:]]
     others = [name for name in names if name != record.name] or [rule_id(removed)]
     for name in filter(None, others):
         print_next_why(out, card.spec, name)

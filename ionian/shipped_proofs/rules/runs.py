@@ -101,10 +101,10 @@ def of_scenarios(protocol: type[Protocol]) -> list[Counterexample]:
     """The runs in the records of the properties that explain a rule better than a shortest run."""
     spec, found = recorded_base(protocol), []
     for record in records_of(protocol):
-        for story in record.scenarios:
-            if story.explains_rule:
-                sizes, rule = dict(story.scope.sizes), story.without
-                found.append(Counterexample(spec, rule, sizes, record.name, story.steps, "", []))
+        for scenario in record.scenarios:
+            if scenario.explains_rule:
+                sizes, rule = dict(scenario.scope.sizes), scenario.without
+                found.append(Counterexample(spec, rule, sizes, record.name, scenario.steps, "", []))
     return found
 
 

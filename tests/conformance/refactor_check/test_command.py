@@ -195,7 +195,7 @@ def test_a_run_that_diverges_is_reported_as_by_the_plain_command(repository):
     assert found.status == 1
     assert found.screen.splitlines()[-2:] == plain.screen.splitlines()[-2:]
     assert re.search(
-        "^Behaviour differs .* Proof .* Runs the new code diverges .* Reach ", found.text
+        "^Behaviour differs .* Proof .* Runs the new code diverges .* Coverage ", found.text
     )
     assert found.fits_the_screen()
 

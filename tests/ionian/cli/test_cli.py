@@ -414,7 +414,7 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
             run(["simulate", "paxos", "--runs", "3", "--max-depth", "5", "--engine", engine]) == 0
         )
         out = capsys.readouterr().out
-        assert re.search(r"\n3 walks, 15 steps, \d+ states, seed 0, ", out)
+        assert re.search(r"\n3 runs, 15 steps, \d+ states, seed 0, ", out)
         assert "NO VIOLATION FOUND" in out
 
 

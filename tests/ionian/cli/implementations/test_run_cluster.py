@@ -25,7 +25,7 @@ def _wide(monkeypatch):
 def test_a_correct_cluster(command, capsys):
     assert run(["run", *command, "--duration", "2", "--runs", "2"]) == 0
     verdict, covered, *more, operations, following = capsys.readouterr().out.splitlines()
-    features = r"  [1-9]\d* completed changes? of members; 1 run with leases and drifting clocks"
+    features = r"  [1-9]\d* membership changes?; 1 run with leases and drifting clocks"
     expected = {"raft": features, "multi-paxos": "  1 run with leases and clock errors"}
     assert re.fullmatch(expected.get(command[0], ""), "".join(more))
     thing = "key-value store" if "kv" in command else "register"

@@ -64,7 +64,8 @@ BUGS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("finding", BUGS)
 def test_a_bug_is_found(real, monkeypatch, capsys, finding):
-    program = f"from ionian.impl.runtime.testing.node_process import *; {BUGS[finding]}; asyncio.run(main())"
+    module = "ionian.impl.runtime.testing.node_process"
+    program = f"from {module} import *; {BUGS[finding]}; asyncio.run(main())"
     monkeypatch.setattr(processes, "PROGRAM", (sys.executable, "-c", program))
     status, _ = real("--nodes", "1", "--faults", "crash")
     assert status == 1
