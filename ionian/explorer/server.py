@@ -32,8 +32,8 @@ from ionian.explorer.play import Game, Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.rules import RuleCards
 from ionian.explorer.search import Search
-from ionian.explorer.sizes import size_label
 from ionian.explorer.view import proof_view, recorded_view, view
+from ionian.report.shared.size_labels import size_label
 from ionian.shipped_proofs.rules.card import ASSUMED, place_of
 from ionian.spec.language import IonianError, Protocol
 

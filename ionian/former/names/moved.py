@@ -88,7 +88,7 @@ MOVES: dict[str, dict[str, str]] = {
             "quorums chaos=single_events situations echoes=stale_messages swarm"
         ),
     },
-    "explorer": {"explorer": "landmarks=witness_paths"},
+    "explorer": {"explorer": "landmarks=witness_paths", "report.shared": "sizes=size_labels"},
     "generate": {"former": "ledger progress_ledger"},
     "impl": {"impl": "progress_judge=liveness_oracle"},
     "impl.latency": {"impl.latency": "bounds=minimum", "report.implementations": "report=latency"},

@@ -181,7 +181,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         )
     },
     "model_check.explore.native.generating.symmetry": {
-        "": ("print_function=fingerprint_function write_separable_print=write_separable_hash")
+        "": "print_function=fingerprint_function write_separable_print=write_separable_hash"
     },
     "model_check.explore.native.kernel_types": {"": "PrintArray=FingerprintArray"},
     "model_check.explore.prepare.decided_properties": {"": "Settled=Decided"},
@@ -198,19 +198,19 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.audit.reference": {"model_check.explore.common.cost": "*"},
     "model_check.explore.search.boxes.abstraction_choice": {
         "": (
-            "loose_choices=relaxation_choices looseness_of=relaxation_of "
-            "pilot_of=small_engine_of choose_loose=choose_relaxations"
+            "loose_choices=relaxation_choices looseness_of=relaxation_of pilot_of=small_engine_of "
+            "choose_loose=choose_relaxations"
         )
     },
     "model_check.explore.search.boxes.kernel.answers": {"": "fate_of=status_of"},
     "model_check.explore.search.boxes.kernel.catalog": {
-        "": ("mail_of=message_set_of write_mail=write_message_set read_mail=read_message_set")
+        "": "mail_of=message_set_of write_mail=write_message_set read_mail=read_message_set"
     },
     "model_check.explore.search.boxes.kernel.closure": {"": "news_in=visible_part"},
     "model_check.explore.search.boxes.kernel.commands": {"": "loosen=relax"},
     "model_check.explore.search.boxes.kernel.cover": {"": "fresh_shadow=fresh_cover_mask"},
     "model_check.explore.search.boxes.kernel.joint": {
-        "": ("ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps")
+        "": "ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps"
     },
     "model_check.explore.search.boxes.kernel.message_masks": {
         "": (
@@ -221,8 +221,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explore.search.boxes.kernel.records": {
         "": (
-            "MOST_DIALECTS=MOST_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW "
-            "Trouble=Failure Fates=Statuses Way=JointStep"
+            "MOST_DIALECTS=MOST_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW Trouble=Failure "
+            "Fates=Statuses Way=JointStep"
         )
     },
     "model_check.explore.search.boxes.kernel.values": {"": "note_if_loose=note_if_relaxed"},
