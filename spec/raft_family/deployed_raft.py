@@ -6,7 +6,7 @@ Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Exte
 (2014), and Ongaro's dissertation, "Consensus: Bridging Theory and Practice" (2014). All actions of
 `spec/raft.py` stay as they are, though three also record what a leader has counted; the ones below
 are added, and every property of Raft has to hold with them.
-`docs/how-to/compare-with-a-revision.md` says which action each feature of an implementation maps
+`docs/reference/specs.md#beyond-figure-2` says which action each feature of an implementation maps
 to, and which features (leadership transfer, PreVote) need no action.
 
 Two further parts are in `members.py` and `reads.py`. A scope turns them on with `members=1`,
