@@ -80,9 +80,9 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("counts")
     def counts_are_near(self) -> bool:
-        """A commit's configuration is `near` each entry from the old commit point to its own.
+        """A commit's configuration is `near` each entry that the commit covers.
 
-        Its own entry is the one whose replicas the leader counted.
+        These reach from the old commit point to the entry whose replicas the leader counted.
         """
         return all(
             self.near(self.leader_log[x.term], b, self.counted_in(x))

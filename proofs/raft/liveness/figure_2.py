@@ -59,9 +59,9 @@ class RaftFigure2(RaftLemmas):
     )
     def lone_candidate(self, leader: Node, term: Term, live: Quorum[Node]) -> tuple[bool, bool]:
         """The only candidate of the highest term wins, if no log of a live quorum is better."""
-        stands = self.role[leader] == Role.CANDIDATE and self.current_term[leader] == term
+        is_candidate = self.role[leader] == Role.CANDIDATE and self.current_term[leader] == term
         is_unopposed = self.has_no_rival(leader, term) and self.has_best_log(leader, live)
-        return stands and is_unopposed, self.leads(leader, term)
+        return is_candidate and is_unopposed, self.leads(leader, term)
 
     def has_no_rival(self, leader: Node, term: Term) -> bool:
         """No node is in a later term, or has voted for another node in this one."""

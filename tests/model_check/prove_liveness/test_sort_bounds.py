@@ -103,7 +103,7 @@ def test_a_start_that_needs_a_last_element_is_empty(load_spec):
 
 def test_the_room_beyond_a_sort_offers_no_step(load_spec, monkeypatch):
     """Z3 alone must see that no client follows the last one."""
-    monkeypatch.setattr("ionian.model_check.prove_liveness.proof._play", lambda *_: None)
+    monkeypatch.setattr("ionian.model_check.prove_liveness.proof._sample", lambda *_: None)
     text = LOCK.replace("c: Client) -> None", "c: Client, d: Client) -> None")
     text = text.replace("super().grant(c)", "super().grant(c, d)")
     text = text.replace("if any(c < d for d in Client):", "require(GUARD)\n        if True:")

@@ -166,5 +166,7 @@ def test_all_subsets_are_refused_with_their_place(quickly):
     lower = text(before=ALWAYS.format("image"), members=MAPPING).partition("Count(Ordered): pass")[
         2
     ]
-    with pytest.raises(SpecError, match=r"\.py:\d+:\d+: the refinement of a protocol that chooses"):
+    with pytest.raises(
+        SpecError, match=r"\.py:\d+:\d+: `prove` cannot translate the refinement of .* that chooses"
+    ):
         quickly(abstract + lower)
