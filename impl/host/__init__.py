@@ -1,4 +1,4 @@
-"""Hosts: a node with its disk and its state machine. A host does the duties of a node's caller.
+"""Hosts: a node with its disk and state machine. A host fulfils the node's caller contract.
 
 Whoever runs a cluster turns timers, messages and finished writes into events, and passes them to
 `Host.handle`. The simulator does so in virtual time, and `conformance` in any order. So the host
@@ -14,8 +14,8 @@ that is checked is the host that runs. It has no clock, thread or network of its
 
 - `events.py`: the events, as records. `clock.py`: their time, for leases.
 - `host.py`: `handle`, and what all protocols share.
-- `raft_host.py`, `multi_paxos_host.py`, `paxos_host.py`: the duties for each protocol.
-- `disk.py`: what a host needs of a disk, and a disk in memory whose writes a crash can tear.
+- `raft_host.py`, `multi_paxos_host.py`, `paxos_host.py`: the host of each protocol.
+- `disk.py`: the disk interface, and an in-memory disk whose writes a crash can tear.
 """
 
 from ionian.impl.host.disk import Disk, MemoryDisk

@@ -1,4 +1,4 @@
-"""The clock of a node with leases: the time that the present event has brought."""
+"""The clock of a node with leases. It reads the timestamp of the current event."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ class TimeIsMissing(ValueError):
 
 
 class EventClock:
-    """It shows a time only during an event. So no read is ever judged by an old time."""
+    """A clock that works only during an event, so a lease is never checked against a stale time."""
 
     def __init__(self, *, monotonic: bool = True) -> None:
         self._monotonic = monotonic

@@ -12,16 +12,16 @@ Write_contra = TypeVar("Write_contra", contravariant=True)
 
 
 class Disk(Protocol[Storage_co, Write_contra]):
-    """What a host needs of a disk.
+    """The interface between a host and its disk.
 
     The host queues writes at BeginWrite, and then calls `sync` at FinishWrite. In between, another
-    thread may make the queue durable, so that `sync` need not wait. The node goes on reading
+    thread may make the queue durable, so that `sync` need not wait. The node continues reading
     meanwhile: change `storage`, and empty `unsynced`, only in `sync`.
     """
 
     @property
     def storage(self) -> Storage_co:
-        """What is synced."""
+        """The synced state."""
 
     def write(self, write: Write_contra, /) -> None:
         """Queue a write, without waiting. Writes must become durable in this order."""

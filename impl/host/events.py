@@ -55,7 +55,7 @@ class Read(Event):
 
 @dataclass(slots=True)
 class Transfer(Event):
-    """The host starts to hand leadership over."""
+    """The host starts a leadership transfer."""
 
     target: int
 

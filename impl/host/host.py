@@ -52,7 +52,7 @@ class CommandLog:
         self.commands: list[bytes] = []
 
     def apply(self, command: bytes) -> int:
-        """Store a command, and return its number, from 1 on."""
+        """Store a command, and return its number, starting at 1."""
         self.commands.append(command)
         return len(self.commands)
 
@@ -66,7 +66,7 @@ class CommandLog:
 
 
 class Host(ABC):
-    """A node, its disk and its state machine. It fulfils the caller's duties exactly.
+    """A node, its disk and its state machine. It fulfils the caller's contract exactly.
 
     Every event enters by `handle`, which calls the method for its kind and tells the observer.
     While the host is down, `node` is None, and every event except Restart raises HostDown.
@@ -80,7 +80,7 @@ class Host(ABC):
         machine: Creates an empty state machine.
         disk: The disk, which survives a crash.
         observer: Called after each event.
-        on_failure: Called instead if the event raises an error, be it only a node's refusal.
+        on_failure: Called instead if the event raises an error, including a node's refusal.
     """
 
     config: Any
@@ -215,7 +215,7 @@ class Host(ABC):
         """Take a Ready and queue its writes. Returns the messages that leave at once."""
 
     def must_sync(self) -> bool:
-        """Whether the write that `begin_write` has started takes the time of a disk."""
+        """Whether the write that `begin_write` started has to wait for the disk."""
         return len(self.disk.unsynced) > 0
 
     @abstractmethod
@@ -259,14 +259,14 @@ class Host(ABC):
         return self.node
 
     def _written(self) -> Any:
-        """The data of the present write, which is now on the disk.
+        """The data of the current write, which is now on the disk.
 
         Raises ValueError if there is none.
         """
         written, self.writing = self.writing, None
         if written is None:
             self._up()
-            raise ValueError(f"n{self.id} has no write under way; call begin_write first")
+            raise ValueError(f"n{self.id} has no write in progress; call begin_write first")
         try:
             if self.disk.unsynced:
                 self.disk.sync()

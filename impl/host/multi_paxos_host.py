@@ -1,4 +1,4 @@
-"""A host that runs Multi-Paxos."""
+"""A host that runs Multi-Paxos. `impl/multi_paxos/__init__.py` lists the numbered requirements."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ class MultiPaxosHost(LogHost):
     ) -> None:
         if config.lease_ticks and (max_clock_error is None or not 0 <= max_clock_error < inf):
             raise ConfigError(
-                f"max_clock_error: leases need a number of ticks from 0 on, got {max_clock_error}"
+                f"max_clock_error: leases need a bound of 0 or more ticks; got {max_clock_error}"
             )
         self.max_clock_error = max_clock_error or 0.0
         clock = EventClock(monotonic=False) if config.lease_ticks else None
@@ -62,11 +62,11 @@ class MultiPaxosHost(LogHost):
         super().__init__(config, random, machine, disk, observer, on_failure, clock)
 
     def _make_node(self) -> Node:
-        """Duty 8: create the node from its storage, with an empty state machine."""
+        """Requirement 8: create the node from its storage, with an empty state machine."""
         return Node(self.config, self._random, self.disk.storage, clock=self._interval)
 
     def _interval(self) -> Interval:
-        """Duty 10: the bounds of the true time of the present event."""
+        """Requirement 10: the bounds of the true time of the current event."""
         assert self.clock is not None, "only a node with leases reads a clock"
         now = self.clock()
         return Interval(now - self.max_clock_error, now + self.max_clock_error)
@@ -78,7 +78,8 @@ class MultiPaxosHost(LogHost):
             super()._handle_other(event)
 
     def resume(self) -> None:
-        """Duty 8: start again from the disk, with a state machine that has survived the crash.
+        """Requirement 8: start again from the disk, with a state machine that has survived the
+        crash.
 
         One that has raised an error has not survived. An empty one then applies the whole log.
         """
@@ -91,7 +92,7 @@ class MultiPaxosHost(LogHost):
         )
 
     def begin_write(self) -> list[Message]:
-        """Duties 1 to 3, first half."""
+        """Requirements 1 to 3, first half."""
         node = self.node or self._up()
         try:
             ready: Ready = node.ready()
@@ -110,7 +111,7 @@ class MultiPaxosHost(LogHost):
         return ready.messages
 
     def must_sync(self) -> bool:
-        """Whether the write must be synced before `messages_after_write` leave (duty 2).
+        """Whether the write must be synced before `messages_after_write` leave (requirement 2).
 
         Ballots and votes need a sync. The commit index does not.
         """
@@ -120,12 +121,12 @@ class MultiPaxosHost(LogHost):
         )
 
     def finish_write(self) -> list[Message]:
-        """Duties 1 to 4 and 9, second half."""
+        """Requirements 1 to 4 and 9, second half."""
         return self._end(self._written())
 
 
 def _split(ready: Ready) -> Iterator[Ready]:
-    """Split the writes of a Ready into the smallest ones, in the order of duty 1."""
+    """Split the writes of a Ready into the smallest ones, in the order of requirement 1."""
     if ready.max_bal is not None:
         yield _write(max_bal=ready.max_bal)
     if ready.lease_vote is not None:

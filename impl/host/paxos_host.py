@@ -1,4 +1,7 @@
-"""A host that runs Single-Decree Paxos in all roles."""
+"""A host that runs all roles of Single-Decree Paxos.
+
+The numbered requirements are those of the caller's contract in `impl/paxos/__init__.py`.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,7 @@ class PaxosNode:
     learner: Learner
 
     def step(self, message: Message) -> None:
-        """Duty 5: give the message to each state machine that accepts its kind."""
+        """Requirement 5: give the message to each state machine that accepts its kind."""
         if isinstance(message, Accepted):
             self.learner.step(message)
         if isinstance(message, Prepare | Accept):
@@ -99,7 +102,7 @@ class PaxosHost(Host):
         super().__init__(config, random, machine, disk, observer, on_failure)
 
     def _make_node(self) -> PaxosNode:
-        """Duty 3: create the state machines from their persisted state."""
+        """Requirement 3: create the state machines from their persisted state."""
         storage = self.disk.storage
         return PaxosNode(
             Acceptor(self.config, storage.acceptor),
@@ -139,7 +142,10 @@ class PaxosHost(Host):
         self._answer()
 
     def begin_write(self) -> list[Message]:
-        """Queue the changed states. No message may leave before they are written (duty 1)."""
+        """Queue the changed states.
+
+        No message may leave before they are written (requirement 1).
+        """
         node: PaxosNode = self._up()
         self.writing = self.writing or []
         try:
@@ -156,7 +162,10 @@ class PaxosHost(Host):
         return []
 
     def finish_write(self) -> list[Message]:
-        """End the write, and confirm each Ready (duty 2). Returns the messages that waited."""
+        """End the write, and confirm each Ready (requirement 2).
+
+        Returns the messages that waited.
+        """
         done: list[tuple[Acceptor | Proposer, list[Message]]] = self._written()
         for machine, _ in done:
             machine.advance()

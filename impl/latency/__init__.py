@@ -1,14 +1,13 @@
-"""What consensus costs: writes, reads and the loss of a leader, timed on simulated clusters.
+"""Measures the latency of writes, reads and failover on simulated clusters.
 
 `docs/how-to/simulate-a-cluster.md` explains the figures.
 
 - `topology.py` reads regions and round trips from TOML files. Times are whole microseconds.
 - `methods.py` lists the ways to write and to read. `minimum.py` has a formula for the minimum of
   each.
-- `measure.py` times one operation after the other. The next begins when everything that the last
-  one caused has come to rest. So nothing waits in a queue. The observer of the run is the only
-  client, and stops its watch in the event that has the answer. To choose the leader, it stops the
-  clocks of all other nodes.
+- `measure.py` times one operation after the other. The next begins when the cluster is idle again,
+  so nothing waits in a queue. The observer of the run is the only client, and stops the timer at
+  the event that produces the answer. To choose the leader, it stops the clocks of all other nodes.
 - `outage.py`: clients write all the time, and the leader crashes. The longest pause between two
   successful writes is the outage.
 
@@ -18,8 +17,8 @@ large, because each makes the latency wrong.
 
 Also in this folder:
 
-- `study.py`: all figures of a topology, and their percentiles (`ionian/report/implementations/latency.py` prints
-  them).
+- `study.py`: all figures of a topology, and their percentiles
+  (`ionian/report/implementations/latency.py` prints them).
 - `plot.py`: the picture.
 - `errors.py`: `LatencyError`.
 """

@@ -20,11 +20,11 @@ from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import Workload
 
 _NEVER = 1e9
-"""The factor by which the clocks of nodes are slowed down that must not start an election."""
+"""Slows down the clocks of the nodes that must not start an election."""
 _LEASE_TICKS = {"raft": 8, "multi-paxos": 10**9}
 """Raft's lease is shorter than an election timeout, so it adds nothing to an outage.
 
-That of Multi-Paxos outlasts the measurement, so no read queues behind the write of a renewal.
+The lease of Multi-Paxos outlasts the measurement, so no read queues behind the write of a renewal.
 """
 _UNLIKELY = 10
 """A random time is almost never more than this many times its mean."""

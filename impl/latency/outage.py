@@ -31,7 +31,7 @@ _ANSWERS = 10
 def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = None) -> int:
     """The election timeout in microseconds.
 
-    Without a wanted one, it is one second, or longer if the network or the disks are slow.
+    By default, it is one second, or longer if the network or the disks are slow.
 
     Raises:
         LatencyError: The wanted timeout is so short that followers would start elections before
@@ -84,7 +84,7 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
 def _go_on(run: Simulation, time: int, timeout: int) -> None:
     if run.now > _MOST_TIMEOUTS * timeout:
         raise LatencyError(
-            f"no leader lasts with {timeout / MICROSECONDS:g} ms as election timeout; "
+            f"no leader is stable with {timeout / MICROSECONDS:g} ms as election timeout; "
             "choose a longer --election-timeout or a shorter --fsync"
         )
     run.run(until=run.now + time)

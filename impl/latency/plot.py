@@ -17,7 +17,7 @@ SUFFIXES = (".svg", ".png")
 def check(path: Path) -> None:
     """Check that a picture can be drawn into a file with this name. Raises LatencyError if not."""
     if path.suffix not in SUFFIXES:
-        raise LatencyError(f"{path}: the name of a picture ends in {' or '.join(SUFFIXES)}")
+        raise LatencyError(f"{path}: the name of a plot file must end in {' or '.join(SUFFIXES)}")
     if importlib.util.find_spec("matplotlib") is None:
         raise LatencyError("drawing needs matplotlib: pip install matplotlib")
 

@@ -217,7 +217,7 @@ def run_study(
 
 
 def _fsyncs(deployment: Deployment) -> int:
-    """By how many times the time of a synchronous write a client's write takes longer."""
+    """The number of sequential fsyncs that a client's write waits for."""
     steady, raft, fsync = (
         Deployment(deployment.topology.without_jitter(), deployment.places),
         METHODS[0],
@@ -257,7 +257,7 @@ def _figures(
 
 
 def percentile(rising: Sequence[int], percent: int) -> int:
-    """The least of the times that so many percent of them do not exceed."""
+    """The nearest-rank percentile of the times."""
     return rising[math.ceil(len(rising) * percent / 100) - 1]
 
 

@@ -17,11 +17,11 @@ from typing import Any
 from ionian.impl.latency.errors import LatencyError
 
 MICROSECONDS = 1000
-"""In a millisecond. All times here are whole microseconds, so that sums are exact."""
+"""Microseconds per millisecond. All times are whole microseconds, so that sums are exact."""
 FEWEST_NODES, MOST_NODES = 3, 99
 _LONGEST_MS = 3_600_000
 _NOISE = 100
-"""Two measurements of any round trip may differ by so many microseconds."""
+"""Two measurements of any round trip may differ by this many microseconds."""
 _FOLDER = Path(__file__).with_name("topologies")
 _KEYS = ("regions", "round_trip_ms", "jitter_ms", "placement")
 
@@ -96,7 +96,7 @@ def find_topology(reference: str, read: Callable[[Path], str] = _read) -> Topolo
             f"{reference}: no such file; give one, or {', '.join(shipped())}"
         ) from None
     except UnicodeDecodeError:
-        raise LatencyError(f"{reference}: not text in UTF-8") from None
+        raise LatencyError(f"{reference}: not UTF-8 text") from None
     except (OSError, ValueError) as error:
         reason = error.strerror if isinstance(error, OSError) else error
         raise LatencyError(f"{reference}: cannot be read: {reason}") from None
@@ -193,7 +193,7 @@ def _matrix(key: str, value: Any, regions: Sequence[str]) -> Matrix:
                     f"{regions[j]} to {regions[i]} and back is {value[j][i]}, "
                     f"{regions[i]} to {regions[j]} and back is {value[i][j]}"
                 )
-                raise LatencyError(f"{key}: not symmetric: {there}; they may differ by a tenth")
+                raise LatencyError(f"{key}: not symmetric: {there}; they may differ by at most 10%")
     return tuple(tuple((rows[i][j] + rows[j][i]) // 2 for j in range(size)) for i in range(size))
 
 

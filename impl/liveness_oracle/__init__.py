@@ -1,25 +1,26 @@
-"""What a cluster promises about progress, and the one judge of that promise.
+"""A cluster's liveness guarantee, and the oracle that checks it.
 
-**The promise.** Whenever some quorum is up and its nodes can all talk to each other, a leader is
-elected and lasts, and each operation ends within a bound. Everything else may stay broken for
-ever: nodes are down, links are cut in one direction or in both, a change of members stays open.
+**The guarantee.** Whenever a quorum is up and fully connected, a stable leader is elected, and each
+operation completes within a time bound. Everything else may stay broken forever: nodes may be down,
+links may be cut in one or both directions, and a membership change may stay unfinished.
 
-| operation | is promised |
+| operation | is guaranteed |
 |---|---|
-| a command, a read | at each member that can talk to the leader |
-| a transfer of leadership | to each voter of the connected quorum |
-| a change of members | if that quorum has the new voters, and a majority of the goal's voters |
-| a removed member learns of it | if it can talk to a served member that it knows |
+| a command or a read | at each *served* member, that is, one that can talk to the leader |
+| a leadership transfer | to each voter of the connected quorum |
+| a membership change | if the connected quorum has the new voters and a majority of the final ones |
+| a member learns of its removal | if it can talk to a served member that it knows |
 
-Any other transfer or change must not stop the commands. While the members change, a quorum must be
-one of the committed configuration, and of each later one that its own nodes hold.
+No other transfer or membership change may block commands. During a membership change, the connected
+nodes must be a quorum of the committed configuration, and of each later one in their own logs.
 
-If no message is lost or slow and no node fails, a transfer succeeds at the first attempt.
+If no message is lost or delayed and no node fails, a transfer succeeds at the first attempt.
 
-Some options give a part of this up. `Promise` has a field for each such part.
+Some options weaken the guarantee. `LivenessGuarantee` has a field for each part that can differ.
 
-- `guarantee.py`: faults that last, and under which of them service is promised.
-- `quorums.py`: the quorums while the members change.
-- `adapter.py`: what the judge needs of a cluster. `refine impl` and `run raft --virtual` bring it.
-- `oracle.py`: commands, reads, transfers, and the leader. `membership_changes.py`: changes of members.
+- `guarantee.py`: permanent faults, and which of them a cluster must tolerate.
+- `quorums.py`: the quorums during a membership change.
+- `adapter.py`: the interface to the cluster. `refine impl` and `run raft --virtual` implement it.
+- `oracle.py`: checks commands, reads, leadership transfers and the stability of the leader.
+- `membership_changes.py`: checks membership changes.
 """

@@ -1,4 +1,4 @@
-"""What the judge of progress needs of a cluster."""
+"""The interface through which the liveness oracle drives a cluster."""
 
 from __future__ import annotations
 
@@ -20,27 +20,27 @@ class Request(Protocol):
     """Some commands, or a read."""
 
     def ask(self, n: int) -> bool:
-        """Send it to a node, perhaps again. Returns whether the node accepts it."""
+        """Send or resend the request to a node. Returns whether the node accepts it."""
 
     def has_ended(self, n: int) -> bool:
         """Whether a node has applied the commands, or has answered the read."""
 
 
 class ClusterAdapter(Protocol):
-    """A cluster. The judge asks only for the operations that are in its promise."""
+    """A cluster under test. The oracle requests only the operations that its guarantee covers."""
 
     nodes: Sequence[int]
-    """Members or not."""
+    """All nodes, including non-members."""
     promise: LivenessGuarantee
 
     async def tick(self) -> None:
         """Let a tick pass."""
 
     async def suffer(self, outage: Outage) -> None:
-        """Let these faults last, and end all others."""
+        """Make these faults permanent, and repair all others."""
 
     def is_quorum(self, nodes: frozenset[int]) -> bool:
-        """Whether nodes decide in the committed configuration, and in their own later ones."""
+        """Whether nodes are a quorum of the committed configuration and of their later ones."""
 
     def leadership(self) -> Leadership | None:
         """The latest term that has a leader."""
@@ -52,10 +52,10 @@ class ClusterAdapter(Protocol):
         """A new read."""
 
     def transfer(self, leader: int, target: int) -> None:
-        """Ask a leader to hand over."""
+        """Ask a leader to transfer leadership."""
 
     def change(self, leader: int, goal: Members) -> bool:
-        """Ask a leader for other members. Returns whether it accepts."""
+        """Ask a leader for a membership change. Returns whether it accepts."""
 
     def members(self, n: int) -> Members:
         """The configuration that a node uses."""
@@ -64,7 +64,7 @@ class ClusterAdapter(Protocol):
         """The last configuration that a node has applied."""
 
     def is_member(self, n: int) -> bool:
-        """Whether a node takes itself for a member."""
+        """Whether a node considers itself a member."""
 
     def refusal(self) -> str:
         """Why the last refused request was refused."""

@@ -1,4 +1,4 @@
-"""Faults that last, and under which of them a cluster must serve its clients."""
+"""Permanent faults, and which of them a cluster must tolerate."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ IsQuorum: TypeAlias = Callable[[frozenset[int]], bool]
 
 @dataclass(frozen=True)
 class LivenessGuarantee:
-    """What follows from a cluster's protocol and options. Times are in ticks."""
+    """The liveness that a cluster's protocol and options guarantee. Times are in ticks."""
 
     election_ticks: int
     patience: int
@@ -25,13 +25,13 @@ class LivenessGuarantee:
     bears_cuts: bool = True
     """Whether any links around a connected quorum may be cut.
 
-    That needs PreVote and CheckQuorum, or their like. Without the first, a node that hears no
-    leader ends each term. Without the second, a leader that hears nobody keeps its followers.
+    This needs PreVote and CheckQuorum, or equivalents. Without PreVote, a node that hears no leader
+    disrupts every term. Without CheckQuorum, a leader that hears nobody keeps its followers.
     """
     is_punctual: bool = True
-    """Whether each heartbeat arrives before a timeout can end. Otherwise no leader need last."""
+    """Whether heartbeats always arrive before a timeout. If not, leaders need not be stable."""
     forwards: bool = True
-    """Whether a follower takes commands."""
+    """Whether a follower accepts commands."""
     reads: bool = True
     reads_by_quorum: bool = False
     """Whether a node that reads asks a quorum itself, so that it must reach one."""
@@ -83,7 +83,7 @@ def is_guaranteed(
         return False
     if promise.bears_cuts or outage.is_clean_around(quorum, nodes):
         return True
-    # With one cut, terms end only until a third node leads. But whoever leads needs a quorum.
+    # With one cut link, elections stop once a third node leads. But any leader needs a quorum.
     up = [n for n in nodes if n not in outage.down]
     has_quorums = all(is_quorum(outage.partners(n, up)) for n in up)
     return len(outage.cuts) == 1 and has_quorums and not promise.changes
@@ -92,7 +92,7 @@ def is_guaranteed(
 def within_guarantee(
     outage: Outage, promise: LivenessGuarantee, nodes: Sequence[int], is_quorum: IsQuorum
 ) -> Outage:
-    """The outage, with just so many repairs that clients must be served."""
+    """The outage, repaired just enough that clients must be served."""
     while outage != Outage() and not is_guaranteed(outage, promise, nodes, is_quorum):
         if outage.cuts:
             outage = replace(outage, cuts=outage.cuts - {max(outage.cuts)})
@@ -128,7 +128,7 @@ def draw_outage(
 
 
 def decides(members: Members, nodes: Collection[int]) -> bool:
-    """Whether some nodes are a quorum. The implementation's own count is what is tested."""
+    """Whether some nodes are a quorum. This avoids the quorum code under test."""
     return _is_majority(nodes, members.voters) and _is_majority(nodes, members.old_voters)
 
 

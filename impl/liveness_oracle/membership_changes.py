@@ -1,4 +1,4 @@
-"""Demands changes of members: that they end, can be called off, and reach those who leave."""
+"""Checks that membership changes complete, can be cancelled, and reach the removed members."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ _DRAWS = 20
 
 
 def draw_members(random: Random, nodes: Sequence[int], present: Members) -> Members:
-    """Any members. In half of the cases, one voter comes or goes."""
+    """A random configuration. In half of the cases, it adds or removes one voter."""
     voters = {*present.voters} ^ {random.choice(nodes)}
     if not voters or random.random() < 0.5:
         voters = {*random.sample(nodes, random.randint(1, len(nodes)))}
@@ -23,7 +23,7 @@ def draw_members(random: Random, nodes: Sequence[int], present: Members) -> Memb
 
 
 class Operator:
-    """Changes the members during the outage of a judge. Each demand may raise Stuck."""
+    """Changes the membership during the oracle's outage. Each check may raise Stuck."""
 
     def __init__(self, judge: LivenessOracle, random: Random) -> None:
         self._judge = judge
@@ -31,9 +31,9 @@ class Operator:
         self._random = random
 
     async def demand_end(self) -> Members:
-        """A change that has begun goes as far as it can, also if no client writes."""
+        """Check that a started change advances as far as it can, even if no client writes."""
         judge = self._judge
-        lack = "no leader has completed the last change of members"
+        lack = "no leader has completed the last membership change"
         await judge.until(lambda leader: "" if self._has_come_to_rest(leader) else lack)
         # A leader outside the quorum may have completed a change that leaves none connected.
         before = judge.outage
@@ -43,7 +43,7 @@ class Operator:
         return self._subject.members((await judge.demand_leader()).node)
 
     async def demand_any_change(self) -> None:
-        """A random change ends. If it cannot, commands go on, and it can be called off."""
+        """Check that a random change completes, or else blocks no command and can be cancelled."""
         judge = self._judge
         present = await self.demand_end()
         if not present.is_settled:
@@ -60,7 +60,7 @@ class Operator:
         await self.demand_change(goal)
 
     async def demand_change(self, goal: Members) -> None:
-        """All served members apply these members, and one of their voters leads."""
+        """Check that all served members apply this configuration, and one of its voters leads."""
         judge = self._judge
 
         def missing(_: list[int]) -> str:
@@ -71,10 +71,10 @@ class Operator:
             return "" if is_done else "has still not completed it"
 
         self._note(goal)
-        await judge.insist("change of members", None, lambda n: self._ask(n, goal), missing)
+        await judge.insist("membership change", None, lambda n: self._ask(n, goal), missing)
 
     async def demand_notice_of_removal(self) -> None:
-        """Each removed node learns of it, if it can talk to a served member that it knows."""
+        """Check that each removed node finds out, if it can reach a served member that it knows."""
         judge, s = self._judge, self._subject
 
         def missing(leader: int) -> str:
@@ -125,7 +125,7 @@ class Operator:
             return "" if has_begun else "has still not begun it"
 
         self._note(goal)
-        await self._judge.insist("change of members", None, lambda n: self._ask(n, goal), missing)
+        await self._judge.insist("membership change", None, lambda n: self._ask(n, goal), missing)
 
     def _ask(self, leader: int, goal: Members) -> bool:
         quorum = self._judge.quorum()

@@ -1,8 +1,8 @@
-"""Demands commands, reads, transfers of leadership, and a leader that lasts.
+"""The liveness oracle: checks commands, reads, leadership transfers and leader stability.
 
-A node may refuse a request, and a change of leader may lose one. In both cases the judge asks
-again. As long as one leader keeps its term, the judge does not: what this leader has accepted must
-happen without another push.
+A node may refuse a request, and a leader change may lose one. In both cases the oracle retries. It
+does not retry while one leader keeps its term: whatever that leader has accepted must complete
+without further input.
 """
 
 from __future__ import annotations
@@ -15,16 +15,16 @@ from ionian.impl.liveness_oracle.guarantee import Outage, within_guarantee
 _AGAIN = 30
 """A follower may pass a request to a former leader, and a transfer may fail.
 
-So each is asked for again after this many ticks.
+So both are retried after this many ticks.
 """
 _TOGETHER = 5
 """The number of commands that arrive at once."""
 _RECOUNT = 10
-"""After this many ticks of waiting, the judge looks whether the quorums have changed."""
+"""After this many ticks of waiting, the oracle checks whether the quorums have changed."""
 
 
 class Stuck(Exception):
-    """Clients wait for ever, although a quorum of the nodes is up and can talk.
+    """Clients wait forever, although a quorum of the nodes is up and can talk.
 
     Args:
         wait: who waits for what.
@@ -41,7 +41,7 @@ class Stuck(Exception):
 
 
 class LivenessOracle:
-    """Sends one request after the other. Each demand raises Stuck if it is not met."""
+    """Sends one request at a time. Each `demand` method raises Stuck if its request hangs."""
 
     def __init__(self, subject: ClusterAdapter) -> None:
         self.subject = subject
@@ -49,7 +49,7 @@ class LivenessOracle:
         self.since: list[str] = []
         """What has happened since clients were last served."""
         self.inherits_change = False
-        """Whether a change from before the outage may go on, and then need other nodes."""
+        """Whether a change from before the outage may continue, and then need other nodes."""
         self._has_served = False
         self._now = 0
         self._next_transfer = 0
@@ -57,7 +57,7 @@ class LivenessOracle:
     # --- Faults
 
     async def impose(self, outage: Outage) -> None:
-        """Let faults last, as far as the cluster promises to bear them."""
+        """Inject permanent faults, as far as the cluster must tolerate them."""
         s, before = self.subject, self.outage
         self.outage = outage = within_guarantee(outage, s.promise, s.nodes, s.is_quorum)
         self.inherits_change = s.promise.changes
@@ -88,7 +88,7 @@ class LivenessOracle:
     def _reaches_quorum(self, n: int) -> bool:
         return self.subject.is_quorum(self.outage.partners(n, self.subject.nodes))
 
-    # --- Demands
+    # --- Checks
 
     async def demand_first_service(self) -> None:
         """A read, and then a command. An earlier command could help the read."""
@@ -107,14 +107,14 @@ class LivenessOracle:
         await self.demand_commands()
 
     async def demand_at_each_member(self) -> None:
-        """A read and a command at each member that is served, also at a learner."""
+        """Check a read and a command at each served member, including learners."""
         for n in self.served():
             await self.demand_read(n)
             if self.subject.promise.forwards:
                 await self.demand_commands(at=n)
 
     async def demand_commands(self, count: int = 1, at: int | None = None) -> None:
-        """A node applies the commands that it gets. All served members apply the leader's."""
+        """Check that a node applies its commands, and all served members apply the leader's."""
         request = self.subject.commands(count)
 
         def missing(served: list[int]) -> str:
@@ -124,7 +124,7 @@ class LivenessOracle:
         await self.insist("command", at, request.ask, missing)
 
     async def demand_read(self, at: int) -> None:
-        """A node answers a read."""
+        """Check that a node answers a read."""
         promise = self.subject.promise
         if not promise.reads or (promise.reads_by_quorum and not self._reaches_quorum(at)):
             return
@@ -136,14 +136,14 @@ class LivenessOracle:
         await self.insist("read", at, request.ask, missing)
 
     async def demand_leader(self) -> Leadership:
-        """A node leads that can talk to a quorum."""
+        """Wait for a leader that can talk to a quorum."""
         await self.until(lambda _: "")
         leads = self.leadership()
         assert leads is not None, "the wait has ended"
         return leads
 
     async def demand_transfer(self) -> None:
-        """Another voter of the connected quorum leads. Only faults excuse a second attempt."""
+        """Check a transfer within the connected quorum. Only faults justify a second attempt."""
         if not self.subject.promise.transfers:
             return
         leader = (await self.demand_leader()).node
@@ -160,7 +160,7 @@ class LivenessOracle:
             if leader == target or target not in self.subject.members(leader).voters:
                 return ""
             self.hand_over(leader, [target, *sorted(self.quorum())])
-            return f"no leader has handed over to n{target}, though it was asked again and again"
+            return f"no leader has transferred leadership to n{target}, despite repeated requests"
 
         await self.until(missing)
 
@@ -173,7 +173,7 @@ class LivenessOracle:
         raise self.stuck(f"no message was lost, but n{leader}'s transfer to n{target} failed")
 
     async def demand_lasting_leader(self) -> None:
-        """The leader that has just committed a command outlasts the longest election timeout."""
+        """Check that a leader that has just committed outlasts the longest election timeout."""
         s = self.subject
         is_shielded = s.promise.bears_cuts or self.outage.is_clean_around(self.quorum(), s.nodes)
         if not is_shielded or not s.promise.is_punctual:
@@ -181,7 +181,7 @@ class LivenessOracle:
         before = self.leadership()
         await self.demand_commands()
         if self.leadership() != before:
-            # A rival whose timeout has ended in the same tick may still win this election.
+            # Another node that timed out in the same tick may still win this election.
             await self.demand_commands()
         leads = await self.demand_leader()
         for _ in range(2 * s.promise.election_ticks + 1):
@@ -206,7 +206,7 @@ class LivenessOracle:
         target = next((n for n in targets if n in others), None)
         if target is not None:
             self.subject.transfer(leads.node, target)
-            self.since.append(f"n{leads.node} is asked to hand over to n{target}")
+            self.since.append(f"n{leads.node} is asked to transfer leadership to n{target}")
 
     # --- Waiting
 
@@ -261,7 +261,7 @@ class LivenessOracle:
         await self.tick()
 
     def stuck(self, wait: str) -> Stuck:
-        """The finding, with the state of the cluster."""
+        """A liveness violation, with the state of the cluster."""
         since = [*dict.fromkeys(self.since)] if self._has_served else []
         return Stuck(wait, self.subject.describe(), since)
 

@@ -1,4 +1,4 @@
-"""Which nodes of a Raft are promised service while its members change."""
+"""Decides which sets of Raft nodes are guaranteed liveness during a membership change."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ class ChangingQuorums:
     def __init__(self, founders: tuple[int, ...]) -> None:
         self._committed = Members(founders)
         self._index = 0
-        """Of the last entry that any host was seen to apply. A restart does not take that back."""
+        """The configuration at the last entry that any host applied. Restarts do not reset it."""
         self._later: dict[int, list[Members]] = {}
 
     def look_at(self, hosts: Mapping[int, RaftHost]) -> None:
-        """Note the present configurations."""
+        """Note the current configurations."""
         for host in hosts.values():
             if host.applied_index > self._index:
                 self._index, self._committed = host.applied_index, host.applied_members
@@ -27,7 +27,7 @@ class ChangingQuorums:
             self._later[n] = self._beyond_committed(host)
 
     def __call__(self, nodes: frozenset[int]) -> bool:
-        """Whether nodes decide in the committed configuration, and in their own later ones."""
+        """Whether nodes are a quorum of the committed configuration and of their later ones."""
         later = [members for n in nodes for members in self._later.get(n, ())]
         return all(decides(members, nodes) for members in (self._committed, *later))
 

@@ -1,4 +1,4 @@
-"""A replicated log by Multi-Paxos, as state machines without input or output.
+"""A replicated log based on Multi-Paxos, as a sans-IO state machine.
 
 Each member of the cluster has one `Node`.
 
@@ -16,7 +16,7 @@ last slot in which one of them has voted. So the leader proposes no-ops up to th
 any node has voted. With `Config.lease_ticks`, the leader answers its reads alone (`lease.py`).
 
 The caller passes events to the node with `tick`, `step`, `propose`, `propose_batch` and `read`. The
-node answers with a `Ready`: work for the caller, which `advance` ends.
+node answers with a `Ready`: work for the caller, who confirms it with `advance`.
 
     while True:
         ...                                   # ticks, messages, proposals
@@ -29,10 +29,10 @@ node answers with a `Ready`: work for the caller, which `advance` ends.
             if ready.committed: machine.apply(ready.committed)
             node.advance()
 
-The caller's duties:
+The caller's contract has these requirements:
 
 1. **Persist in order**: `max_bal`, then `votes`, then `commit_index`. A crash may then leave only a
-   beginning of this sequence. A commit index without its votes, or a vote without its ballot, is a
+   prefix of this sequence. A commit index without its votes, or a vote without its ballot, is a
    state that no node can be in.
 2. **Persist before you send** `messages_after_write`. These are requests for promises, promises and
    votes. `commit_index` need not be synced: a node that loses it learns it again from the others.

@@ -1,10 +1,10 @@
 """Whether a leader still reaches a quorum: CheckQuorum of Raft (dissertation, section 6.2).
 
 A leader that can send but not receive commits nothing, and its heartbeats keep all others from
-standing. So it steps down.
+starting an election. So it steps down.
 
-Followers do not answer heartbeats. A busy leader hears their votes. An idle one makes a roll call:
-it asks as a read would, with a reserved context. Nodes of earlier releases answer that, too.
+Followers do not answer heartbeats. A busy leader hears their votes. An idle one polls them: it asks
+as a read would, with a reserved context. Nodes of earlier releases answer that, too.
 """
 
 from __future__ import annotations
@@ -28,10 +28,10 @@ class Contact:
         self._config, self._tally = config, tally
         self._elapsed = 0
         self.heard = sum(tally.bit.values())
-        """As a bit mask. The election stands for the answers of the first timeout."""
+        """A bit mask. During the first timeout, the election's replies count as answers."""
 
     def tick(self, out: Outbox) -> bool:
-        """One unit of time has passed. Returns whether the node may go on leading."""
+        """One unit of time has passed. Returns whether the node may continue leading."""
         config, tally = self._config, self._tally
         self._elapsed += 1
         if self._elapsed >= config.election_ticks:

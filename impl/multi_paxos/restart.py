@@ -15,7 +15,7 @@ def lease_voter(config: Config, storage: MemoryStorage, clock: Clock | None) -> 
     if clock is None:
         raise ConfigError("clock: leases need one; pass a function that returns an Interval")
     if not hasattr(storage, "lease_vote"):
-        raise ConfigError("storage: leases need its `lease_vote`; persist that of each Ready")
+        raise ConfigError("storage: leases need its `lease_vote`; persist it from each Ready")
     return LeaseVoter(config, clock, storage.lease_vote)
 
 
@@ -27,13 +27,13 @@ def last_voted_in(max_bal: Ballot | None, log: Log, applied: int) -> Ballot | No
     voted_in = log.highest_ballot()
     if voted_in is not None and (max_bal is None or max_bal < voted_in):
         raise ConfigError(
-            f"storage: a vote in {voted_in} is above the highest ballot taken part in, {max_bal}"
+            f"storage: a vote in {voted_in} is above the highest promised ballot, {max_bal}"
         )
     if not log.is_whole(log.commit_index):
         raise ConfigError(
             f"storage: not every slot up to commit_index, {log.commit_index}, has a vote"
         )
-    # The commit index need not be synced (duty 2), so a state machine may be ahead of it.
+    # The commit index need not be synced (requirement 2), so a state machine may be ahead of it.
     if not 0 <= applied <= log.last_slot:
         raise ConfigError(f"applied: {applied} is not in 0..{log.last_slot}, the last stored vote")
     return voted_in

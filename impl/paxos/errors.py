@@ -12,7 +12,7 @@ class ConfigError(PaxosError):
 
 
 class UsageError(PaxosError):
-    """A call that the caller's duties forbid at this time."""
+    """A call that violates the caller's contract."""
 
 
 class MessageError(PaxosError):

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 
 def check_number(name: str, value: object) -> None:
-    """Refuse all but a positive integer."""
+    """Raise ValueError unless the value is a positive integer."""
     if type(value) is not int or not 0 < value < 2**63:
         raise ValueError(f"{name} must be a positive integer; got {value!r}")
 
 
 def check_seconds(name: str, value: object) -> float:
-    """Refuse all but a positive time."""
+    """Raise ValueError unless the value is a positive number of seconds."""
     if not isinstance(value, int | float) or not value > 0:
         raise ValueError(f"{name} must be a positive number of seconds; got {value!r}")
     return value

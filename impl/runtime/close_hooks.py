@@ -1,4 +1,4 @@
-"""The last calls of a replica or a client before it closes: claims are withdrawn."""
+"""Callbacks that run before a replica or a client closes. They withdraw its claims."""
 
 from __future__ import annotations
 
@@ -7,19 +7,19 @@ from collections.abc import Callable
 from typing import TypeAlias
 
 CloseHook: TypeAlias = Callable[[], "asyncio.Future[None] | None"]
-"""Is told of the closing. It returns what is worth waiting for."""
+"""Called before closing. It may return a future to wait for."""
 _SECONDS = 1.0
 
 
 class CloseHooks:
-    """Those of one replica or client."""
+    """The close hooks of one replica or client."""
 
     def __init__(self) -> None:
         self.have_begun = False
         self.due: dict[CloseHook, None] = {}
 
     async def say(self) -> None:
-        """Tell all, and give them a moment."""
+        """Run all hooks, and wait briefly for them to finish."""
         self.have_begun = True
         due, self.due = self.due, {}
         if awaited := [future for farewell in due if (future := farewell()) is not None]:

@@ -14,7 +14,7 @@ class Overloaded(NotApplied):
 
 
 class Stopped(NotApplied):
-    """The replica does not run. If an error has stopped it, that error is the `__cause__`."""
+    """The replica is not running. If an error has stopped it, that error is the `__cause__`."""
 
 
 class OutcomeUnknown(ReplicaError):
@@ -34,7 +34,7 @@ class ClaimLost(ReplicaError):
 
 
 class Diverged(ReplicaError):
-    """A command had another outcome on this node than on others, so this node has stopped."""
+    """A command had a different outcome on this node than on others, so this node has stopped."""
 
 
 class Outdated(ReplicaError):
@@ -50,7 +50,7 @@ class NoDescriptor(DiskError):
 
 
 class NoSpace(DiskError):
-    """The disk has no room for a file that the node can do without. That file is discarded."""
+    """The disk has no space for a file that the node can do without. That file is discarded."""
 
 
 class DamagedFile(DiskError):
@@ -62,12 +62,12 @@ class WrongFolder(DiskError):
 
 
 class Unreadable(Exception):
-    """Bytes hold a value of a class that is not declared here, or is declared otherwise."""
+    """Bytes hold a value of a class that is not declared here, or is declared differently."""
 
     def __init__(self, found: str, fix: str = "") -> None:
         super().__init__(found)
         self.fix = fix
-        """Empty if other classes are the fix."""
+        """How to fix the error; empty if the fix is to change the declared classes."""
 
 
 REPLACE_IT = "replace this member by one with a new id and an empty folder"
@@ -75,7 +75,7 @@ FIX_IT = f"start it with the same code as the others, or {REPLACE_IT}"
 
 
 def described(error: BaseException) -> str:
-    """An error in one line. One that is not a replica's has its type and its notes."""
+    """Describe an error in one line. Unless it is a ReplicaError, add its type and notes."""
     if isinstance(error, ReplicaError):
         return str(error)
     text = f"{type(error).__name__}: {error}".removesuffix(": ")

@@ -14,7 +14,7 @@ SECOND_ENTRY = b"\xc1\x80"
 AFTER_SECOND_ENTRY = b"\xc2"
 """The entries of format 2 sort between these.
 
-Release 0.3.0 takes their beginning for a version of `apply` that it lacks, and stops there.
+Release 0.3.0 reads their prefix as a version of `apply` that it lacks, and stops there.
 """
 SECOND_SNAPSHOT = b"V" + msgpack.encode(msgpack.Ext(5, msgpack.encode(["of Ionian 0.4.0", None])))
 """The first part of a snapshot of format 2. Release 0.3.0 stops at it, as at an undeclared type."""

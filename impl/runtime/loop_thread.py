@@ -16,14 +16,14 @@ T = TypeVar("T")
 
 
 class LoopThread:
-    """Any thread may call it. `what` names its owner in errors, and `close` ends that owner."""
+    """A thread-safe event loop. `what` names its owner in errors, and `close` closes the owner."""
 
     def __init__(self, what: str, name: str, close: Callable[[], Awaitable[None]]) -> None:
         self._what = what
         self._close = close
         self._name = name
         self._thread: Thread | None = None
-        """Made late: in some Pythons, a thread that was made before a fork cannot start."""
+        """Created lazily: in some Python versions, a thread created before a fork cannot start."""
         self._process: int | None = None
         self._lock = Lock()
         self._loop: asyncio.AbstractEventLoop | None = None
@@ -68,7 +68,7 @@ class LoopThread:
         self._check_thread()
         with self._lock:
             if self._loop is None:
-                raise Stopped(f"{self._what} does not run; call it within `with`")
+                raise Stopped(f"{self._what} is not running; call it within `with`")
             result = asyncio.run_coroutine_threadsafe(call(), self._loop)
         try:
             return result.result()

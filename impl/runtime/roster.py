@@ -1,4 +1,4 @@
-"""Who belongs to a cluster. A roster stands in the log and in every greeting.
+"""The identities of a cluster's nodes. A roster is stored in the log and sent in each handshake.
 
 Each folder gets a random name when it is made. Nodes tell each other all names that they know, and
 never forget one. So they notice a wiped folder, and one of another cluster with the same settings.
@@ -28,11 +28,11 @@ class Move(Struct, frozen=True, array_like=True):
 
 
 class Reader(Struct, frozen=True, array_like=True):
-    """What a node can read, from one of its lives on."""
+    """What a node can decode, starting with one of its incarnations."""
 
     since: int
     shapes: bytes
-    """Those of its classes. Empty for a release that knows only format 1."""
+    """The schemas of its classes. Empty for a release that knows only format 1."""
     is_binding: bool = True
     """False unless the node has read the whole log with them."""
     previous: bytes = b""
@@ -43,9 +43,9 @@ class Lease(Struct, frozen=True):
     """Lets a leader answer reads alone. All nodes need the same values."""
 
     seconds: float
-    """For this long after it made its last committed entry."""
+    """The lease's duration, counted from the creation of the leader's last committed entry."""
     max_drift: float
-    """Reads are linearizable while each clock's rate is within this share of the true rate."""
+    """Reads are linearizable while each clock's rate is within this fraction of the true rate."""
 
 
 class Roster(Struct, frozen=True, omit_defaults=True):
@@ -59,13 +59,13 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """The hash of the backup from which the cluster began; else empty."""
     node: NodeId
     life: int
-    """It grows with each start of the node."""
+    """The node's incarnation number. It grows with each start."""
     folders: dict[NodeId, str]
     addresses: dict[NodeId, str]
     version: int = 0
-    """That of the object's `apply` in this life. 0 in a release without versions and digests."""
+    """This incarnation's version of `apply`. 0 in a release without versions and digests."""
     given: dict[NodeId, str] = field(default_factory=dict)
-    """The addresses in `members` at the start of this life."""
+    """The addresses in `members` at the start of this incarnation."""
     moves: dict[NodeId, Move] = field(default_factory=dict)
     lease: Lease | None = None
     level: int = 0
@@ -75,16 +75,19 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     restored: int = 0
     """When the cluster began from its backup, by the clock of `life`; else 0."""
     shapes: bytes = b""
-    """Those of the classes of this life. They enter `readers` once the node has confirmed them."""
+    """This incarnation's class schemas. They enter `readers` once the node has confirmed them."""
 
     @property
     def seconds_since_restore(self) -> float:
-        """At the start of this life. Infinite for a cluster that began without a backup."""
+        """The cluster's age at this node's start. Infinite if it did not begin from a backup."""
         return max(self.life - self.restored, 0) / 1e6 if self.restored else math.inf
 
     @property
     def is_earlier_release(self) -> bool:
-        """Whether it knows no pings, turns or clients. An unknown frame closes a connection."""
+        """Whether the node predates pings, turns and clients.
+
+        It disconnects at an unknown frame.
+        """
         return self.level < LEVEL
 
     def address(self, node: int) -> str:
@@ -98,7 +101,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         return self.moves[node].address if node in self.moves else self.address(node)
 
     def started_with(self, given: dict[int, str]) -> Roster:
-        """This roster with the user's addresses. One that the user has changed outranks a move."""
+        """This roster with the user's addresses. One that the user has changed overrides a move."""
         moves = dict(self.moves)
         for node in moves.keys() & given.keys() & self.given.keys():
             if given[node] != self.given[node]:
@@ -106,21 +109,24 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         return replace(self, addresses=self.addresses | given, given=given, moves=moves)
 
     def with_reader(self, node: int, reader: Reader) -> Roster:
-        """This roster with what a node can read, unless that is outdated or no news."""
+        """This roster with what a node can read, unless that is outdated or already known."""
         known = self.readers.get(node)
         if known is not None and (known.since >= reader.since or known.shapes == reader.shapes):
             return self
         return replace(self, readers=self.readers | {node: reader})
 
     def with_life(self, now: int, shapes: bytes) -> Roster:
-        """This roster at a start. Lives leave room for the two later values of `Reader.since`."""
+        """This roster at a start.
+
+        Incarnations are spaced for two later values of `Reader.since`.
+        """
         # With the time in it, even an old copy of the folder does not repeat a life.
         life = max(self.life + _FAILED + 1, now)
         readers = {self.node: Reader(life, shapes, is_binding=False)} | self.readers
         return replace(self, life=life, shapes=shapes, readers=readers)
 
     def confirmed(self) -> Roster:
-        """This roster, once the node has read the whole log with its present classes."""
+        """This roster, once the node has read the whole log with its current classes."""
         known = self.readers[self.node]
         previous = known.previous
         if self.shapes == previous:  # after a rollback, nobody wants to return
@@ -141,7 +147,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         return replace(self, readers=self.readers | {self.node: reader})
 
     def moved(self, node: int, address: str, now: int) -> Roster:
-        """This roster with a move that outranks all that it knows."""
+        """This roster with a move that overrides all known moves."""
         stamp = max(now, self.moves[node].stamp + 1) if node in self.moves else now
         return replace(self, moves=self.moves | {node: Move(address, stamp)})
 
@@ -180,7 +186,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             if folders.setdefault(node, folder) != folder:
                 folders[node] = DISPUTED
         addresses = other.addresses | self.addresses
-        # A node knows its own address best. That spreads with the first news of its folder, and
+        # A node knows its own address best. That spreads with the first report of its folder, and
         # replaces what somebody has typed before the node ran.
         for node, address in other.addresses.items():
             if node == other.node or (node in other.folders and node not in self.folders):
@@ -192,7 +198,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         readers = dict(self.readers)
         for node, reader in other.readers.items():
             since = readers[node].since if node in readers else -1
-            # Release 0.4.0 passes on only the first two fields, so a node's own word wins a tie.
+            # Release 0.4.0 passes on only the first two fields, so a node's own report wins a tie.
             is_newer = reader.since > since or (node == other.node and reader.since == since)
             if node != self.node and is_newer:
                 readers[node] = reader

@@ -1,4 +1,4 @@
-"""Background work. No error of it goes unseen, and none of it outlives the replica."""
+"""Background tasks. Their errors are always reported, and they never outlive the replica."""
 
 from __future__ import annotations
 

@@ -40,7 +40,7 @@ class Run(Protocol):
 
 
 class Client:
-    """One client with its present operation."""
+    """One client with its current operation."""
 
     def __init__(self, identity: int, host: int) -> None:
         self.host = host
@@ -72,7 +72,7 @@ class Clients:
             run.schedule(workload.think.draw(random), self._invoke, n, None)
 
     def stop(self) -> None:
-        """Start no more operations. The present ones continue."""
+        """Start no more operations. The current ones continue."""
         self._stopped = True
 
     # --- At the client
@@ -125,7 +125,7 @@ class Clients:
             self._end(n)
 
     def _hear(self, n: int, reply: Reply) -> None:
-        """Handle a reply. It counts only if it is for the present operation."""
+        """Handle a reply. It counts only if it is for the current operation."""
         client, run = self._clients[n], self._run
         operation = client.operation
         if operation is None or reply.sequence != client.request.sequence:

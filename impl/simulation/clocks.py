@@ -9,7 +9,7 @@ class DriftingClock:
     Args:
         reading: What it shows at the beginning, in ticks.
         tick: The true length of a tick in microseconds.
-        drift: By which share its rate may be wrong.
+        drift: The maximum relative error of its rate.
     """
 
     def __init__(self, reading: float, tick: int, drift: float) -> None:

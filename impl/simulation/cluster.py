@@ -42,9 +42,9 @@ class SimulatedCluster:
     longer.
     """
     spares: int = 0
-    """For Raft: this many more hosts, which are no members until a change adds them."""
+    """For Raft: this many more hosts, which are not members until a change adds them."""
     drift: float | None = None
-    """For leases: by which share a clock's rate may be wrong; by default the nodes' `max_drift`.
+    """For leases: the maximum relative drift of a clock; by default the nodes' `max_drift`.
 
     Where `clocks` or a fault asks for more, only the ticks come later or earlier.
     """

@@ -27,7 +27,7 @@ class Stage(Protocol):
         """Restart a host from its disk, if it is down."""
 
     def transfer(self, target: int) -> None:
-        """Let each leader of Raft hand over to the target."""
+        """Ask each Raft leader to transfer leadership to the target."""
 
     def compact(self, host: int) -> None:
         """Let a host of Raft replace its log by a snapshot, if it can."""
@@ -190,7 +190,7 @@ class Compact(Fault):
 
 @dataclass(frozen=True)
 class ChangeMembers(Fault):
-    """An operator asks for these members, again and again, until they are in force or outdated."""
+    """An operator requests these members until the change is committed or superseded."""
 
     voters: tuple[int, ...]
     learners: tuple[int, ...] = ()

@@ -8,7 +8,7 @@ from random import Random
 
 MILLISECOND = 1_000
 SECOND = 1_000_000
-"""In microseconds. Virtual time is a whole number of microseconds, so that sums are exact."""
+"""Virtual time is a whole number of microseconds, so that sums are exact."""
 
 
 @dataclass(frozen=True)

@@ -47,7 +47,7 @@ def decode(command: bytes) -> Request:
 
 
 Operation: TypeAlias = Callable[..., tuple[Value, Value]]
-"""Maps the present value and the arguments to the next value and the result."""
+"""Maps the current value and the arguments to the next value and the result."""
 
 
 class Model(NamedTuple):

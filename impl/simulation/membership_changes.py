@@ -11,7 +11,7 @@ from ionian.impl.simulation.clients import Run
 
 
 class Operator:
-    """Asks each node that takes itself for the leader, every `pause` microseconds."""
+    """Asks each node that considers itself the leader, every `pause` microseconds."""
 
     def __init__(self, run: Run, voters: tuple[int, ...], pause: int) -> None:
         self.goal = Members(voters)

@@ -157,7 +157,7 @@ def draw_outage(seed: int, hosts: tuple[int, ...], at: int, until: int) -> tuple
 
 
 def draw_changes(seed: int, hosts: tuple[int, ...], duration: int) -> tuple[Fault, ...]:
-    """Changes of members at random times. Any hosts may become the voters, and others learners."""
+    """Membership changes at random times. Any hosts may become the voters, and others learners."""
     random = Random(f"changes of {seed}")
     interval = 2 * _even(random, *INTERVALS)
     now = random.randrange(min(interval, duration))
@@ -171,7 +171,7 @@ def draw_changes(seed: int, hosts: tuple[int, ...], duration: int) -> tuple[Faul
 
 
 def draw_strandings(seed: int, duration: int) -> tuple[Fault, ...]:
-    """Every two seconds, the leader is stranded for one. Random faults seldom test a lease."""
+    """Isolate the leader for one second out of every two. Random faults seldom test a lease."""
     first = Random(f"strandings of {seed}").randrange(SECOND // 2, SECOND)
     starts = range(first, duration, 2 * SECOND)
     return tuple(StrandLeader(at, min(at + SECOND, duration)) for at in starts)

@@ -157,12 +157,12 @@ class Simulation:
         self.now = until
 
     def settle(self, time: int) -> None:
-        """Start no new operations, and give the present ones this many microseconds to end."""
+        """Start no new operations, and give the current ones this many microseconds to end."""
         self.clients.stop()
         self.run(self.now + time)
 
     def serves_clients(self, time: int) -> bool:
-        """Run on until the cluster has served its clients, at most for this many microseconds.
+        """Run until the cluster has served its clients, at most for this many microseconds.
 
         It has served them if each client got a reply to an operation that began after this call,
         and if both reads and updates were among these.
@@ -183,14 +183,14 @@ class Simulation:
         return False
 
     def completes_change(self, time: int) -> bool:
-        """Run until the last change of members is complete, for at most `time` microseconds."""
+        """Run until the last membership change is complete, for at most `time` microseconds."""
         end = self.now + time
         while not self.operator.is_done and self.now < end:
             self.run(min(end, self.now + _GLANCE))
         return self.operator.is_done
 
     def outruns_a_voter(self) -> bool:
-        """Run on for half an election timeout. Whether a wanted voter still lacks earlier entries.
+        """Run for half an election timeout. Returns whether a new voter still lacks old entries.
 
         A change rightly waits for such a node. It may never catch up while the clients write.
         """
@@ -260,7 +260,7 @@ class Simulation:
         self.work(host)
 
     def work(self, host: Host) -> None:
-        """Fulfil the caller's duties, as far as they take no time."""
+        """Do the host's pending work, as far as it takes no time."""
         if host.completed or host.answered:
             self.clients.collect(host)
         enter = self.enter
@@ -362,7 +362,7 @@ class Simulation:
             self.inject(faults.Drift(self.now, until, n, 8.0 if n in leaders else 0.5))
 
     def transfer(self, target: int) -> None:
-        """Let each leader of Raft hand over to the target."""
+        """Ask each Raft leader to transfer leadership to the target."""
         for host in self.hosts.values():
             if not isinstance(host, RaftHost) or host.id == target or host.node is None:
                 continue
@@ -375,7 +375,7 @@ class Simulation:
         fault.end(self)
 
     def _take_conditions(self) -> None:
-        """Compute links, clocks and disks from the original ones and the present faults."""
+        """Compute links, clocks and disks from the original ones and the current faults."""
         ids = self.cluster.ids
         links = full_mesh(ids, self.cluster.link, self.cluster.links)
         ticks = {n: self.cluster.tick * self.cluster.clocks.get(n, 1.0) for n in ids}

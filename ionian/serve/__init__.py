@@ -6,7 +6,7 @@ Each line below imports only from later lines.
 
 - `start/`: flags, the identity of a member, and its process.
 - `ports/`: gRPC, the JSON gateway and the metrics.
-- `services/`: what each call does at one member. Clocks, chance and watchers live here.
+- `services/`: what each call does at one member. Clocks, randomness and watchers live here.
 - `store/`: the replicated object: keys, revisions, leases and members.
 - `api/`: etcd's messages and errors.
 

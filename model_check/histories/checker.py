@@ -42,13 +42,16 @@ class CheckerError(IonianError):
 
 @dataclass(frozen=True)
 class Refutation:
-    """The operations on one key have no linearization. For each first value, a search got stuck."""
+    """The operations on one key have no linearization.
+
+    For each initial value, a search got stuck.
+    """
 
     operations: Sequence[Operation]
     stuck: Mapping[Model, Stuck]
 
     def violation(self, deadline: float) -> NonLinearizable:
-        """The violation for the first value that gets furthest. Raises Timeout."""
+        """The violation for the initial value that gets furthest. Raises Timeout."""
         first, *others = sorted(self.stuck, key=lambda start: -self.stuck[start].returns)
         latest = explain(self.operations, first, self.stuck[first], deadline)
         for start in others:
@@ -58,7 +61,7 @@ class Refutation:
         return latest
 
     def _rank(self, violation: NonLinearizable) -> tuple[float, float, bool]:
-        """A first value that no operation observes is preferred: it assumes nothing."""
+        """An initial value that no operation observes is preferred: it assumes nothing."""
         is_observed = violation.model.observed(self.operations)(violation.model.initial)
         return violation.operation.end, violation.operation.invoked, not is_observed
 
@@ -124,7 +127,7 @@ def check_history(
     """Check a history, and locate its violation. `timeout` seconds or Ctrl-C end both.
 
     With `existing_data`, each key may have had any value before the history began. Otherwise it had
-    the first value of the model. With None, the format decides, as in `ionian linearize`.
+    the initial value of the model. With None, the format decides, as in `ionian linearize`.
     """
     result = decide_history(history, model, timeout, existing_data=existing_data)
     if result.refutation is not None:
@@ -164,7 +167,7 @@ def decide_history(
     caveats = caveats_of_reading(history.skipped, history.cut_off_line, history.is_renumbered)
     caveats += doubts_about_missing_keys(history.operations, model.read)
     if refutation is not None or stopped:
-        # Doubts say that too much was allowed. That cannot have caused a violation.
+        # These caveats mean that too many orders were allowed. That cannot have caused a violation.
         caveats += [doubt for doubt in history.doubts if doubt.effect == "note"]
         verdict: Verdict = "undecided" if stopped else "not_linearizable"
         result = Result(history, model, verdict, time.monotonic() - started, stopped=stopped)

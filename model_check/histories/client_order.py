@@ -40,7 +40,7 @@ class _InClientOrder(Search):
 def doubts_about_order(
     order: Sequence[Operation], operations: Sequence[Operation], model: Model, deadline: float
 ) -> list[Caveat]:
-    """A doubt if `order` swaps such operations, and no other order avoids it. Raises Timeout."""
+    """A caveat if `order` swaps such operations, and no other order avoids it. Raises Timeout."""
     clients = by_client(o for o in operations if o.outcome == "ok")
     pairs = [pair for own in clients for pair in pairwise(own) if pair[0].end == pair[1].invoked]
     place = {id(operation): number for number, operation in enumerate(order)} if pairs else {}

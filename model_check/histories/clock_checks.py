@@ -1,4 +1,4 @@
-"""Doubts about the times of a history.
+"""Checks whether the timestamps of a history are plausible.
 
 Operations that overlap may take effect in any order. So a wrong or a coarse clock can make any
 history linearizable. A client waits for each response, which shows whether the clock is plausible.
@@ -42,7 +42,7 @@ def check_units(operations: Sequence[Operation]) -> None:
 
 
 def doubts_about_clock(operations: Sequence[Operation]) -> Iterator[Caveat]:
-    """The first reason why these times cannot carry a green verdict, if there is one."""
+    """The first reason why these times cannot support a passing verdict, if there is one."""
     finished = [o for o in operations if o.outcome == "ok"]
     if (long := _in_two_units(finished)) is not None:
         what = f"returned is at least {_UNIT:,} times invoked ({long.place}), so operations overlap"
@@ -62,7 +62,7 @@ def doubts_about_clock(operations: Sequence[Operation]) -> Iterator[Caveat]:
 
 
 def _without_order(finished: Sequence[Operation]) -> Iterator[Caveat]:
-    """A doubt if equal times leave every order open. Clients with one operation show no other."""
+    """A caveat if equal times allow every order. It covers clients with a single operation."""
     keys: dict[str | None, list[Operation]] = {}
     for operation in finished:
         keys.setdefault(operation.key, []).append(operation)

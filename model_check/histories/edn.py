@@ -42,15 +42,15 @@ class Other:
 
 
 class EdnError(ValueError):
-    """A text that is not EDN."""
+    """A string that is not EDN."""
 
 
 class Unfinished(EdnError):
-    """A text that ends within a value."""
+    """A string that ends within a value."""
 
 
 def parse(text: str) -> Edn:
-    """The single value in a text. Raises EdnError if there is none, or more than one."""
+    """The single value in a string. Raises EdnError if there is none, or more than one."""
     reader = Reader(text)
     form = reader.form()
     if reader.peek():
@@ -59,7 +59,7 @@ def parse(text: str) -> Edn:
 
 
 class Reader:
-    """Reads the values in a text one by one. `at` is the position after the last one."""
+    """Reads the values in a string one by one. `at` is the position after the last one."""
 
     def __init__(self, text: str) -> None:
         self.text, self.at = text, 0
@@ -67,7 +67,7 @@ class Reader:
 
     @property
     def line(self) -> int:
-        """The number of the line at the present position."""
+        """The number of the line at the current position."""
         self._line += self.text.count("\n", self._counted, self.at)
         self._counted = self.at
         return self._line

@@ -18,7 +18,7 @@ from ionian.model_check.histories.unknown_outcomes import decide
 _STEPS = 20_000
 """The number of search steps that may be spent on finding further orders."""
 _MANY_UNKNOWN = 25
-"""With so many operations of unknown outcome, that search rarely ends."""
+"""With this many operations of unknown outcome, that search rarely ends."""
 
 
 @dataclass(frozen=True)
@@ -27,7 +27,7 @@ class NonLinearizable:
 
     Each of `orders` places all operations with earlier responses. It may also place some that were
     pending then; their outcome is unknown there. There may be more such orders. They begin with the
-    first value of `model`.
+    initial value of `model`.
     """
 
     model: Model
@@ -75,7 +75,7 @@ def explain(
 def gets_as_far(
     violation: NonLinearizable, operations: Sequence[Operation], model: Model, deadline: float
 ) -> bool:
-    """Whether all responses before the time of a violation fit another first value, too."""
+    """Whether all responses before the time of a violation fit another initial value, too."""
     earlier = [o for o in operations if o.end < violation.operation.end]
     prefix = _prefix(operations, sorted(earlier, key=lambda o: o.end))
     return not isinstance(decide(prefix, model, deadline), Stuck)

@@ -1,10 +1,10 @@
 """The value of a key before its history began, if the history does not record it.
 
-A history of a running system begins with data that were written before. The first value of a key is
-then unknown, but it is one value: the same for all operations until the first update. So the
-operations on a key are linearizable if they are for one of the possible first values. Only the
+A history of a running system begins with data that were written before. The initial value of a key
+is then unknown, but it is one value: the same for all operations until the first update. So the
+operations on a key are linearizable if they are for one of the possible initial values. Only the
 values that some operation can have observed need a search of their own (`Model.first_values`). All
-others are alike, and one value that occurs nowhere in the history stands for them.
+others are alike, and one value that occurs nowhere in the history represents them.
 """
 
 from __future__ import annotations
@@ -18,8 +18,9 @@ from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import counted
 
 UNOBSERVED = "(first value)"
-"""Stands for a first value that no operation observes.
-In a history with this text, it gets more parentheses.
+"""A placeholder for an initial value that no operation observes.
+
+If the history contains this string, it gets more parentheses.
 """
 
 
@@ -51,7 +52,7 @@ class FirstValue:
 
 
 def possible_models(operations: Sequence[Operation], model: Model) -> list[Model]:
-    """The model with each first value that may matter.
+    """The model with each initial value that may matter.
 
     Values that no operation creates come first, because the history needs them. Then comes the
     value that no operation observes.
@@ -101,7 +102,7 @@ def assumed_first_value(
     without_data: Value,
     refuted: Sequence[Model],
 ) -> FirstValue | None:
-    """What a linearization from `start` assumes, after the `refuted` first values did not fit."""
+    """What a linearization from `start` assumes, after the `refuted` initial values did not fit."""
     if start.initial == without_data or not order:
         return None
     if start.observed(order)(start.initial):
@@ -114,7 +115,10 @@ def assumed_first_value(
 
 
 def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) -> Iterator[Caveat]:
-    """What a verdict assumes. A doubtful value rules out green, unless data is declared."""
+    """What a verdict assumes.
+
+    A doubtful value prevents a passing verdict, unless data is declared.
+    """
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
     if doubtful and (creator := doubtful[0].creator) is not None:
         what = f"{doubtful[0]}, but {creator} (line {creator.line}) explains that value, too"

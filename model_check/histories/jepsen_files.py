@@ -240,7 +240,7 @@ _RECORDS = Records(_is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, ex
 
 
 def _with_keywords(event: Fields) -> Fields:
-    """An event of JSON as EDN has it. A keyword became a text, with or without its colon."""
+    """An event of JSON as EDN has it. A keyword became a string, with or without its colon."""
     words = {name: as_integer(event[name]) for name in _REQUIRED}
     for name, word in words.items():
         if isinstance(word, str):

@@ -1,7 +1,7 @@
 """Finds what tells the objects of a history apart, if its operations have no field `key`.
 
-Two objects that are taken as one give false verdicts, green as well as red. So if no operation has
-a key, and a skipped field varies as a key would, the reader asks which field is the key. If the
+Two objects that are treated as one can cause a false pass or a false failure. So if no operation
+has a key, and a skipped field varies as a key would, the reader asks which field is the key. If the
 field more likely says how an operation ran, the verdict only names it.
 
 A field also varies if only some operations have it. The value of an `:acquire` counts as a field,
@@ -50,7 +50,7 @@ _OF_LOGGERS = re.compile(
 """Fields that say where and how an operation ran."""
 _A_NODE = re.compile(r"'\[?(?:[ns]|node|server|host|replica|peer)[-_ ]?\d+\]?'", re.IGNORECASE)
 _SERIAL = 8
-"""A field that never repeats a value in so many operations counts or times them."""
+"""A field without a repeated value in this many operations is a counter or a timestamp."""
 _WORD_BREAK = re.compile(r"(?<=[a-z])(?=[A-Z])")
 _MOST_FIELDS, _SHOWN = 256, 3
 
@@ -99,7 +99,7 @@ class KeyField:
 
         `answered` is the function of an operation with a result. Others have fields of their own.
         """
-        # Go writes an empty text for a field that nobody has set.
+        # Go writes an empty string for a field that nobody has set.
         has_key = own not in (None, "")
         if self.name not in (None, NO_KEY):
             if own is not None and self.name == "key":
@@ -156,7 +156,7 @@ class KeyField:
             return len(seen.values) > 1
         if len(seen.values) >= _SERIAL and not seen.repeats and "key" not in name.lower():
             return False
-        # Go's `omitempty` leaves out 0, false and the empty text.
+        # Go's `omitempty` leaves out 0, false and the empty string.
         return len(seen.values) > 1 or seen.answered != self._answered
 
     def _may_be_key(self, name: str, varying_words: int) -> bool:

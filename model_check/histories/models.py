@@ -49,7 +49,7 @@ class Model(ABC):
     holds: ClassVar[str]
     """The possible values, as text."""
     initial: Value
-    """The first value of a key. The class has that of a key without data."""
+    """The initial value of a key. The class has that of a key without data."""
     functions: ClassVar[Mapping[str, int]]
     """The operations, each with its number of arguments."""
     read: ClassVar[str]
@@ -60,7 +60,7 @@ class Model(ABC):
     """Names that other systems give to operations, each with what to write instead."""
 
     def with_first_value(self, value: Value) -> Self:
-        """The same object with another first value."""
+        """The same object with another initial value."""
         other = copy(self)
         other.initial = value
         return other
@@ -222,7 +222,7 @@ class Register(Model):
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
         """The values that the first operations read or expected.
 
-        The operation that observes the first value comes before all others, except for a cas that
+        The operation that observes the initial value comes before all others, except for a cas that
         did not swap.
         """
         happened = [o for o in operations if o.outcome != "fail"]
@@ -253,9 +253,9 @@ class Register(Model):
 
 
 class KeyValue(Model):
-    """get() -> text, put(text) and append(text) for each key.
+    """get() -> string, put(string) and append(string) for each key.
 
-    A key that was never written holds the empty text.
+    A key that was never written holds the empty string.
     """
 
     name, title, read, write = "kv", "key-value store", "get", "put"
@@ -272,14 +272,14 @@ class KeyValue(Model):
     }
 
     def apply(self, state: Value, operation: Operation) -> Next:
-        """The text after a put, an append or a get."""
+        """The string after a put, an append or a get."""
         if operation.function == "get":
             return state if operation.result == state else REFUSED
         (text,) = operation.arguments
         return text if operation.function == "put" else f"{state}{text}"
 
     def observed(self, operations: Iterable[Operation]) -> Callable[[Value], bool]:
-        """A text can be observed, directly or after appends, if a get's result begins with it."""
+        """A string can be observed, directly or after appends, if a get's result begins with it."""
         seen = sorted(
             {str(operation.result) for operation in operations if operation.function == "get"}
         )
@@ -298,7 +298,7 @@ class KeyValue(Model):
         )
 
     def sources(self, operations: Iterable[Operation]) -> Callable[[Value], list[Source]]:
-        """Puts of the text, and appends of its endings."""
+        """Puts of the string, and appends of its suffixes."""
         updates = {
             (o.function, o.arguments[0]): (o.function, o.arguments)
             for o in operations
@@ -321,11 +321,11 @@ class KeyValue(Model):
         return sources_of
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
-        """The beginnings of the texts that the first gets returned.
+        """The prefixes of the strings that the first gets returned.
 
-        The rest of each text was appended before the get.
+        The rest of each string was appended before the get.
 
-        The get that observes the first value comes before all others, and before all puts.
+        The get that observes the initial value comes before all others, and before all puts.
         """
         happened = [o for o in operations if o.outcome != "fail"]
         appends = [o for o in happened if o.function == "append"]
@@ -351,7 +351,7 @@ class KeyValue(Model):
         return found
 
     def is_value(self, value: Value) -> bool:
-        """Whether the value is a text."""
+        """Whether the value is a string."""
         return isinstance(value, str)
 
 

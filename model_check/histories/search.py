@@ -9,7 +9,7 @@ Six reductions go beyond these papers. Each keeps at least one linearization if 
 
 - *Operations that only observe are placed as soon as the state fits*, without a choice. In a
   linearization, they can be moved there from a later place without changing anything for the
-  others. (A write of the present value cannot be moved: at its later place, it may change the
+  others. (A write of the current value cannot be moved: at its later place, it may change the
   value.)
 - *Values that no operation can observe are one state* (`Model.observed`).
 - *Unknown operations need never be placed.* Suppose that two configurations are equal, except that
@@ -63,7 +63,7 @@ class _Option(NamedTuple):
 
 @dataclass(slots=True)
 class _Frame:
-    """A configuration on the path to the present one.
+    """A configuration on the path to the current one.
 
     It has its state, the operation placed there, and the remaining options.
     """

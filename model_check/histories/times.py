@@ -52,7 +52,7 @@ class ExactTime(float):
 
 
 def exact_number(text: str) -> float:
-    """The number in a text: a plain float if that has the same digits."""
+    """The number in a string: a plain float if that has the same digits."""
     rounded = float(text)
     if not math.isfinite(rounded) or (repr(rounded) == text and "e" not in text):
         return rounded
@@ -72,7 +72,7 @@ def read_time(line: int, field: str, value: object) -> float:
         if isinstance(value, int | float) and not isinstance(value, bool) and math.isfinite(value):
             return value
     example = "2026-12-01T09:30:00.125Z"
-    raise BadLine(line, f"{field} must be a time: a number, or a text such as {example}")
+    raise BadLine(line, f"{field} must be a time: a number, or a string such as {example}")
 
 
 def _of_text(text: str) -> float:

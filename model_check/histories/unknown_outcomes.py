@@ -1,12 +1,12 @@
 """Decides histories with many operations of unknown outcome.
 
-Such an operation stays possible for ever. The search of `search.py` soon finds a linearization if
+Such an operation stays possible forever. The search of `search.py` soon finds a linearization if
 there is one. To show that there is none, it must try the subsets of those operations.
 
 The sweep here shows it without them. It places finished operations breadth-first. For each
 configuration it keeps a few sets of unknown operations that were used up on the way. If there are
-too many sets, it keeps only their intersection. That allows more than the truth, so if the sweep
-gets stuck, no linearization exists. Search and sweep take turns, with growing numbers of steps.
+too many sets, it keeps only their intersection. That is an over-approximation, so if the sweep gets
+stuck, no linearization exists. Search and sweep take turns, with growing numbers of steps.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ def around(operations: Sequence[Operation], response: int, count: int) -> list[O
     """The part of a history from `count` responses before one to `count` after it.
 
     An operation that crosses an end of the part gets an unknown outcome. So if the history is
-    linearizable, the part is, too, with some first value.
+    linearizable, the part is, too, with some initial value.
     """
     finished = sorted((o for o in operations if o.outcome == "ok"), key=lambda o: o.end)
     near = finished[max(0, response - count) : response + count + 1]
@@ -155,7 +155,7 @@ class Sweep(Search):
                     yield operation, after, sets
 
     def _closure(self, reached: _Reached, invoked: int) -> _Reached:
-        """All states to which the first so many unknown operations lead."""
+        """All states that the given number of earliest unknown operations can lead to."""
         key = (invoked, *reached.items())
         if key in self._closures:
             return self._closures[key]

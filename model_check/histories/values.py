@@ -18,7 +18,7 @@ _DIGITS_OF_A_FLOAT, _LONGEST_INTEGER = 17, 100
 def read_value(line: int, value: object) -> Value:
     """A value that a register or a key may hold, as far as this is known without the model.
 
-    `1.0` is the number 1, but `"1"` stays a text. The keyword `:a` is the text `":a"`.
+    `1.0` is the number 1, but `"1"` stays a string. The keyword `:a` is the string `":a"`.
     """
     if value is None or type(value) is int or type(value) is str:
         return value

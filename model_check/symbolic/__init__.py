@@ -1,20 +1,23 @@
-"""Proves that a package of Python follows a spec: `ionian prove impl`. It knows no protocol.
+"""Proves by symbolic execution that Python code refines a spec: `ionian prove impl`.
 
-The unchanged functions run on symbolic values. Each call starts from any state that satisfies an
-invariant. On every path, Z3 shows that the spec's own actions make the same change, and that the
-invariant holds again. `proofs/code` has the argument.
+The engine is independent of any protocol. The unchanged functions run on symbolic values. Each call
+starts from an arbitrary state that satisfies an invariant. On every path, Z3 shows that the spec's
+own actions make the same change, and that the invariant holds again. `proofs/code` has
+the argument.
 
-Two rules keep a wrong PROVED away:
+A *model* is the symbolic counterpart of a built-in type or function. A *plain* value is a concrete
+one. Two rules prevent a false PROVED or a false refutation:
 
-- A model may allow more than Python does, never less. What has no model is undecided.
-- Only CPython refutes. A counterexample counts when it replays on plain values.
+- A model may over-approximate Python, but never under-approximate it. Code that is not modelled
+  leaves the proof undecided.
+- A counterexample counts only if CPython reproduces it on plain values.
 
 The folders, from the bottom up:
 
-- `values/`: numbers, lists, sets and dicts that stand for many values at once.
-- `paths/`: follows one path and asks Z3, or replays it on plain inputs.
-- `code/`: gives the functions bodies that can take such values, for the time of a proof.
-- `shapes/`: arbitrary objects. `spec/`: the steps of a spec on the same values.
-- `coverage/`: which code may stay unreached.
-- `proving/`: obligations, their outcomes, and a whole proof.
+- `values/`: symbolic numbers, lists, sets and dicts.
+- `paths/`: executes one path and queries Z3, or replays the path on plain inputs.
+- `code/`: instruments the functions during a proof, so that they accept symbolic values.
+- `shapes/`: arbitrary objects, for the pre-state. `spec/`: a spec's steps on symbolic values.
+- `coverage/`: decides which code may stay unreached.
+- `proving/`: proof obligations, their outcomes, and the runner of a whole proof.
 """

@@ -1,4 +1,4 @@
-"""Leaves out the long stretches of a log that no line speaks of.
+"""Omits the long stretches of a log that no line mentions.
 
 The specs hold a log from its first entry on, but a cluster may be at index 10**12. Raft's rules
 only compare indexes, and count the entries of a message. So the validators get a trace in which
@@ -80,7 +80,7 @@ def _span(first: int, more: int = 0) -> range:
 
 
 def spans_of_lines(lines: Iterable[Line]) -> Iterator[range]:
-    """The indexes that lines in Ionian's format speak of."""
+    """The indexes that lines in Ionian's format mention."""
     for line in lines:
         if (state := line.state) is not None:
             yield _span(state.last_log_index - len(line.entries), len(line.entries))
@@ -111,7 +111,7 @@ def short_line(line: Line, short: Shortening) -> Line:
 
 
 def spans_of_events(events: Iterable[Event]) -> Iterator[range]:
-    """The indexes that etcd's lines speak of, with all that a leader appends."""
+    """The indexes that etcd's lines mention, with all that a leader appends."""
     lengths: dict[int, int] = {}
     for event in events:
         before, lengths[event.node] = lengths.get(event.node, 0), event.log

@@ -78,7 +78,7 @@ ACKNOWLEDGES_ITS_LOG = (
     "section 5.3)."
 )
 CHANGE_AFTER_COMMIT = (
-    "A leader appends a change of members only after the one before is committed (dissertation, "
+    "A leader appends a membership change only after the one before is committed (dissertation, "
     "section 4.1)."
 )
 JOINT_CHANGE = NAMED["end the joint configuration first"]
@@ -99,8 +99,7 @@ OFTEN: Final = {
         "the message is built in parts: entries join a queued message that they do not follow, "
         "or the log changes while it is read"
     ),
-    CHANGE_AFTER_COMMIT: "the leader does not note that a change is under way",
+    CHANGE_AFTER_COMMIT: "the leader does not note that a change is in progress",
 }
-"""How implementations break a rule.
-Each of these mistakes was found in a Raft that people can install.
+"""How implementations break a rule. Each of these bugs was found in a published implementation.
 """

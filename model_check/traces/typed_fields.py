@@ -69,7 +69,7 @@ def number(line: int, found: Mapping[str, Any], name: str, where: str = "") -> i
 def one_of(
     line: int, found: Mapping[str, Any], name: str, choices: tuple[str, ...], where: str = ""
 ) -> str:
-    """A field with one of the texts in `choices`."""
+    """A field with one of the strings in `choices`."""
     value: str = found.get(name, "")
     if value not in choices:
         field(line, found, name, str, where)

@@ -181,8 +181,8 @@ def _witnessed(
 ) -> Result:
     """A validator's result with the monitor's report. `numbers` are the line numbers of all events.
 
-    If both find a fault, the earlier line stands. Usually that is the validator's, which names the
-    cause.
+    If both find a fault, the earlier line is reported. Usually that is the validator's, which names
+    the cause.
     """
     result = replace(result, monitor=report)
     if not report.findings:
@@ -208,7 +208,7 @@ FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {
 
 @contextmanager
 def _rare_collections() -> Iterator[None]:
-    """A check keeps nearly all that it makes, so the search for garbage finds little."""
+    """Pause the garbage collector. A check keeps nearly all objects that it creates."""
     before = gc.get_threshold()
     gc.set_threshold(1_000_000)
     try:
@@ -225,8 +225,8 @@ def check_trace(
     Without a format name, the contents decide. Raises InputError if it cannot be read.
 
     With `most_steps`, the result also has the last steps of the spec for the valid lines, at most
-    this many. With `goes_on`, the check takes an invalid line as given and goes on, and the result
-    has all invalid lines.
+    this many. With `goes_on`, the check takes an invalid line as given and continues, and the
+    result has all invalid lines.
     """
     path, began = Path(path), time.monotonic()
     with at_its_place(path), readable(path) as file, _rare_collections():

@@ -61,7 +61,7 @@ class InvalidLine:
         node: The node of the line, as the trace names it.
         reason: Why the line is invalid.
         state: The node's state before the line, in the trace's terms.
-        presumed: Whether the verdict rests on the heuristic that skips other explanations of
+        presumed: Whether the verdict depends on the heuristic that skips other explanations of
             earlier lines.
     """
 
@@ -107,8 +107,9 @@ class Result(BaseResult, Shown):
             none.
         behaviour: The last steps of the spec for the valid lines, if requested.
         nodes: The names of the nodes in the trace, in the spec's order.
-        invalid_lines: All invalid lines, if the check went on after the first one.
-        texts: The first invalid line and the lines of `behaviour`, as the file has them, by number.
+        invalid_lines: All invalid lines, if the check continued after the first one.
+        strings: The first invalid line and the lines of `behaviour`, as the file has them, by
+            number.
         monitor: What the safety monitor saw, found and could not see.
         skipped: The lines and fields that do not belong to the trace.
         fields: The JSON objects of `texts`, without the additions of a logger.

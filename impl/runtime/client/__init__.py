@@ -1,6 +1,6 @@
-"""A client: it uses a cluster's object from a process that is no member.
+"""The client, through which a process outside the cluster uses the replicated object.
 
-- `client.py`, `blocking.py`: what users call. `link.py`: the connection to any useful member.
+- `client.py`, `blocking.py`: what users call. `link.py`: the connection to a healthy member.
 
-The members' part is in `replica/operations/client_port.py` and `machine/clients.py`.
+The server side is in `replica/operations/client_port.py` and `machine/clients.py`.
 """

@@ -37,7 +37,7 @@ class BlockingClient:
         self.close()
 
     def close(self) -> None:
-        """End the calls that wait, and the connection."""
+        """Abort the pending calls, and close the connection."""
         self._thread.start()  # so that no later call starts it
         self._thread.close()
 

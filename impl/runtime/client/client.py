@@ -32,7 +32,7 @@ from ionian.impl.runtime.network.frames import Answer, Outcome, Query, Submit
 from ionian.impl.runtime.system.current import system
 
 _PAUSE = 0.05
-"""Seconds before a call is repeated that a member has turned away."""
+"""Seconds to wait before retrying a call that a member has rejected."""
 _ERRORS: dict[Outcome, type[ReplicaError]] = {
     "failed": CommandFailed,
     "lost": ResultLost,
@@ -40,7 +40,7 @@ _ERRORS: dict[Outcome, type[ReplicaError]] = {
 
 
 class _Unread(NotApplied, ValueError):
-    """A member cannot read a command. An upgraded one would refuse it for that member's sake."""
+    """A member cannot decode a command. An upgraded member would reject it for the same reason."""
 
 
 @dataclass(eq=False)
@@ -61,20 +61,21 @@ class _Call:
 class _Session:
     id: int
     nonce: int
-    """Each session has its own, since a cluster from a backup gives out the same ids again."""
+    """A random number per session, because a restored cluster reuses session ids."""
 
 
 class Client:
     """Uses the object of a cluster. Use it in `async with`, and within one event loop.
 
-    Calls move from member to member until one serves them. Their errors are those of a replica.
+    Calls fail over from member to member until one serves them. They raise the same errors as a
+    replica's calls.
 
     Args:
         addresses: The `clients` addresses of some members, or of all.
         cluster: The cluster's name.
         tls: The client's certificate and key, and the authority of the members' `client_tls`.
         insecure: Allow plain text beyond loopback.
-        timeout: Seconds, for calls that name none.
+        timeout: The default timeout in seconds.
         types: The `replicated_types` of the object.
     """
 
@@ -111,7 +112,7 @@ class Client:
         """The commands from `_oldest` on."""
         self._oldest = 0
         self._given_up: set[int] = set()
-        """Those of them that have ended, but may still be on their way."""
+        """The commands that have ended for the caller, but may still be in flight."""
         self._has_advanced = asyncio.Event()
 
     async def __aenter__(self) -> Self:
@@ -121,7 +122,7 @@ class Client:
         await self.close()
 
     async def close(self) -> None:
-        """End the calls that wait, and the connection."""
+        """Abort the pending calls, and close the connection."""
         try:
             await self._farewells.say()
         finally:
@@ -258,8 +259,8 @@ class Client:
         while True:
             await self._link.wait_connected()
             if self._given_up and number is not None and min(self._given_up) < number:
-                # The session refuses all before the oldest command. So once that has passed the
-                # one that was given up, this command shuts it out.
+                # The session rejects everything before the oldest pending command. Once that is
+                # past the abandoned command, this one fences it off.
                 self._has_advanced.clear()
                 await self._has_advanced.wait()
                 continue

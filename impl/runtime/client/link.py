@@ -1,4 +1,4 @@
-"""A client's connection. It moves on from a member that is silent, reaches no leader, or lags.
+"""A client's connection. It fails over if its member is silent, lags, or cannot reach a leader.
 
 A late answer does not prove a lag: `apply` may be slow on all members, or the call may wait for a
 change. So the link then sends an empty read, and moves only if another member answers one first.
@@ -24,20 +24,20 @@ _SILENCE = 3.0
 _PAUSE = 0.05
 """Seconds between two attempts."""
 _LAG = 1.0
-"""Seconds that a call may take before its member is tested, and then that the test may take."""
+"""Seconds that a call may take before its member is probed. The probe gets the same time."""
 _NO_HELLO = "is this a port for clients, and does it trust the certificate in tls=?"
 
 
 class Link:
-    """`keep_connected` must run while it is used."""
+    """The connection to the current member. `keep_connected` must run while it is in use."""
 
     def __init__(self, addresses: Sequence[str], cluster: str, endpoints: Endpoints) -> None:
         self.problems = dict.fromkeys(addresses, "no answer yet")
         self.call_numbers = count()
         self._addresses = deque(self.problems)
-        """The next one comes first, and the present one last."""
+        """The next address to try comes first, and the current one last."""
         self._patience = _LAG
-        """It doubles with each move, until a call is answered: the slow link may be one's own."""
+        """Doubles with each failover until a call succeeds: the client's own link may be slow."""
         self._has_given_up = False
         self._cluster = cluster
         self._endpoints = endpoints
@@ -123,7 +123,7 @@ class Link:
                 connection.close(ConnectionError(f"it lags behind {quicker}"))
 
     async def _quicker_member(self, connection: Connection) -> str:
-        """Its address; empty if the present one answers a read first."""
+        """The address of a faster member; empty if the current one answers a read first."""
         if connection.is_full:  # it would drop the read
             return ""
         own = asyncio.create_task(self.ask(self._empty_read()))

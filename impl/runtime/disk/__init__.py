@@ -1,6 +1,6 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
-A node that has differed from the majority also has the file `diverged`, until it is repaired.
+A node that has diverged from the majority also has the file `diverged`, until it is repaired.
 
 The rules:
 
@@ -8,8 +8,9 @@ The rules:
 2. A new file is written under another name, synced, and renamed; then the folder is synced.
 3. The log names a snapshot only when its file is durable. An old snapshot is deleted only when the
    durable log names a later one.
-4. After a failed or short write, or a failed sync, nothing is written or synced again.
-   The exception is a requested snapshot that finds no room. Nothing rests on it, so it is deleted.
+4. After a failed or short write, or a failed sync, nothing is written or synced again. The
+   exception is a requested snapshot for which the disk has no space. Nothing depends on it, so it
+   is deleted.
 5. A start changes nothing until it has read and checked everything.
 
 The commit index is not stored, so it cannot be ahead of the log. Compaction writes a new log in
@@ -18,6 +19,6 @@ process has no free descriptor, the new log's first record is appended to the ol
 
 Only threads touch the folder, so a disk that hangs never blocks the event loop.
 
-- `files.py`: files that appear whole or not at all. `records.py`: checksums, and torn ends.
+- `files.py`: atomic file creation. `records.py`: checksums, and torn writes.
 - `log.py`: the host's `Disk`. `writer.py`: its thread. `snapshots.py`: snapshots and backups.
 """

@@ -28,7 +28,7 @@ def _error(text: str, cause: OSError) -> DiskError:
 
 
 class Folder:
-    """An open folder. After one error, all changes raise DiskError. NoDescriptor is no such error.
+    """An open folder. After any error except NoDescriptor, all changes raise DiskError.
 
     It stays the same folder if it is renamed. `path` is then only its name in messages.
     """
@@ -39,7 +39,7 @@ class Folder:
         self.calls = self.system.files
         self._failure = ""
         self._began_at: dict[int, float] = {}
-        """Of the call in each thread."""
+        """The start time of the current call in each thread."""
         if make:
             self.attempt("make the folder", self.calls.make_folder, self.path)
         self.descriptor = self.attempt("open the folder", self.calls.open_folder, self.path)
@@ -122,7 +122,7 @@ class File:
         self._attempt("write", self._calls.write, self._descriptor, data, offset)
 
     def truncate(self, size: int) -> None:
-        """Cut the end off."""
+        """Truncate the file."""
         self._attempt("truncate", self._calls.truncate, self._descriptor, size)
 
     def sync(self) -> None:
@@ -148,7 +148,7 @@ class File:
 class OptionalFile(File):
     """A new file that the node can do without. If it raises NoSpace, the folder stays usable.
 
-    It never takes the last of the disk, because the log's next write would then stop the node.
+    It never uses the last free space, because the log's next write would then stop the node.
     """
 
     def __init__(self, folder: Folder, name: str) -> None:
@@ -195,7 +195,7 @@ class Source:
             raise _error(f"cannot open {path}", error) from error
 
     def read(self, size: int, offset: int) -> bytes:
-        """So many bytes; fewer at the end of the file."""
+        """Read this many bytes, or fewer at the end of the file."""
         try:
             return self._calls.read(self._descriptor, min(size, self.size), offset)
         except OSError as error:

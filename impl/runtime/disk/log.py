@@ -52,9 +52,9 @@ _decode = msgpack.Decoder(list[_Change]).decode
 
 
 class Log:
-    """The host's `Disk`. Making it only reads; call `repair` before the first write.
+    """The host's `Disk`. The constructor only reads; call `repair` before the first write.
 
-    Another thread may call `flush`. Meanwhile, `storage` may be read, and nothing else be used.
+    Another thread may call `flush`. During that call, only `storage` may be used, for reading.
     """
 
     def __init__(self, folder: Folder) -> None:
@@ -63,7 +63,7 @@ class Log:
         self.roster: Roster | None = None
         """The durable roster; None in a new folder."""
         self.snapshot_index = 0
-        """That of the durable snapshot. After a compaction, `storage` is ahead until a sync."""
+        """The durable snapshot's index. After a compaction, `storage` is ahead until a sync."""
         self.torn_at: int | None = None
         """Where an unfinished write began, if the file was found with one."""
         self._queue: list[_Change] = []
@@ -101,7 +101,7 @@ class Log:
         self._end = self._reserved = offset
 
     def repair(self) -> None:
-        """Cut a torn end off, and make durable what was read."""
+        """Truncate a torn write, and sync what was read."""
         if self.roster is None:
             return
         if self.torn_at is not None:
@@ -157,7 +157,7 @@ class Log:
         self._queue = []
 
     def trim(self) -> None:
-        """Give the reserved zeros back."""
+        """Release the preallocated space."""
         if self._file is not None:
             self._file.truncate(self._end)
             self._reserved = self._end

@@ -5,7 +5,7 @@
                payload, END (1)
 
 A header's checksum starts from the file's salt plus the record's offset. So a record is valid only
-in its own place, and a command that looks like a record is not taken for one.
+in its own place, and a command that looks like a record is not mistaken for one.
 """
 
 from __future__ import annotations
@@ -20,24 +20,24 @@ from ionian.impl.runtime.formats import FIRST, SECOND
 PREAMBLE_SIZE = HEADER_SIZE = 20
 _MARK = b"\xd3REC"
 _END = b"\xa5"
-"""No flipped bit makes this zero, nor a byte of the mark."""
+"""No single bit flip turns this byte into zero, or into a byte of the mark."""
 _SECTOR = 512
 _PREAMBLE = struct.Struct("<8sII")
 _HEADER = struct.Struct("<4sQI")
 
 
 def damaged(path: Path, offset: int) -> DamagedFile:
-    """The error for bytes that are not what was written."""
+    """The error for corrupted data."""
     return DamagedFile(f"{path} is damaged at byte {offset} or in the record that begins there")
 
 
 def preamble(kind: bytes, salt: int, version: int = FIRST) -> bytes:
-    """The beginning of a file."""
+    """The preamble of a file."""
     return _sealed(_PREAMBLE.pack(kind, version, salt), 0)
 
 
 def read_preamble(data: bytes, kind: bytes, path: Path) -> int:
-    """Check the beginning of a file, and return its salt."""
+    """Check the preamble of a file, and return its salt."""
     fields = data[: _PREAMBLE.size]
     if not fields.startswith(kind) or _sealed(fields, 0) != data[:PREAMBLE_SIZE]:
         raise DamagedFile(f"{path} is damaged at its beginning, or is another kind of file")
@@ -49,7 +49,7 @@ def read_preamble(data: bytes, kind: bytes, path: Path) -> int:
 
 
 def version_in(data: bytes) -> int:
-    """The version in the checked beginning of a file."""
+    """The version in a preamble that has been checked."""
     return int(_PREAMBLE.unpack_from(data)[1])
 
 

@@ -22,7 +22,7 @@ BACKUP = "backup"
 _KIND = b"IONIANSN"
 _NAME = re.compile(r"snapshot-([0-9]{1,19})-[0-9a-f]{16}")
 _SYNC_EVERY = 4 << 20
-"""Bytes. One large sync at the end would hold up the log's syncs, and with them the heartbeats."""
+"""Bytes between syncs. One large sync would delay the log's syncs, and thus the heartbeats."""
 
 
 def new_name(index: int) -> str:
@@ -38,7 +38,7 @@ def index_in(name: str) -> int | None:
 
 def remove_before(folder: Folder, index: int) -> None:
     """Delete the snapshots before the one that the durable log names."""
-    with suppress(NoDescriptor):  # they go with the next one
+    with suppress(NoDescriptor):  # they are deleted after the next snapshot
         for name in folder.names():
             found = index_in(name)
             if found is not None and found < index:
@@ -132,6 +132,6 @@ def parts_in(folder: Folder, name: str) -> Iterator[bytes]:
 
 
 def parts_of(path: Path, label: str = "") -> Iterator[bytes]:
-    """The same for a file anywhere."""
+    """Read the parts of a file at any path."""
     with closing(SnapshotReader(path, label)) as reader:
         yield from reader

@@ -11,7 +11,7 @@ from ionian.impl.runtime.system.threads import last_work
 
 
 class Writer:
-    """After each `flush`, it calls `done` or `fail` in the event loop."""
+    """Flushes the log in a thread, and then calls `done` or `fail` in the event loop."""
 
     def __init__(
         self, log: Log, done: Callable[[], None], fail: Callable[[BaseException], None]
@@ -31,11 +31,11 @@ class Writer:
         self._worker.do(self._log.flush, self._flushed)
 
     def busy_for(self) -> float:
-        """The seconds for which the present write has lasted; 0 if there is none."""
+        """The seconds for which the current write has lasted; 0 if there is none."""
         return 0 if self._began_at is None else self._now() - self._began_at
 
     def close(self, work: Callable[[], None]) -> asyncio.Future[None]:
-        """After the present write, do one last piece of work, and end the thread."""
+        """After the current write, do one last piece of work, and end the thread."""
         return last_work(self._worker, work)
 
     def _flushed(self, error: BaseException | None) -> None:

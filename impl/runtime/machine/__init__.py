@@ -1,15 +1,26 @@
-"""The user's object, between the log and its callers.
+"""Applies the log to the user's object, and encodes its commands, results and state.
 
-- `values.py`: the bytes of commands, results and states. `chunking.py`: those of a large state.
-  `declared_types.py`: the user's own classes in them, with `records.py` and `time_zones.py`.
-  `class_schemas.py`: which of those another member can read.
+Applying:
+
+- `applier.py`: schedules commands, reads and snapshots without blocking the event loop.
+- `long_work.py`: commands, queries and snapshots that continue in a thread.
+- `sessions.py`, `clients.py`: apply each command of a replica or a client exactly once.
+- `single_use.py`: rejects an object that a replica has already used.
+
+Encoding:
+
+- `entries.py`: log entries. `log_format.py`: tracks which format the log uses.
+- `values.py`: commands, results and states. `chunking.py`: splits a large state into parts.
+- `declared_types.py`: the user's classes. `records.py`: dataclasses. `time_zones.py`: times.
+
+Classes that change between versions of the user's code:
+
+- `class_schemas.py`: which classes and fields another member can read.
 - `defaults.py`: the value of a field that a stored value lacks. `lookahead.py` finds it in the log.
-  `default_overrides.py`: the defaults within `apply` and `restore`. `constructors.py` puts them in place.
-- `entries.py`: the bytes of the log's entries. `sessions.py`: applies each command once.
-  `clients.py`: also those of clients. `single_use.py`: refuses an object that was used before.
-- `outcomes.py`: what counts of a result or an exception. `digests.py`: their running digest.
-  `named_outcomes.py`: the same in format 2. `log_format.py`: which format an entry has.
-  `fingerprints.py`: a hash of the whole state.
-- `applier.py`: gives commands, reads and snapshots their turns, and keeps the event loop free.
-- `long_work.py`: a command or query that goes on in a thread, and a snapshot that does.
+- `default_overrides.py`: the defaults inside `apply` and `restore`. `constructors.py` sets them.
+
+Detecting divergence:
+
+- `outcomes.py`, `named_outcomes.py`: the canonical form of a result, in formats 1 and 2.
+- `digests.py`: the running digest of those forms. `fingerprints.py`: a hash of the whole state.
 """

@@ -1,7 +1,7 @@
-"""The queue of all that uses the user's object: commands, reads, snapshots and restores.
+"""Serializes all uses of the user's object: commands, reads, snapshots and restores.
 
-The object may lag behind the host (duty 3). So Raft goes on while a thread writes a large snapshot,
-or while a long log is applied.
+The object may lag behind the host (requirement 3 of the caller's contract). So Raft continues while
+a thread writes a large snapshot, or while a long log is applied.
 """
 
 from __future__ import annotations
@@ -23,9 +23,9 @@ from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread
 
 _SLICE = 0.01
-"""Seconds after which the event loop gets its turn."""
+"""Seconds of work after which the applier yields to the event loop."""
 _COMMAND_COST = 64
-"""What a command counts in `applied_bytes`, besides its size. So does an entry without one."""
+"""The overhead in `applied_bytes` of each command, and of each entry without commands."""
 
 Steps: TypeAlias = Iterator[LongWork[Any] | None]
 """Work with pauses. At a `LongWork`, the pause lasts until a thread has run it."""
@@ -57,9 +57,9 @@ class Applier:
         self._queue: deque[bytes | Callable[[], object]] = deque()
         self._steps: Steps | None = None
         self._lent = False
-        """Whether a thread has the object."""
+        """Whether a thread is using the object."""
         self._context = copy_context()
-        """Else `apply` would get the context of whoever woke the loop: its `decimal` precision."""
+        """Isolates `apply` from the caller's context, such as its `decimal` precision."""
         self._context.run(READING.set, sessions.reading)
 
     @property

@@ -1,7 +1,7 @@
-"""A value of any size as parts of at most 1 MiB.
+"""Splits a value of any size into parts of at most 1 MiB.
 
-One call that encodes or decodes a large state holds Python's lock for seconds, even in a thread.
-The node would miss its heartbeats. So a large value is taken apart, at any depth.
+One call that encodes or decodes a large state holds the GIL for seconds, even in a thread. The node
+would miss its heartbeats. So a large value is split, at any depth.
 
 The first byte of a part says what the rest is:
 
@@ -192,7 +192,7 @@ def _whole(parts: Iterable[bytes]) -> Iterator[_Piece]:
 
 
 def _read_runs(pieces: Iterator[_Piece], codec: Codec, record: str = "") -> Iterator[list[object]]:
-    """The items up to the end of the present value. Other threads can run between two runs."""
+    """The items up to the end of the current value. Other threads can run between two runs."""
     for piece in pieces:
         value = codec.decode(piece.data)
         if piece.kind == b")":

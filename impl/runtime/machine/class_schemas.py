@@ -1,4 +1,4 @@
-"""What a member can read. It announces the shapes of its classes, and its time zones."""
+"""Describes what a member can decode: the schemas (`Shape`) of its classes, and its time zones."""
 
 from __future__ import annotations
 
@@ -17,15 +17,15 @@ from ionian.impl.runtime.machine.declared_types import Bits, Declared
 from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
 MAX_ANNOUNCED = 64 << 10
-"""Bytes, compressed. They must fit into a greeting."""
+"""The limit on the compressed schemas, in bytes. They must fit into a handshake."""
 
 
 class Shape(Struct, frozen=True, array_like=True):
-    """A class, as far as it decides what can be read."""
+    """The schema of a class: the properties that decide which values it can decode."""
 
     kind: Literal["record", "enum", "flag", "moment", "other"]
     names: frozenset[str] = frozenset()
-    """Its fields or members. For a moment, the machine's zones."""
+    """Its fields or enum members. For a time, the time zones that the machine has."""
     required: frozenset[str] = frozenset()
     """The fields without a fixed default."""
 
@@ -49,7 +49,7 @@ def announce(declared: Declared) -> bytes:
     data = zlib.compress(msgpack.encode(shapes_of(declared), order="deterministic"))
     if len(data) > MAX_ANNOUNCED:
         size = f"the names in replicated_types take {len(data)} bytes"
-        raise TypeError(f"{size}, and the limit is {MAX_ANNOUNCED}; use texts for the largest enum")
+        raise TypeError(f"{size}, and the limit is {MAX_ANNOUNCED}; use strings for the largest enum")
     return data
 
 
@@ -115,7 +115,7 @@ class Observed(Declared):
         return self._declared.fields_of(name)
 
     def drop(self, name: str, field: str, data: bytes) -> None:
-        """As this node's classes do."""
+        """Drop a field under the same conditions as this node's classes."""
         self._declared.drop(name, field, data)
 
     def make(self, name: str, plain: object) -> object:

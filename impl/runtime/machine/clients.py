@@ -1,8 +1,8 @@
 """Applies each command of a client once, whichever members pass it on (dissertation, section 6.3).
 
 A client registers a session through the log, and numbers its commands. The session keeps the
-results that the client may still ask for. To bound the memory, the session that was unused for
-longest is forgotten. A command of a forgotten session is refused, since it may be a repetition.
+results that the client may still ask for. To bound the memory, the least recently used session is
+evicted. A command of an evicted session is refused, since it may be a duplicate.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ NEW_SESSION = 0
 WINDOW = 256
 """A command's number is less than this far ahead of the oldest one that its client waits for."""
 MAX_RECORDS = 16_384
-"""Sessions and kept results together. All nodes must forget alike, so this must never change.
+"""The limit on sessions plus cached results. It must never change: all nodes must evict alike.
 
-Bytes would not do: the text of an exception may differ between correct nodes.
+A limit in bytes would not work: the text of an exception may differ between correct nodes.
 """
 
 
@@ -36,7 +36,7 @@ class Ticket(Struct, array_like=True, gc=False):
 
     session: int
     nonce: int
-    """The client's random number. A cluster from a backup gives out the same sessions again."""
+    """The client's nonce. A cluster that was restored from a backup reuses session ids."""
     number: int
     oldest: int
     command: bytes
@@ -60,7 +60,7 @@ class Known:
     """The answer to a ticket whose command is not applied."""
 
     kept: object
-    """As in a node's session."""
+    """The result, encoded as in a node's session."""
 
 
 @dataclass(slots=True)
@@ -74,7 +74,7 @@ class _Session:
 
 
 class Clients:
-    """The sessions, from the one that was unused for longest on."""
+    """The client sessions, least recently used first."""
 
     def __init__(self) -> None:
         self._sessions: OrderedDict[int, _Session] = OrderedDict()
@@ -100,7 +100,7 @@ class Clients:
         return Known(session.kept[ticket.number]) if ticket.number in session.kept else None
 
     def keep(self, ticket: Ticket, kept: object) -> None:
-        """The command was applied."""
+        """Cache the result of an applied command."""
         self._sessions[ticket.session].kept[ticket.number] = kept
         self._add_record()
 
@@ -115,7 +115,7 @@ class Clients:
         return [self._last, [[key, s.nonce, s.oldest, dict(s.kept)] for key, s in sessions]]
 
     def restore(self, state: Any) -> None:
-        """Take a snapshot's sessions."""
+        """Restore a snapshot's sessions."""
         self._last, rows = state
         self._sessions = OrderedDict((key, _Session(*fields)) for key, *fields in rows)
         self._records = sum(session.records() for session in self._sessions.values())

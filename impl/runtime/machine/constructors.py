@@ -17,7 +17,7 @@ from weakref import WeakSet
 T = TypeVar("T")
 
 Factories: TypeAlias = Mapping[type, Mapping[str, Callable[[], object]]]
-"""What makes each default, by class and field."""
+"""The factory of each default, by class and field."""
 
 _active = ContextVar[Factories | None]("ionian.constructors", default=None)
 _wrapped = WeakSet[type]()

@@ -72,7 +72,7 @@ def _member_name(member: Enum) -> str:
 
 
 class Declared:
-    """Some classes, and those that the annotations of their fields name. Raises TypeError.
+    """The given classes, and the classes in their field annotations. Raises TypeError.
 
     With `is_for_log`, a missing time zone gets a stand-in: it is too late to refuse such a value.
     """
@@ -104,7 +104,7 @@ class Declared:
         elif (form := self._form_of(kind)) is not None:
             self._add_class(kind, form)
         elif is_given and kind.__module__ != "builtins":
-            raise TypeError(f"cannot declare {kind.__name__}; a replica takes {_KINDS}")
+            raise TypeError(f"cannot declare {kind.__name__}; a replica supports {_KINDS}")
 
     def _form_of(self, kind: type) -> _Form | None:
         if issubclass(kind, Flag):
@@ -142,5 +142,5 @@ class Declared:
             raise Unreadable(f"a value of the undeclared type {name!a:.80}")
         try:
             return self.forms[self._by_name[name]].make(plain)
-        except Exception as error:  # it must not pass for an exception of `apply`
-            raise Unreadable(f"a {name} that cannot be made here ({error!s:.200})") from error
+        except Exception as error:  # it must not be mistaken for an exception from `apply`
+            raise Unreadable(f"a {name} that cannot be constructed here ({error!s:.200})") from error

@@ -4,9 +4,9 @@ A node fills in a field that its class has gained, and drops one that its class 
 its own default for that, its state would depend on which release took its last snapshot. So the
 log records one default for each field. A node fills in only that value, and drops only that value.
 
-The first committed record of a field counts, also for all earlier entries. A node that needs an
-unrecorded default therefore guesses it, pauses until the log has decided, and reads the value
-again if the guess was wrong. `replica/rolling_upgrades/after_restart.py` proposes the records.
+The first committed record of a field counts, even for all earlier entries. A node that needs an
+unrecorded default therefore guesses it, pauses until the log has decided, and reads the value again
+if the guess was wrong. `replica/rolling_upgrades/after_restart.py` proposes the records.
 
 They travel in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
 """
@@ -55,9 +55,12 @@ class Defaults:
 
     def __init__(self, types: Iterable[type]) -> None:
         self.recorded: Encoded = {}
-        """From committed entries, applied or not. Threads read it, so it is only ever replaced."""
+        """The defaults from all committed entries.
+
+        Threads read the dict, so it is never mutated.
+        """
         self.guesses: Encoded = {}
-        """What the value that was just read has needed, and `recorded` lacked."""
+        """The defaults that the last decoded value needed and `recorded` lacked."""
         self.filled: set[str] = set()
         """The keys of all fields that a value has lacked."""
         self.is_waiting = False
@@ -67,7 +70,7 @@ class Defaults:
         """Guesses that the state depends on, because they could not be recorded."""
         self.for_log = _Classes(types, self, self.guesses, is_for_log=True).codec
         self.for_copies = _Classes(types, self, None, is_for_log=True).codec
-        """For values that do not enter the state, and so need not wait."""
+        """The codec for values that do not enter the state, and so need not wait."""
         self.for_clients = _Classes(types, self, None, is_for_log=False).codec
         self.own = own_defaults(self.for_log)
         self.changed: Encoded = {}
@@ -76,7 +79,7 @@ class Defaults:
         """Whether the user's code must wait, since it may use a default that is not decided."""
 
     def learn(self, baseline: Mapping[str, bytes]) -> None:
-        """Take the records of an entry or a snapshot, in the order of the log."""
+        """Add the records of an entry or a snapshot, in the order of the log."""
         found = {key: data for key, data in baseline.items() if key.endswith(_SUFFIX)}
         if found.keys() <= self.recorded.keys():
             return
@@ -181,7 +184,7 @@ class _Classes(Declared):
     def drop(self, name: str, field: str, data: bytes) -> None:
         if not self._defaults.is_same(data, self._default(key_of(name, field), data)):
             lost = f"the class has no field {field!a:.80}, and its value is not the first default"
-            raise Unreadable(f"a {name!s:.80} that cannot be made here ({lost})")
+            raise Unreadable(f"a {name!s:.80} that cannot be constructed here ({lost})")
 
 
 class _Hashed(NamedTuple):

@@ -1,4 +1,4 @@
-"""The running digest of what a node's commands did, after each entry of the log.
+"""The running digest of a node's command results, after each log entry.
 
 It is the sum of the checksums of all entries after an index, its origin. So two nodes that differ
 at one entry differ at all later ones, and a snapshot needs to carry only one digest.
@@ -61,7 +61,7 @@ class Digests:
         self._digests.append(self.last.digest)
 
     def extend(self, digests: list[int]) -> None:
-        """Take the digests of the next entries."""
+        """Append the digests of the next entries."""
         self._digests.extend(digests)
         self.last = Mark(self.last.origin, self.last.index + len(digests), self._digests[-1])
 
@@ -73,7 +73,7 @@ class Digests:
             self.first_index = index
 
     def adopt(self, mark: Mark) -> None:
-        """Count on from another node's digest at a kept index. Later differences still show."""
+        """Continue from another node's digest at a kept index. Later differences still show."""
         self.forget_before(mark.index)
         shift = mark.digest - self._digests[0]
         self._digests = array("I", [(digest + shift) % _MODULUS for digest in self._digests])

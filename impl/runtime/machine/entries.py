@@ -28,7 +28,7 @@ WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
 
 
 class Head(Struct, array_like=True):
-    """Whose batch an entry is."""
+    """Identifies the node and the incarnation that proposed a batch."""
 
     node: int
     life: int
@@ -42,11 +42,14 @@ class Batch(Head):
 
     commands: list[bytes]
     forms: int = UNSTATED
-    """The format in which its results are compared. Earlier releases overlook the rest."""
+    """The format in which its results are compared. Earlier releases ignore the rest."""
     baseline: dict[str, bytes] | None = None
     """What its writer adds to the baseline of those forms."""
     defaults: dict[str, bytes] | None = None
-    """Its writer's defaults, where they differ from the recorded ones. See `default_overrides.py`."""
+    """Its writer's defaults, where they differ from the recorded ones.
+
+    See `default_overrides.py`.
+    """
 
 
 class _Unread(Head):
@@ -85,20 +88,20 @@ def decode_batch(entry: bytes) -> Batch:
 
 
 def decode_head(entry: bytes) -> Head:
-    """The same without a copy of its commands."""
+    """The head of the batch in an entry, without copying its commands."""
     return _decode_head(memoryview(entry)[9 if entry[:1] == _VERSIONED else 0 :])
 
 
 def without_effect(node: int) -> bytes:
-    """An entry that every disk must take, and that changes no object. No node has life 0."""
+    """A no-op entry that every node must store. No node has incarnation 0."""
     return encode_batch(Batch(node, 0, 0, 0, []), UNVERSIONED)
 
 
 def with_defaults(defaults: dict[str, bytes]) -> bytes:
     """An entry that records defaults.
 
-    Nodes read it before they apply it, so no session may reject it, also not in release 0.4.0.
-    It has a session of its own, whose negative id follows from the content.
+    Nodes read it before they apply it, so no session may reject it, not even in release 0.4.0. It
+    has a session of its own, whose negative id follows from the content.
     """
     digest = int.from_bytes(blake2b(msgpack.encode(defaults), digest_size=7).digest())
     return encode_batch(Batch(_LOWEST_ID + digest, 1, 0, 0, [], SECOND, defaults), 1, SECOND)
@@ -110,5 +113,5 @@ def defaults_in(entry: bytes) -> dict[str, bytes] | None:
 
 
 def name(index: int, entry: bytes) -> str:
-    """What the option `skip` calls an entry. An index alone would also fit another cluster's."""
+    """An entry's name for the option `skip`. An index alone could match another cluster's entry."""
     return f"{index}-{crc32(entry):08x}"

@@ -14,7 +14,7 @@ from ionian.impl.runtime.machine.log_format import LogFormat
 
 
 def fingerprint(value: Any, reading: LogFormat) -> bytes:
-    """That of a snapshot's state. Raises an exception if no snapshot could hold it."""
+    """Hash the state for a snapshot. Raises an exception if no snapshot could store it."""
     kind = type(value)
     if record := reading.codec.declared.records.get(kind):
         fields = record.plain(value)

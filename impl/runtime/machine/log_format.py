@@ -1,4 +1,4 @@
-"""How one node reads the log: in which format, with which classes, and into which forms."""
+"""Tracks the log's format, and the classes and canonical forms with which a node reads it."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ class LogFormat:
         self.defaults = Defaults(codec_of(machine).declared.forms)
         declared = self.defaults.for_log.declared
         self.format = FIRST
-        """It is SECOND once an earlier release could not follow any more."""
+        """SECOND once the log has content that an earlier release cannot read."""
         self.codec = self.defaults.for_log
         self.observed = Observed(declared)
         self.earlier_codec = Codec(self.observed)
         """Reads what an earlier release has written."""
         self.named_forms = NamedForms(declared, {})
         self.forms = self._first_forms = Forms()
-        """Those of the present entry."""
+        """The forms for the current entry."""
         self.fragile_index = 0
         """The last entry whose checksum would change with the classes; 0 if there is none."""
         self.guessed_index = 0
-        """The last entry whose checksum may rest on a default that the baseline lacked."""
+        """The last entry whose checksum may depend on a default that the baseline lacked."""
         self.restored_at = -math.inf
         """When the cluster began from a backup, by this machine's uptime. Only queries use it."""
         self._recorded = self.defaults.recorded
@@ -58,7 +58,7 @@ class LogFormat:
         return Overrides(self.defaults, self.defaults.recorded | dict(of_writer))
 
     def form_of(self, result: object, index: int) -> object:
-        """The form of a result of the present entry."""
+        """The form of a result of the current entry."""
         forms = self.forms
         form = forms.of_result(result)
         if forms.has_met_class:
@@ -72,10 +72,10 @@ class LogFormat:
         return form
 
     def restore(self, baseline: Baseline | None) -> None:
-        """Take the baseline of a snapshot. One of format 1 has none."""
+        """Load the baseline of a snapshot. One of format 1 has none."""
         self.format = FIRST if baseline is None else SECOND
         self.named_forms = NamedForms(self.codec.declared, baseline or {})
 
 
 READING = ContextVar[LogFormat | None]("ionian.reading", default=None)
-"""That of the node which calls `apply`. The ready objects depend on the format."""
+"""The log format of the node that is calling `apply`. The built-in objects depend on it."""

@@ -1,4 +1,4 @@
-"""Work on the user's object that would hold up the event loop, and with it the heartbeats."""
+"""Work on the user's object that would block the event loop, and with it the heartbeats."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ T = TypeVar("T")
 class Copy:
     """Return this from `snapshot` with a state that no later command changes.
 
-    The object then goes on with commands and reads while the state is encoded and written.
+    The object then keeps serving commands and reads while the state is encoded and written.
     """
 
     state: object

@@ -28,7 +28,7 @@ class Lookahead:
         self._defaults = defaults
 
     def add(self, entry: bytes) -> None:
-        """Take the next committed entry."""
+        """Scan the next committed entry."""
         if records := entries.defaults_in(entry):
             if self.unread:
                 self.unread[-1].later = records | self.unread[-1].later
@@ -36,6 +36,6 @@ class Lookahead:
                 self._defaults.learn(records)
 
     def pass_snapshot(self, snapshot: Unread, baseline: Mapping[str, bytes]) -> None:
-        """Take the baseline of the first unread snapshot. A second call has no effect."""
+        """Load the baseline of the first unread snapshot. A second call has no effect."""
         if self.unread and self.unread[0] is snapshot:
             self._defaults.learn(self.unread.popleft().later | dict(baseline))

@@ -1,9 +1,9 @@
-"""The forms of results in format 2. They stay the same while the user's classes change.
+"""The canonical forms of results in format 2. They are stable when the user's classes change.
 
-Fields count by name, and a field that has its default does not count. So a class may gain one.
-But defaults may change too, and so may the numbers of an enum. The log therefore has a
-*baseline*: the first default of each field, and the first number of each member. An undeclared
-class gets there only after its first result; until then, each node goes by its own.
+Fields count by name, and a field that has its default does not count. So a class may gain one. But
+defaults may change too, and so may the numbers of an enum. The log therefore has a *baseline*: the
+first default of each field, and the first number of each member. An undeclared class gets there
+only after its first result; until then, each node uses its own values.
 """
 
 from __future__ import annotations
@@ -46,12 +46,12 @@ class _Field(Struct, frozen=True):
     alternative: bytes
     """A second value that does not count, until the baseline has the field; else empty.
 
-    A stored value gets the recorded default there, but a user's `__init__` sets the present one.
+    A stored value gets the recorded default there, but a user's `__init__` sets the current one.
     """
 
 
 class NamedForms(Forms):
-    """The forms of one node. `news` is what the baseline lacks of its classes."""
+    """Computes one node's canonical forms. `news` has its additions to the baseline."""
 
     def __init__(self, declared: Declared, baseline: Baseline) -> None:
         super().__init__()
@@ -67,7 +67,7 @@ class NamedForms(Forms):
         self.learn(baseline)
 
     def learn(self, news: Baseline) -> None:
-        """Take a part of the baseline from the log. The first word on each name counts."""
+        """Add a part of the baseline from the log. The first value for each name wins."""
         self.baseline = news | self.baseline
         self._fields = {}
         has_met_class = self.has_met_class
@@ -138,7 +138,7 @@ class NamedForms(Forms):
         return ["record", kind.__name__, names, self._forms(items, room // 2, depth)]
 
     def fields_at_default(self, record: object) -> list[str]:
-        """The names of those that do not count."""
+        """The names of the fields that are left out of the form."""
         fields = self._fields.get(type(record)) or self._fields_of(type(record))
         has_met_class = self.has_met_class
         names = [
@@ -191,13 +191,13 @@ class NamedForms(Forms):
         return self._number(member) if is_number else super()._of_member(member)
 
     def _number(self, member: Any) -> int:
-        """Not the name: a correct `restore` may bring a number back in place of a member."""
+        """Use the number, not the name: a correct `restore` may turn a member into its number."""
         self._meet(type(member))
         first = self.baseline.get(f"{type(member).__name__}.{member.name}")
         return int(values.decode(first) if first else member)
 
     def _of_decimal(self, number: Decimal) -> object:
-        """Not by `normalize`, which rounds."""
+        """Normalize a decimal without `normalize`, which rounds."""
         sign, digits, exponent = number.as_tuple()
         if not isinstance(exponent, int):
             return super()._of_decimal(number)

@@ -1,4 +1,4 @@
-"""What a command did, in a form that is equal on all nodes where it did the same.
+"""The canonical form of a command's outcome, which nodes compare to detect divergence.
 
 A false alarm stops a healthy node. So only values count here: no address, `repr` or `hash()`, no
 order of a set or dict, and no text of an exception. Nor does the kind of a container count, since
@@ -34,7 +34,7 @@ from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine import values
 
 AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
-"""A result of these types is its own form. Not so a float: processors differ in their NaNs."""
+"""A result of these types is its own form. Floats are not, since NaNs differ between processors."""
 
 _MAX_ITEMS = 1 << 16
 """Bounds the work for one result, even for a graph with many paths to the same object."""
@@ -51,7 +51,7 @@ def of_error(error: Exception) -> object:
 
 
 def checksum(index: int, forms: list[object]) -> int:
-    """A number of 32 bits for the forms of one entry's commands."""
+    """A 32-bit checksum of the forms of one entry's commands."""
     return int.from_bytes(blake2b(encode([index, forms]), digest_size=4).digest())
 
 
@@ -74,7 +74,7 @@ class Forms:
             return ["object", type(result).__name__]
 
     def _form(self, value: Any, room: int, depth: int) -> object:
-        """The form of a value that is not its own."""
+        """The form of a value that needs conversion."""
         if depth == _MAX_DEPTH:
             return ["nested"]
         if isinstance(value, _SEQUENCES):
@@ -94,7 +94,7 @@ class Forms:
         return _form_of_atom(value)
 
     def _forms(self, items: Collection[object], room: int, depth: int) -> list[object]:
-        """Each item gets an equal share of the room, so their order does not decide what counts."""
+        """Split the budget evenly among the items, so their order does not affect the form."""
         if len(items) > room:
             return []
         if AS_THEY_ARE.issuperset(map(type, items)):
@@ -110,7 +110,7 @@ class Forms:
 
     def _of_record(self, record: Any, room: int, depth: int) -> object:
         items = [getattr(record, name) for name in compared_fields(record)]
-        # Records often point at each other, so they get less room than containers.
+        # Records often point at each other, so they get a smaller budget than containers.
         return ["record", type(record).__name__, self._forms(items, room // 2, depth)]
 
     def _of_member(self, member: Enum) -> object:

@@ -82,7 +82,7 @@ def _names_only_pure(function: FunctionType, callers: tuple[object, ...]) -> boo
 
 
 def fixed_defaults(kind: Any) -> dict[str, Callable[[], object]]:
-    """What makes the default of each field, as far as it is the same on all nodes."""
+    """The factory of each field's default, if that default is the same on all nodes."""
     found = {}
     for field in dataclasses.fields(kind):
         factory: Any = field.default_factory
@@ -106,7 +106,7 @@ class Record:
         self.factories = fixed_defaults(kind)
         self.defaults = {name: make() for name, make in self.factories.items()}
         self.first_defaults: dict[str, object] = {}
-        """The defaults that the log has recorded, where they differ from the present ones."""
+        """The defaults that the log has recorded, where they differ from the current ones."""
 
     def plain(self, record: object) -> dict[str, object]:
         """All fields. Raises TypeError if the object has more."""
@@ -116,7 +116,7 @@ class Record:
             return attributes.copy()
         for name in attributes.keys() - self.fields:
             if name != "__orig_class__" and type(getattr(kind, name, None)) is not cached_property:
-                lost = f"cannot replicate {kind.__name__}.{name}, which is no field"
+                lost = f"cannot replicate {kind.__name__}.{name}, which is not a field"
                 raise TypeError(f"{lost}; declare it with field(init=False)")
         return {name: getattr(record, name) for name in self.fields}
 
@@ -134,7 +134,7 @@ class Record:
         return taken
 
     def make(self, plain: dict[str, object]) -> object:
-        """Not by the constructor: `__post_init__` has run already, and may change values again."""
+        """Build an instance without its constructor, so that `__post_init__` does not run twice."""
         if plain.keys() != self.fields:
             for name in plain.keys() - self.fields:
                 raise ValueError(f"the class has no field {name!a:.80}")

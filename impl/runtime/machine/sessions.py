@@ -1,9 +1,9 @@
-"""Applies each command once, however often it stands in the log (dissertation, section 6.3).
+"""Applies each command once, even if the log has duplicates (dissertation, section 6.3).
 
-A replica numbers its batches of commands, and proposes each until it sees it applied. Only the
-next batch of a replica's latest life is applied. So there is one session for each node, and none
-has to expire. A session keeps the results that its node may still wait for: that node may skip
-the entries, and get a snapshot instead.
+A replica numbers its batches of commands, and proposes each until it sees it applied. Only the next
+batch of a replica's latest incarnation is applied. So there is one session for each node, and none
+has to expire. A session keeps the results that its node may still wait for: that node may skip the
+entries, and get a snapshot instead.
 
 A snapshot has the form that the first release reads until an entry with a version was applied.
 """
@@ -31,11 +31,11 @@ from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.named_outcomes import Baseline
 
 MAX_KEPT_RESULT = 4096
-"""Bytes. A larger result does not travel in snapshots."""
+"""The size in bytes of the largest result that snapshots include."""
 _WHOLE_NUMBERS = frozenset({type(None), bool, int})
 _SKIPPED = "the command was not applied, since the option skip names its entry"
 _MARK = 0
-"""No node has this id. A snapshot has its digest there, where earlier releases overlook it."""
+"""No node has this id. A snapshot has its digest there, where earlier releases ignore it."""
 
 
 class StateMachine(Protocol):
@@ -47,7 +47,7 @@ class StateMachine(Protocol):
     """
 
     def apply(self, command: Any, /) -> Any:
-        """Execute a command, and return its result. Use no clock, chance, file or network."""
+        """Execute a command, and return its result. Use no clock, randomness, file or network."""
 
     def snapshot(self) -> Any:
         """The whole state, or a `Copy` of it. This runs in another thread."""
@@ -87,9 +87,9 @@ class _Session:
     life: int
     next: int
     kept: dict[int, list[object]]
-    """Results by batch. Bytes are encoded, a text is an exception, and all else is itself.
+    """Results by batch: bytes are an encoded result, a string is an exception, the rest is plain.
 
-    Empty bytes stand for a result that was not kept, and a list for a client's unknown session.
+    Empty bytes mean that the result was not kept. A list means that a client's session is unknown.
     """
 
 
@@ -120,17 +120,17 @@ class Parts:
 
     parts: Iterator[bytes]
     is_copy: bool
-    """If not, nothing else may use the object until the last part."""
+    """Whether the state is a copy. If not, the object is locked until the last part is read."""
 
     def __iter__(self) -> Iterator[bytes]:
         return self.parts
 
 
 class Sessions:
-    """The user's object, and the sessions. `answer` gets the results of this life's batches.
+    """The user's object and the sessions. `answer` receives the results of this incarnation.
 
-    `verdict` is a digest of the majority, from which this node has differed before.
-    `skip` names the entries whose commands are not applied.
+    `verdict` is a digest of the majority, from which this node has diverged before. `skip` names
+    the entries whose commands are not applied.
     """
 
     def __init__(
@@ -155,7 +155,7 @@ class Sessions:
         self.version = version_of(machine)
         self.verdict = verdict
         self.differs_again = False
-        """Whether this life has had another digest than the verdict, too."""
+        """Whether this incarnation's digest also differs from the verdict."""
         self._node = node
         self._life = life
         self._answer = answer
@@ -303,7 +303,7 @@ class Sessions:
 
     def _way_past(self, index: int) -> str:
         skip = f'skip=["{entries.name(index, self._entry)}"]'
-        fix = "mend apply or add memory, and start the node again"
+        fix = "fix apply or add memory, and start the node again"
         return f"{fix}. Only if no node has ever got past this entry, erase it with {skip}"
 
     def _outdated(self, place: str, error: Unreadable) -> Outdated:
@@ -360,7 +360,7 @@ class Sessions:
         return Parts(chain(head, chunking.split(whole, self.codec)), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
-        """Take the state and the sessions from the parts of the snapshot at an index."""
+        """Restore the state and the sessions from the parts of the snapshot at an index."""
         place = f"the snapshot at index {index}"
         body = iter(snapshot)
         codec = self.codec
@@ -418,7 +418,7 @@ class Sessions:
         if isinstance(kept, list):
             return Failure(clients.Expired("the cluster has forgotten the client's session"))
         if kept == b"":
-            why = "this node caught up by a snapshot, which holds only small and plain results"
+            why = "this node caught up from a snapshot, which holds only small and plain results"
             return Failure(ResultLost(f"the command was applied, but {why}"))
         try:
             return (

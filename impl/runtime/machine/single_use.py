@@ -1,4 +1,4 @@
-"""Each object serves one start of one replica. A second start would apply the log to it again."""
+"""Rejects an object that a replica has already used, since the log would be applied to it twice."""
 
 from __future__ import annotations
 
@@ -18,5 +18,5 @@ def claim(machine: object) -> None:
 
 
 def release(machine: object) -> None:
-    """A start has failed before it changed the object."""
+    """Make the object usable again, after a start that failed before changing it."""
     _claimed.pop(id(machine), None)

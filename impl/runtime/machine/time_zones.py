@@ -14,7 +14,7 @@ _UNIT = timedelta(microseconds=1)
 
 
 class MissingZone(tzinfo):
-    """Stands in for a zone that this machine lacks. It knows the offsets of the stored times.
+    """A placeholder for a zone that this machine lacks. It knows the offsets of the stored times.
 
     So a node can store, compare and pass on such times. It never guesses another offset.
     """
@@ -53,7 +53,7 @@ def _available(_path: object) -> frozenset[str]:
 
 
 def as_plain(at: datetime | time) -> list[object]:
-    """The text, the fold, the zone, and its name or offsets, which release 0.3.0 overlooks."""
+    """The text, the fold, the zone, and its name or offsets, which release 0.3.0 ignores."""
     plain: list[object] = [_without_zone(at).isoformat(), at.fold]
     zone = at.tzinfo
     if zone is None:

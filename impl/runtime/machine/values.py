@@ -4,7 +4,7 @@ MessagePack alone would turn a set into a list. A node would then differ from th
 after it has restored a snapshot. So tuples, sets and large integers are extensions 1 to 4, and
 the values of declared classes are extension 5: the name of the class, and the value's form.
 
-Two forms say more than release 0.3.0 wrote, in ways that it overlooks. So members, clients and
+Two forms say more than release 0.3.0 wrote, in ways that it ignores. So members, clients and
 workers of both releases share one encoding:
 
 - The fields that have their default come last, and the first of them has its key twice. A reader
@@ -24,9 +24,9 @@ from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine.declared_types import Bits, Declared
 
 MAX_DEPTH = 64
-"""For commands. Far below Python's limit, so that every node can decode what one has encoded."""
+"""The depth limit for commands. It is far below Python's, so every node can decode any command."""
 MAX_STATE_DEPTH = 2 * MAX_DEPTH
-"""For snapshots, since an object stores its commands within containers of its own."""
+"""The depth limit for snapshots. It is higher, since an object nests commands in containers."""
 SCALARS = frozenset({type(None), bool, int, float, str, bytes})
 _SCALARS_BUT_INT = SCALARS - {int}
 _CODES: dict[type, int] = {tuple: 1, set: 2, frozenset: 3}
@@ -78,7 +78,7 @@ class Codec:
         self.decode = msgpack.Decoder(ext_hook=self._extended).decode
 
     def encode(self, value: object, depth: int = MAX_DEPTH) -> bytes:
-        """The bytes of a value. Raises TypeError or ValueError if they would not bring it back."""
+        """Encode a value. Raises TypeError or ValueError if it would not survive a round trip."""
         try:
             if type(value) in SCALARS:
                 return encode_unchecked(value)
@@ -87,7 +87,10 @@ class Codec:
             return encode_unchecked(self._prepared(value, _SCALARS_BUT_INT, depth))
 
     def encode_checked(self, value: object) -> bytes:
-        """The same, with a trial of reading it. In the log, an unreadable value stops all nodes."""
+        """Encode a value and check that it decodes.
+
+        An unreadable log entry would stop all nodes.
+        """
         data = self.encode(value)
         try:
             self.decode(data)
@@ -163,7 +166,7 @@ class Codec:
         return self.declared.make(name, Bits(*named.values()) if type(named) is dict else form)
 
     def _extended_carefully(self, code: int, data: memoryview) -> object:
-        """The same, but without the unknown fields that have their default."""
+        """Decode a value, and drop the unknown fields that have their default."""
         decode = self._decode_carefully
         if code != _DECLARED:
             return _TYPES[code](decode(data)) if code in _TYPES else self._extended(code, data)
@@ -192,12 +195,12 @@ decode = PLAIN.decode
 
 @lru_cache(maxsize=256)
 def codec_for(*types: Hashable) -> Codec:
-    """A shared one. Reading the annotations of classes takes time."""
+    """A cached codec, because reading the annotations of classes is slow."""
     return Codec(types)
 
 
 def codec_of(machine: object) -> Codec:
-    """That for the `replicated_types` of an object. Raises TypeError."""
+    """The codec for the `replicated_types` of an object. Raises TypeError."""
     types = getattr(machine, "replicated_types", ())
     place = f"{type(machine).__name__}.replicated_types"
     if not isinstance(types, tuple | list | set | frozenset):

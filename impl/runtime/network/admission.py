@@ -1,4 +1,4 @@
-"""Decides by their greetings which peers are accepted, and whether this node is the wrong one."""
+"""Checks handshakes: which peers to accept, and whether this node has the wrong folder."""
 
 from __future__ import annotations
 
@@ -14,9 +14,9 @@ from ionian.impl.runtime.roster import Roster
 
 
 class Admission:
-    """The present roster. `changed` must have it written with the next Ready, and sent to peers.
+    """Holds the current roster. `changed` must persist it with the next Ready, and send it out.
 
-    `met` gets the roster of each accepted greeting.
+    `met` gets the roster of each accepted handshake.
     """
 
     def __init__(
@@ -37,7 +37,7 @@ class Admission:
         self._refusing: set[int] = set()
 
     def greeting(self, receiver: int, for_snapshot: bool = False) -> Handshake:
-        """What this node says first."""
+        """This node's handshake."""
         return Handshake(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
 
     def _shortened(self) -> Roster:
@@ -53,13 +53,13 @@ class Admission:
         return replace(self.roster, readers=readers)
 
     def update(self, roster: Roster) -> None:
-        """Take a roster that may be new."""
+        """Adopt a roster, if it has changed."""
         if roster != self.roster:
             self.roster = roster
             self._changed()
 
     def admit(self, greeting: Handshake) -> None:
-        """Learn from a peer's greeting, or raise BadPeer."""
+        """Learn from a peer's handshake, or raise BadPeer."""
         own = self.roster.node
         if greeting.receiver != own or greeting.roster.node == own:
             called = f"node {greeting.roster.node} has dialed node {greeting.receiver}"
@@ -73,7 +73,7 @@ class Admission:
         self._met(theirs)
 
     def admit_answer(self, peer: int, greeting: Handshake) -> None:
-        """The same for a peer that this node has dialed. Only such peers can make it stop.
+        """Check the handshake of a peer that this node dialed. Only such peers can stop it.
 
         Raises:
             WrongFolder: This node is empty and known with another folder, or a majority refuses it.

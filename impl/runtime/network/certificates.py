@@ -14,10 +14,10 @@ from pathlib import Path
 from ionian.impl.runtime.tasks import begin_in_thread, logger
 
 _PATIENCE = 1.0
-"""Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
+"""The timeout in seconds for checking the files. After it, the loaded ones stay in use."""
 _PEM = re.compile(rb"CERTIFICATE-----([^-]+)-----END")
 _CUT_OFF = re.compile(rb"^-(?!----END).*\Z|\0\0\Z", re.MULTILINE)
-"""A file ends in a block's first line, or in zeros. OpenSSL would load the blocks before that."""
+"""Matches a half-written PEM file, from which OpenSSL would load only the complete blocks."""
 
 
 @dataclass(frozen=True)
@@ -35,14 +35,14 @@ class TLS:
 
 @dataclass(frozen=True)
 class Contexts:
-    """For both ends of a connection."""
+    """The SSL contexts for both ends of a connection."""
 
     server: ssl.SSLContext
     client: ssl.SSLContext
 
 
 class Certificates:
-    """The contexts for the present files. Making it raises ValueError if they cannot be loaded."""
+    """The contexts for the current files. The constructor raises ValueError for invalid files."""
 
     def __init__(self, tls: TLS, option: str) -> None:
         self._tls = TLS(*(Path(f).absolute() for f in (tls.certificate, tls.key, tls.authority)))

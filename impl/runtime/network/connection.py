@@ -1,6 +1,6 @@
 """One connection: `IONIAN`, the version (2 bytes), then frames. Numbers are little-endian.
 
-Before each frame stand its length (4 bytes) and its CRC-32 (4 bytes).
+Each frame is preceded by its length (4 bytes) and its CRC-32 (4 bytes).
 
 A frame has at most 8 MiB, and the first one at most 256 KiB. At most 32 MiB wait for one peer.
 """
@@ -34,11 +34,11 @@ _MAGIC = b"IONIAN"
 _PREAMBLE = _MAGIC + VERSION.to_bytes(2, "little")
 _HEADER = struct.Struct("<II")
 _PONG_PAUSE = 0.05
-"""Seconds between two answers to bytes that arrive. Pings may wait far behind those."""
+"""Seconds between unsolicited pongs while data arrives. Pings may be queued far behind the data."""
 
 
 class BadPeer(ConnectionError):
-    """The other end has sent something wrong, or is not welcome."""
+    """The other end has violated the protocol, or is not admitted."""
 
 
 class Connection(asyncio.BufferedProtocol):
@@ -49,22 +49,22 @@ class Connection(asyncio.BufferedProtocol):
     def __init__(self) -> None:
         self.remote = ""
         self.queued = 0
-        """The bytes that wait here for room in the transport."""
+        """The bytes that wait here for space in the transport."""
         self.max_queue = MAX_QUEUE
         self.is_full = False
         self.silence = 0
         """The pings since the last byte has arrived."""
         self.heard_at: float | None = None
-        """When that was."""
+        """When the last byte arrived."""
         self.trouble = ""
-        """That of the other end, from its last Pong."""
+        """The problem that the other end reported in its last Pong."""
         self._limit = MAX_HANDSHAKE
         self._own_trouble: Callable[[], str] | None = None
         self._now = system().monotonic
         self._next_pong_at = 0.0
         self._is_amid_frame = False
         self._queue: deque[bytes] = deque()
-        """Not left to the transport: in some Pythons, each write adds up all that waits there."""
+        """The send queue. In some Python versions, the transport's takes linear time per write."""
         self._is_paused = False
         self._chunk = memoryview(bytearray(1 << 16))
         self._buffer = bytearray()
@@ -74,7 +74,7 @@ class Connection(asyncio.BufferedProtocol):
         self._handle: Callable[[Frame], None] | None = None
 
     def trust(self, own_trouble: Callable[[], str] | None = None) -> None:
-        """The greeting was accepted: allow large frames. With `own_trouble`, answer pings."""
+        """The handshake was accepted: allow large frames. With `own_trouble`, answer pings."""
         self._limit = MAX_FRAME
         self._own_trouble = own_trouble
 
@@ -96,7 +96,7 @@ class Connection(asyncio.BufferedProtocol):
             self._transport.write(data)
 
     def ping(self) -> None:
-        """Ask for a sign of life. `silence` says how often this was in vain."""
+        """Send a ping. `silence` counts the unanswered ones."""
         self.silence += 1
         self.send(Ping())
 
@@ -116,7 +116,7 @@ class Connection(asyncio.BufferedProtocol):
             return await self.receive_slowly(kind, None)
 
     async def receive_slowly(self, kind: type[F], silence: float | None) -> F:
-        """The same, but the frame may take any time while bytes keep arriving."""
+        """Wait for a frame of this kind, for as long as bytes keep arriving."""
         while (frame := self._next()) is None:
             async with asyncio.timeout(silence):
                 await self._wait()
@@ -201,11 +201,11 @@ class Connection(asyncio.BufferedProtocol):
         self._transport.write(_PREAMBLE)
 
     def pause_writing(self) -> None:
-        """The transport has enough to do."""
+        """The transport's buffer is full."""
         self._is_paused = True
 
     def resume_writing(self) -> None:
-        """The transport has room. asyncio does not expect a write before this call has ended."""
+        """The buffer has drained. asyncio does not expect a write before this call returns."""
         asyncio.get_running_loop().call_soon(self._drain)
 
     def _drain(self) -> None:

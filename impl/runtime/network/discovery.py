@@ -1,4 +1,4 @@
-"""Asks a running node who belongs to its cluster. A new node can so learn its own id."""
+"""Asks a running node who belongs to its cluster. A new node learns its own id this way."""
 
 from __future__ import annotations
 
@@ -23,18 +23,18 @@ class Discovery:
     node: int
     """The id of the node that has answered."""
     addresses: dict[int, str]
-    """Of all nodes that were ever named to it, also of removed ones."""
+    """The addresses of all nodes that it has ever known, including removed ones."""
     started: frozenset[int]
     """The ids that have a folder. No new node can take one of them."""
 
 
 @dataclass(frozen=True)
 class Visit:
-    """What a node tells a stranger."""
+    """What a node tells a non-member."""
 
     roster: Roster
     status: bytes | None
-    """As JSON. None from a node of an earlier release."""
+    """The node's status as JSON. None from a node of an earlier release."""
 
 
 async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:

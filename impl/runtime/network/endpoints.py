@@ -81,7 +81,7 @@ class Endpoints:
 
 
 def is_address(text: str) -> bool:
-    """Whether a text has the form HOST:PORT."""
+    """Whether a string has the form HOST:PORT."""
     return _ADDRESS.fullmatch(text) is not None
 
 

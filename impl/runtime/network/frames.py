@@ -1,7 +1,7 @@
 """The frames of version 1. Each is a MessagePack array: its tag, then its fields.
 
-Raft's messages have classes of their own here, so that no change of the core changes the format.
-A later release may add fields with defaults at the end. The greeting names sender and receiver.
+Raft's messages have classes of their own here, so that no change of the core changes the format. A
+later release may add fields with defaults at the end. The handshake names sender and receiver.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ class Change(_Frame, tag=5):
 
 
 class TransferLeadership(_Frame, tag=6):
-    """Asks the leader of a term to hand over."""
+    """Asks the leader of a term to transfer leadership."""
 
     term: int
     target: int
@@ -79,7 +79,7 @@ class Report(_Frame, tag=8):
 
     life: int
     start: _Number
-    """The index of the snapshot from which the sender's state has grown."""
+    """The index of the snapshot from which the sender's state was built."""
     origin: _Number
     first_index: _Number
     digests: Annotated[list[_Digest], Meta(min_length=1)]
@@ -90,11 +90,11 @@ class Report(_Frame, tag=8):
 
 
 class Appeal(Report, tag=28):
-    """The report of a node that differs from an earlier majority again. It is no vote."""
+    """The report of a node that diverges from an earlier majority again. It has no vote."""
 
 
 class AskState(_Frame, tag=29):
-    """Asks for the `State` at the sender's next entry without effect."""
+    """Asks for the `State` at the sender's next no-op entry."""
 
 
 class State(_Frame, tag=30):
@@ -105,7 +105,7 @@ class State(_Frame, tag=30):
     fingerprint: bytes
     """Empty if `snapshot` has failed."""
     defaults: dict[str, bytes]
-    """Those of the undeclared classes in its results."""
+    """The defaults of the undeclared classes in its results."""
 
 
 class Ping(_Frame, tag=9):
@@ -116,7 +116,7 @@ class Pong(_Frame, tag=10):
     """The answer to a Ping, and now and then to any bytes that arrive."""
 
     trouble: str
-    """Why the sender is of no use although it answers; else empty."""
+    """Why the sender is unhealthy although it answers; empty if it is healthy."""
 
 
 class Inquiry(_Frame, tag=11):
@@ -144,7 +144,7 @@ class GiveTurn(_Frame, tag=14):
 
 
 class Description(_Frame, tag=15):
-    """The sender's `Status` as JSON. It follows the greeting to a stranger of this release."""
+    """The sender's `Status` as JSON. It follows the handshake with a non-member of this release."""
 
     status: bytes
 

@@ -1,4 +1,4 @@
-"""Accepts connections. Strangers cannot use up the file descriptors of the process."""
+"""Accepts connections, without letting unidentified ones exhaust the file descriptors."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ionian.impl.runtime.system.sockets import Accepted, Server
 from ionian.impl.runtime.tasks import Tasks, logger
 
 MAX_UNIDENTIFIED = 64
-"""Connections that wait for their handshake or their greeting. One more closes the oldest."""
+"""The limit on connections in their TLS or protocol handshake. One more closes the oldest."""
 
 
 class Listener:
@@ -33,7 +33,7 @@ class Listener:
         except (OSError, UnicodeError) as error:
             raise ReplicaError(f"cannot listen on {host}:{port}: {error}") from None
         if not servers:
-            problem = f"{host} is no address of this machine; pass listen="
+            problem = f"{host} is not an address of this machine; pass listen="
             raise ReplicaError(f"cannot listen on {host}:{port}: {problem}")
         for server in servers:
             task = self._tasks.spawn(self._keep_accepting(server))
@@ -41,7 +41,7 @@ class Listener:
             self._accepting.append(task)
 
     def trust(self, accepted: Accepted) -> None:
-        """This connection no longer counts as a stranger's."""
+        """Stop counting this connection as unidentified."""
         self._strangers.pop(accepted, None)
 
     def close(self) -> None:

@@ -20,9 +20,9 @@ from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import Tasks, logger
 
 _SILENT = 10
-"""After so many pings in vain, a peer counts as unreachable."""
+"""After this many unanswered pings, a peer counts as unreachable."""
 _DEAD = 15
-"""After so many, its connection is replaced; but not before `_LEAST_LIFE` seconds."""
+"""After this many, its connection is replaced, if it is at least `_MIN_AGE` seconds old."""
 _LEAST_LIFE = 2.0
 
 
@@ -34,14 +34,14 @@ class Dialing:
     addresses: Mapping[int, str]
     """The user's."""
     pause: float
-    """Between two attempts, and between two pings."""
+    """The interval between connection attempts, and between pings."""
     patience: float
-    """For a connection or a greeting, and for silence during a snapshot's transfer."""
+    """The timeout for connecting, for a handshake, and for silence during a snapshot transfer."""
 
 
 @dataclass(frozen=True)
 class Handlers:
-    """What the connections need of their node. The first two may raise BadPeer."""
+    """The node's callbacks. The first two may raise BadPeer."""
 
     receive: Callable[[int, Frame, bool], None]
     """It is also told whether more has arrived already."""
@@ -53,12 +53,12 @@ class Handlers:
 
 @dataclass
 class _Link:
-    """The way to one peer."""
+    """The outgoing connection to one peer."""
 
     connection: Connection | None = None
     address: str = ""
     roster: Roster | None = None
-    """The peer's, when it answered on this connection."""
+    """The peer's incarnation when it answered on this connection."""
     problem: str = "no answer yet"
     answered_at: float | None = None
     """On an earlier connection."""
@@ -104,7 +104,7 @@ class Peers:
         return self._admission.roster.address(peer)
 
     def problem(self, peer: int) -> str:
-        """Why a peer does not answer, or its own trouble; empty if all is well."""
+        """Why a peer does not answer, or the problem that it reports; empty if all is well."""
         link = self._links.get(peer)
         if link is None:
             return "not dialed yet"
@@ -123,7 +123,7 @@ class Peers:
         return bool(self._accepted)
 
     def answered_at(self, peer: int) -> float | None:
-        """When a peer last answered a greeting or a ping."""
+        """When a peer last answered a handshake or a ping."""
         link = self._links.get(peer)
         if link is None:
             return None
@@ -150,7 +150,7 @@ class Peers:
                 self._link(peer)
 
     def send(self, peer: int, frame: Frame) -> None:
-        """Send a frame, or lose it."""
+        """Send a frame. It may be dropped."""
         connection = self._link(peer).connection
         if connection is not None:
             connection.send(frame)
@@ -166,7 +166,7 @@ class Peers:
                 connection.close()
 
     async def dial_for_snapshot(self, peer: int) -> Connection:
-        """A new connection, after the greetings. Raises OSError."""
+        """A new connection, after the handshakes. Raises OSError."""
         return await self._dial(peer, _Link(), for_snapshot=True)
 
     async def _dial(self, peer: int, link: _Link, for_snapshot: bool = False) -> Connection:
@@ -254,7 +254,7 @@ class Peers:
             greeting = await connection.receive(Handshake, self._dialing.patience)
             peer = greeting.roster.node
             connection.send(self._admission.greeting(peer))
-            if not greeting.roster.founders:  # a stranger or a new node, which only asks
+            if not greeting.roster.founders:  # a non-member or a new node, which only asks
                 if not greeting.roster.is_earlier_release:
                     connection.send(Description(self._handlers.describe()))
                 return
@@ -281,7 +281,7 @@ class Peers:
         self._accepted[roster.node, greeting.for_snapshot] = connection
         link = self._link(roster.node)
         if link.roster is not None and link.roster.life < roster.life:
-            self._replace(link, "it has started again")
+            self._replace(link, "it has restarted")
         link.retry.set()
 
     def _handle(self, peer: int, connection: Connection, frame: Frame) -> None:

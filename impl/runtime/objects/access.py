@@ -1,4 +1,4 @@
-"""The same calls for a replica and for a client."""
+"""One interface to a replica or a client."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ T = TypeVar("T")
 
 @dataclass
 class Owner:
-    """That of a lock which was taken in single steps."""
+    """The owner of a lock that was acquired without `async with`."""
 
     name: bytes
     token: int
@@ -31,13 +31,13 @@ Home: TypeAlias = Replica[Objects] | Client
 _BLOCKING = "for a blocking one, make and use the object within its method `run`"
 _MOST_OWNERS = 4096
 _owners = WeakKeyDictionary[Home, dict[tuple[str, int], Owner]]()
-"""Those of the latest locks that each home has taken, by name and token."""
+"""The owners of the latest locks that each home has acquired, by name and token."""
 _background: set[asyncio.Task[Any]] = set()
 """The event loop keeps only weak references to its tasks."""
 
 
 class Access:
-    """A timeout of None is that of the replica or the client."""
+    """Calls a replica or a client. A timeout of None means its default timeout."""
 
     def __init__(self, home: Home, name: str) -> None:
         if not isinstance(home, Replica | Client):

@@ -15,7 +15,7 @@ _END_OF_GROUP = asyncio.TaskGroup.__aexit__.__code__
 
 
 def with_awaited(tasks: Iterable[asyncio.Task[object]]) -> list[asyncio.Task[object]]:
-    """List the running ones of some tasks, and of all that these wait for without a shield."""
+    """The running tasks among these, and among all that they await without a shield."""
     found: dict[object, None] = {}
     due: list[object] = list(tasks)
     while due:

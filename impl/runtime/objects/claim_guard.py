@@ -1,8 +1,8 @@
-"""Ends the block of a holder whose time is over.
+"""Cancels the `async with` block of a holder whose claim has expired.
 
 One cancellation is not enough. A block may catch it, and Python 3.11's `wait_for` drops one that
-arrives just when its work has ended. So a loss lasts: the task is cancelled until it has left.
-The tasks that it waits for do its work, so they are cancelled until they have ended, too.
+arrives just when its work has ended. So the task is cancelled repeatedly until it has left the
+block. The tasks that it waits for do its work, so they are cancelled until they have ended, too.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from ionian.impl.runtime.objects.awaited_tasks import with_awaited
 from ionian.impl.runtime.system.current import system
 
 _WORK_SHARE = 0.85
-"""After this share of its time, the block is cancelled once, so that it can clean up."""
+"""After this fraction of the period, the block is cancelled once, so that it can clean up."""
 OWN_SHARE = 0.9
 """From here on, each `await` is cancelled. So the rates of two clocks may differ by a tenth."""
 _BURST = 16
@@ -64,11 +64,11 @@ class Guard:
 
     @property
     def is_overdue(self) -> bool:
-        """Whether the time is over. No timer says so while the block holds up the event loop."""
+        """Whether the claim has expired. No timer fires while the block stalls the event loop."""
         return self._left(OWN_SHARE) < 0
 
     def extend(self, sent_at: float) -> None:
-        """A renewal that left at this time has succeeded."""
+        """A renewal that was sent at this time has succeeded."""
         if not self.is_lost:
             self._sent_at = sent_at
             self._timer.cancel()

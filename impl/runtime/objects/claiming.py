@@ -28,23 +28,23 @@ from ionian.impl.runtime.objects.wait_queues import NOBODY, Turn
 from ionian.impl.runtime.system.current import system
 
 _RENEWALS = 4
-"""In each period."""
+"""The number of renewals in each period of a claim."""
 _PAUSE = 0.05
 _GRACE = 1.0
 """Seconds that a call to the cluster may last beyond the caller's timeout, which may be 0."""
 _SECOND_LOOK = 0.5
-"""Seconds before a waiter passes others. If the cluster was away, they now get their chance."""
+"""Seconds before a waiter skips others. After an outage, this lets them take their turn first."""
 
 
 def check_period(seconds: float) -> float:
-    """Refuse all but a finite and positive time."""
+    """Raise ValueError unless the duration is finite and positive."""
     if math.isinf(check_seconds("seconds", seconds)):
         raise ValueError("seconds must be finite, since a claim of a dead process must expire")
     return float(seconds)
 
 
 class Claim:
-    """One caller's claim, from its place in line on. It lasts `seconds` from its last renewal."""
+    """One caller's claim, including its wait. It expires `seconds` after its last renewal."""
 
     def __init__(self, access: Access, kind: str, name: str, seconds: float) -> None:
         self.owner = system().random.randbytes(16)
@@ -57,9 +57,9 @@ class Claim:
         self._seconds = check_period(seconds)
         self._deadline = math.inf
         self.sent_at = 0.0
-        """When its last command left. No member's clock began earlier."""
+        """When its last command was sent. No member started its timer earlier."""
         self._number = 0
-        """Its number in line, once it has waited."""
+        """Its number in the wait queue, once it has waited."""
         self._is_sent = False
         self._taking_unowned: asyncio.Task[Any] | None = None
         self._is_taking = True
@@ -70,7 +70,7 @@ class Claim:
     # --- Taking
 
     async def take(self, timeout: float) -> None:
-        """Wait for a free or an expired one. With a timeout of 0, this tries once."""
+        """Wait for a free or expired lock or item. With a timeout of 0, try once."""
         if timeout != 0:
             check_seconds("timeout", timeout)
         self._deadline = system().monotonic() + timeout
@@ -259,7 +259,7 @@ class Claim:
     # --- Ending
 
     async def _end(self, ending: Ending, seconds: float) -> bool | None:
-        """Whether it was still held; None if that is unknown within the seconds."""
+        """End the claim. Returns whether it was still held, or None on a timeout."""
         self._is_taking, self._holder = False, None
         ended = self._access.in_background(self._insist_on(ending))
         ended.add_done_callback(self._forget)
@@ -270,13 +270,13 @@ class Claim:
         self._ended.set_result(None)
 
     def _farewell(self) -> asyncio.Future[None] | None:
-        """A block that runs on keeps its claim, until that expires."""
+        """The close hook. A block that is still running keeps its claim until it expires."""
         if self._is_taking:  # this also wakes a waiter
             self._access.in_background(self._insist_on("unused"))
         return self._ended if self._holder is None or self._holder.cancelling() else None
 
     async def _insist_on(self, ending: Ending) -> bool | None:
-        """A command that was given up is never applied after this one."""
+        """Withdraw the claim. No abandoned command is applied after this one."""
         if self._taking_unowned is not None:
             self.token = await _or_none(self._taking_unowned) or 0
         command: tuple[object, ...] = ("leave", *self._place, self.owner, ending)

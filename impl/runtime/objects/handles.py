@@ -52,7 +52,7 @@ class _Values(Generic[T]):
 
 
 class Dict(_Values[T]):
-    """Values by text keys. Each call is atomic and linearizable. None stands for no value."""
+    """A dict with string keys. Each call is atomic and linearizable. None means an absent key."""
 
     _records = "defaults of a dict"
 
@@ -97,7 +97,7 @@ def _checked(key: str) -> str:
 
 
 class Queue(_Values[T]):
-    """Items in the order in which they were put. Each is worked on at least once."""
+    """A FIFO queue. Each item is processed at least once."""
 
     _records = "defaults of a queue"
 
@@ -111,7 +111,7 @@ class Queue(_Values[T]):
 
     @asynccontextmanager
     async def take(self, *, seconds: float = 10, timeout: float = math.inf) -> AsyncIterator[T]:
-        """Wait for an item, and give it to the block. The item is gone when the block ends well.
+        """Wait for an item, and give it to the block. The item is removed if the block succeeds.
 
         After an exception it goes to the back of the queue. If this process dies, another one
         gets it after `seconds`. Raises NotApplied at the timeout, and ClaimLost.
@@ -123,9 +123,9 @@ class Queue(_Values[T]):
 
 
 class Lock:
-    """It expires `seconds` after its last renewal. Each holder gets a higher fencing token.
+    """A lock that expires `seconds` after its last renewal, with increasing fencing tokens.
 
-    A paused holder does not know that its time is over. So pass the token to whatever the lock
+    A paused holder does not know that its lock has expired. So pass the token to whatever the lock
     protects, and refuse lower tokens there.
     """
 
@@ -151,7 +151,7 @@ class Lock:
         return (await self._take(timeout)).token
 
     async def renew(self, token: int) -> bool:
-        """Begin its time anew. False if another holder has taken over."""
+        """Renew the lock. Returns False if another holder has taken over."""
         owner = self._owner(token)
         sent_at = system().uptime()
         if not await self._access.do("renew", LOCK, self.name, owner.name if owner else token):
@@ -171,7 +171,7 @@ class Lock:
         return bool(delay > 0)
 
     async def release(self, token: int) -> bool:
-        """Give it up. False if another holder has taken over."""
+        """Release the lock. Returns False if another holder has taken over."""
         is_done = True
         owner = self._owner(token)
         ending = self._access.do("end", LOCK, self.name, owner.name if owner else token, is_done)
@@ -186,7 +186,7 @@ class Lock:
         return claim
 
     def _owner(self, token: int) -> Owner | None:
-        """Its owner, if it was taken here: a cluster from a backup gives tokens out again."""
+        """The lock's owner if it was acquired here, because a restored cluster reuses tokens."""
         if self._last is not None and self._last.token == token:
             return self._last
         return self._access.owner_of(self.name, token)

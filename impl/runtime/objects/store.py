@@ -1,7 +1,8 @@
 """`Objects`: any number of dicts, queues and locks, by name. Their values are opaque bytes.
 
 A lock is a queue with one item that always comes back. Both are taken by a claim, which its holder
-renews. Logs and clients of release 0.3.0 take claims without owners, and without waiting in line.
+renews. Logs and clients of release 0.3.0 take claims without owners, and without joining the wait
+queue.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ class Availability:
     is_free: bool
     last_token: int
     seconds_left: float
-    """Of the claim that ends first; infinite if there is none."""
+    """The seconds until the first claim expires; infinite if there is none."""
     token: int
     renewals: int
 
@@ -43,7 +44,7 @@ def _need_owners() -> None:
 
 
 class Objects:
-    """Give each replica a new one: `Replica(Objects(), ...)`."""
+    """The state machine of the built-in objects: `Replica(Objects(), ...)`. Use one per replica."""
 
     _answers_depend_on_time = True
 
@@ -51,7 +52,7 @@ class Objects:
         self._dicts: dict[str, dict[str, bytes]] = {}
         self._queues: dict[str, deque[bytes]] = {}
         self._lines: dict[tuple[str, str], WaitQueue] = {}
-        """Those with a claim or a waiter, by kind and name."""
+        """The wait queues that have a claim or a waiter, by kind and name."""
         self._last_token = 0
 
     def apply(self, command: tuple[Any, ...]) -> object:
@@ -84,7 +85,7 @@ class Objects:
         return Copy([*state, waiters] if waiters else state)
 
     def restore(self, state: list[Any]) -> None:
-        """Take all objects. The time of each claim begins anew."""
+        """Restore all objects. The timer of each claim restarts."""
         self._dicts, queues, claims, self._last_token, *rest = state
         waiters = rest[0] if rest else {}
         self._queues = {name: deque(items) for name, items in queues.items()}
@@ -138,7 +139,7 @@ class Objects:
         return None if turn is None else list(turn)
 
     def _ask_turn_in_line(self, kind: str, name: str, owner: bytes) -> list[object] | None:
-        """Also true for a waiter that was passed, or that a backup lacks. It must join again."""
+        """A waiter's turn. A waiter that was skipped, or that a backup lacks, is told to rejoin."""
         line = self._lines.get((kind, name))
         if line is None or owner not in line.waiters:
             return list(Turn())
@@ -163,7 +164,7 @@ class Objects:
     def _do_take(
         self, kind: str, name: str, owner: bytes, seconds: float, number: int, *seen: Any
     ) -> int | list[int]:
-        """The token; or, in a list, the owner's number in line. It is safe to repeat."""
+        """Returns the token, or a list with the owner's number in the wait queue. Idempotent."""
         _need_owners()
         turn = Turn(*seen)
         line = self._lines[kind, name] = self._line(kind, name)
@@ -225,7 +226,7 @@ class Objects:
         line.hold(self._last_token, claim)
         return self._last_token
 
-    # --- As release 0.3.0 takes claims
+    # --- Claims of release 0.3.0
 
     def _ask_chance(self, kind: str, name: str) -> list[object]:
         """The fields of a `Availability`."""

@@ -1,11 +1,11 @@
-"""The claims on one lock or queue, and the line of those who wait for one.
+"""The claims on one lock or queue, and the queue of their waiters.
 
 No command holds a time, and no two clocks are compared. Each member notes on its own clock when it
 has applied a claim's last renewal, which is after the holder sent it. A waiter that reads there
-that the time is over replaces the claim, unless it was renewed meanwhile.
+that the claim has expired replaces the claim, unless it was renewed meanwhile.
 
 A waiter renews nothing, so waiting costs no commands. If the first one does not use its turn, a
-later one passes it. A waiter that was passed although it lives comes back to its old place.
+later one skips it. A live waiter that was skipped returns to its old place.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ NOBODY = b""
 """The owner of a claim that release 0.3.0 has taken."""
 _TURN_SECONDS = 1.0
 _SECONDS_A_PLACE = 0.05
-"""A waiter further back waits longer before it passes, so that the first live one does it."""
+"""A waiter further back waits longer before it skips others, so that the first live one does it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +47,7 @@ class Turn(NamedTuple):
 class _Notes:
     """This member's times and indexes. No result of a command depends on the times.
 
-    It is callable, so `assert_replicates` does not take it for a part of the state.
+    It is callable, so `assert_replicates` does not treat it as part of the state.
     """
 
     def __init__(self) -> None:
@@ -63,13 +63,13 @@ class _Notes:
 
 
 class WaitQueue:
-    """Each waiter asks after each command, so no question walks through claims or waiters."""
+    """Claims and waiters. Each waiter polls after each command, so no query may scan them."""
 
     def __init__(self) -> None:
         self.claims: dict[int, Held] = {}
         self.tokens: dict[bytes, int] = {}
         self.waiters: dict[bytes, int] = {}
-        """Their numbers, in rising order."""
+        """The waiters' numbers, in ascending order."""
         self._notes = _Notes()
 
     # --- Claims
@@ -79,7 +79,7 @@ class WaitQueue:
         return self.tokens.get(claim, 0) if isinstance(claim, bytes) else claim
 
     def hold(self, token: int, claim: Held) -> None:
-        """Begin a claim's time."""
+        """Add a claim, and start its timer."""
         self.claims[token] = claim
         if claim.owner != NOBODY:
             self.tokens[claim.owner] = token
@@ -87,7 +87,7 @@ class WaitQueue:
         self._notes.first_to_end = None
 
     def renew(self, token: int) -> bool:
-        """Begin its time anew. False if it has ended."""
+        """Restart a claim's timer. Returns False if the claim has ended."""
         claim = self.claims.get(token)
         if claim is not None:
             self.hold(token, replace(claim, renewals=claim.renewals + 1))
@@ -109,11 +109,11 @@ class WaitQueue:
         return notes.first_to_end
 
     def seconds_left(self, token: int) -> float:
-        """Those of a claim; infinite if there is none."""
+        """The seconds until a claim expires; infinite if there is none."""
         return self._notes.ends_at.get(token, math.inf) - self._notes()
 
     def may_have_expired(self) -> bool:
-        """Whether the time of any claim is over."""
+        """Whether any claim may have expired."""
         notes = self._notes
         token = notes.first_to_end or self.first_to_end()
         return token != 0 and notes.ends_at[token] <= notes.now()
@@ -126,7 +126,7 @@ class WaitQueue:
     # --- Waiters
 
     def join(self, owner: bytes, number: int) -> int:
-        """Stand at the end, or at the number of an earlier time in line. Returns the number."""
+        """Join at the end, or rejoin with an earlier number. Returns the number."""
         if owner not in self.waiters:
             last = next(reversed(self.waiters.values()), 0)
             self.waiters[owner] = number or last + 1
@@ -138,20 +138,23 @@ class WaitQueue:
         return self.waiters[owner]
 
     def leave(self, owner: bytes) -> None:
-        """Step out of the line, if the owner is in it."""
+        """Remove the owner from the wait queue, if it is there."""
         if self._first() == owner:
             self.offer()
         if self.waiters.pop(owner, 0):
             self._notes.positions = None
 
     def pass_absent(self, owner: bytes, turn: Turn) -> None:
-        """Drop all before a waiter, if the absent one is still the first. Each had its time."""
+        """Drop all waiters before this one, if the absent one is still first.
+
+        All had their turn.
+        """
         if turn.absent == self._first():
             while self._first() != owner:
                 self.leave(self._first())
 
     def offer(self) -> None:
-        """The time of the first waiter begins anew."""
+        """Restart the timer of the first waiter."""
         self._notes.offered_at = self._notes()
 
     def position(self, owner: bytes) -> int:
@@ -162,7 +165,7 @@ class WaitQueue:
         return notes.positions.get(owner, len(self.waiters))
 
     def turn(self, owner: bytes, free: int) -> Turn | None:
-        """None unless an owner would get a claim now, while so many items are free."""
+        """None unless an owner would get a claim now, while this many items are free."""
         token = self.first_to_end()
         overdue = -self.seconds_left(token)
         if not free and overdue < 0:

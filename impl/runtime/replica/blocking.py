@@ -18,7 +18,7 @@ class BlockingReplica(Generic[M]):
     """A `Replica` in a thread of its own, with the same arguments, methods and errors.
 
     Any number of threads may call it at once. `apply`, queries and `on_leader_change` run in the
-    replica's thread; of the replica, they may call only `status`.
+    replica's thread; the only method of the replica that they may call is `status`.
     """
 
     def __init__(
@@ -52,7 +52,7 @@ class BlockingReplica(Generic[M]):
             raise
 
     def close(self) -> None:
-        """Let waiting calls end, hand leadership over, and release the folder and the port."""
+        """Finish pending calls, transfer leadership, and release the folder and the port."""
         self._thread.close()
 
     def wait_stopped(self) -> None:
@@ -86,7 +86,7 @@ class BlockingReplica(Generic[M]):
         self._call(lambda: self._replica.backup(file, timeout=timeout, stale=stale))
 
     def snapshot(self, *, timeout: float | None = None) -> int:
-        """Take a snapshot at this node now, and cut its log. Returns the snapshot's index."""
+        """Take a snapshot at this node now, and compact its log. Returns the snapshot's index."""
         return self._call(lambda: self._replica.snapshot(timeout=timeout))
 
     def status(self) -> Status:

@@ -1,7 +1,7 @@
 """Which peers count as alive.
 
 Heartbeats and their answers wait behind a large frame on a slow link. While its bytes arrive, the
-node takes the peer's last such message again. Raft allows any message to arrive twice. So no
+node redelivers the peer's last such message. Raft allows any message to arrive twice. So no
 election begins, and no leader steps down, because a link is slow.
 """
 
@@ -16,17 +16,17 @@ from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 
 _SILENT = 2 * ELECTION_TICKS // HEARTBEAT_TICKS
-"""After so many heartbeats in vain, a leader counts a follower as unreachable."""
+"""After this many unanswered heartbeats, a leader counts a follower as unreachable."""
 
 
 class PeerHealth:
-    """`beat` must be called at the pace of heartbeats."""
+    """Tracks which peers are alive. Call `beat` once per heartbeat interval."""
 
     def __init__(self, node: Raft, peers: Peers, deliver: Callable[[Message], None]) -> None:
         self.fresh: dict[int, AppendEntries | AppendReply] = {}
-        """The driver puts here what each peer has sent since the last beat."""
+        """What each peer has sent since the last beat. The driver fills this in."""
         self.proposing: dict[int, None] = {}
-        """And here the peers that have sent proposals. Their answers may wait behind many."""
+        """The peers that have sent proposals. Their replies may be queued behind those."""
         self._node = node
         self._peers = peers
         self._deliver = deliver
@@ -47,7 +47,7 @@ class PeerHealth:
         return message.leader_commit if type(message) is AppendEntries else None
 
     def beat(self) -> None:
-        """Take messages again, and count the silence of followers."""
+        """Redeliver messages, and count the heartbeats that followers have missed."""
         for peer in dict.fromkeys([*self._peers.sending_long(), *self.proposing]):
             last = self._last.get(peer)
             if peer not in self.fresh and last and last.term == self._node.current_term:

@@ -46,14 +46,14 @@ T = TypeVar("T")
 class Replica(Generic[M]):
     """One node of a cluster. Use it in `async with`, once, and within one event loop.
 
-    Every call works at every member. A `timeout` is in seconds; None means that of the replica,
+    Every call works at every member. A `timeout` is in seconds; None means the replica's default,
     and `math.inf` means no limit. A call that times out raises NotApplied or OutcomeUnknown.
 
     Args:
         machine: A new object, in the same state on every node and at every start. From now on, use
             it only through `submit` and `read`.
         folder: Where this node keeps its data.
-        id: This node's number. An id belongs to one folder for ever.
+        id: This node's number. An id belongs to one folder forever.
         members: The addresses by id. At the first start, these nodes are the voters; later, the log
             says who votes. Without members, the node is alone and opens no port.
         options: See `docs/how-to/run-replicas.md`, or `Settings`.
@@ -144,7 +144,7 @@ class Replica(Generic[M]):
         return class_schemas.announce(self._codec.declared)
 
     async def close(self) -> None:
-        """Let waiting calls end, hand leadership over, and release the folder and the port."""
+        """Finish pending calls, transfer leadership, and release the folder and the port."""
         driver = self._driver
         if driver is None:
             self._is_closing = True
@@ -217,7 +217,7 @@ class Replica(Generic[M]):
         """Return the first answer of `query` that is true. Raises NotApplied at the timeout.
 
         The query runs as in `read`, and then after each command, so it misses no change. Only a
-        node that catches up by a snapshot does not see the states within that.
+        node that catches up from a snapshot misses the intermediate states.
         """
         settings.check_function("the query", query)
         answer: T = await self._ask(query, timeout, Kind.WAITING)
@@ -251,14 +251,14 @@ class Replica(Generic[M]):
         writing.result()
 
     async def snapshot(self, *, timeout: float | None = None) -> int:
-        """Take a snapshot at this node now, and cut its log. Returns the snapshot's index.
+        """Take a snapshot at this node now, and compact its log. Returns the snapshot's index.
 
         This node never applies a command again that was acknowledged before the call.
 
         Raises:
             NotApplied: No leader was reached in time.
             OutcomeUnknown: The snapshot was begun, but did not end in time.
-            DiskError: The disk has no room for it. The node keeps running.
+            DiskError: The disk has no space for it. The node keeps running.
             ReplicaError: The object's `snapshot` raised the exception in `__cause__`.
         """
         driver, deadline = await self._catch_up(timeout)
@@ -298,7 +298,7 @@ class Replica(Generic[M]):
         return driver.node.leader
 
     async def transfer_leadership(self, node: int, *, timeout: float | None = None) -> None:
-        """Make a voter the leader. While it does not answer, this waits, and writes go on."""
+        """Make a voter the leader. If it is unreachable, the call waits while writes continue."""
         driver, deadline = await self._catch_up(timeout, node)
         if node not in driver.node.members.voters:
             raise ValueError(f"node {node} is not among the voters {driver.node.members.voters}")
@@ -326,7 +326,7 @@ class Replica(Generic[M]):
         await membership.change_members(driver, RequestedChange(voter=node), deadline)
 
     async def remove_member(self, node: int, *, timeout: float | None = None) -> None:
-        """Remove a node, running or not. For a voter that still catches up, call its change off."""
+        """Remove a node, running or not. If it is still catching up, cancel its addition."""
         driver, deadline = await self._catch_up(timeout, node)
         self._check_known(driver, node)
         await membership.change_members(driver, RequestedChange(gone=node), deadline)
@@ -337,7 +337,7 @@ class Replica(Generic[M]):
         """Remove a node and add a voter in one change, once the new one has caught up."""
         driver, deadline = await self._catch_up(timeout, old, new)
         if old == new:
-            raise ValueError(f"id {old} belongs to its folder for ever; give the new node a new id")
+            raise ValueError(f"id {old} belongs to its folder forever; give the new node a new id")
         self._check_known(driver, old)
         if {old, new} <= set(driver.host.applied_members.voters):
             fix = f"name a new node, or call remove_member({old})"

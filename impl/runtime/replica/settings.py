@@ -22,7 +22,7 @@ from ionian.impl.runtime.roster import Lease
 AnyPath: TypeAlias = str | PathLike[str]
 
 ELECTION_TICKS = 40
-"""Many short ticks make it unlikely that two nodes stand at the same time."""
+"""Many short ticks make it unlikely that two nodes start an election at the same time."""
 HEARTBEAT_TICKS = 4
 
 
@@ -56,7 +56,7 @@ class Settings:
     members: Mapping[int, str] | None
     folder: AnyPath
     cluster: str = ""
-    """A name. Nodes and folders with another one are refused."""
+    """The cluster's name. Nodes and folders with a different name are refused."""
     join: bool = False
     """With an empty folder: join the cluster that runs at `members`, and do not found one."""
     from_backup: AnyPath | None = None
@@ -67,7 +67,7 @@ class Settings:
     insecure: bool = False
     """Allow plain text beyond loopback."""
     timeout: float = 10.0
-    """For calls that name none."""
+    """The default timeout of calls."""
     election_timeout: float = 1.0
     max_pending: int = 100_000
     """How many commands may wait here, and how many reads."""
@@ -80,11 +80,11 @@ class Settings:
     record: AnyPath | None = None
     """A folder for traces."""
     lease: Lease | None = None
-    """Read by leases."""
+    """Enables lease reads."""
     clients: str | None = None
     """Where to listen for clients."""
     client_tls: TLS | None = None
-    """For that port. Its authority must be another one than that of the members."""
+    """TLS for the client port. Its certificate authority must differ from the members'."""
     skip: Collection[str] = ()
     """The entries whose commands are not applied, as the error that they caused names them."""
     dialing: Dialing = field(init=False)
@@ -153,12 +153,12 @@ class Settings:
         if not 0.001 <= check_seconds("a lease", lease.seconds) < math.inf:
             raise ValueError("a lease must be finite, and at least 0.001 seconds")
         if not isinstance(lease.max_drift, int | float) or not 0 <= lease.max_drift < 1:
-            right = "max_drift must be from 0 to below 1, and 5 % is 0.05"
+            right = "max_drift must be in [0, 1), and 5% is 0.05"
             raise ValueError(f"{right}; got {lease.max_drift!r}")
 
 
 def check_skip(skip: object) -> None:
-    """Refuse all but some names of entries."""
+    """Raise ValueError unless `skip` is a collection of entry names."""
     names = skip if isinstance(skip, list | tuple | set | frozenset) else [None]
     if not all(isinstance(name, str) and re.fullmatch(r"\d+-[0-9a-f]{8}", name) for name in names):
         right = 'skip must be like ["137-5d2e09af"], as in the error that stopped the node'
@@ -174,7 +174,7 @@ def check_options(options: Options) -> None:
 
 
 def check_function(name: str, value: object) -> None:
-    """Refuse all but a function that does its work when it is called."""
+    """Raise TypeError unless the value is a synchronous function."""
     if not callable(value) or inspect.iscoroutinefunction(value):
         raise TypeError(f"{name} must be a function, and not `async`; got {value!r}")
 

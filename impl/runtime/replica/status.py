@@ -10,7 +10,7 @@ from ionian.impl.runtime.replica.node.driver import Driver
 
 @dataclass(frozen=True)
 class Status:
-    """One node's view. It asks nobody, so the cluster may have moved on."""
+    """One node's local view, which may be out of date."""
 
     id: int
     role: str
@@ -21,7 +21,7 @@ class Status:
     """The addresses of all voters and learners."""
     voters: tuple[int, ...]
     learners: tuple[int, ...]
-    """Also new voters while they catch up."""
+    """The learners, including new voters that are still catching up."""
     unreachable: dict[int, str]
     """The members that do not answer, or report a disk that hangs, each with the reason."""
     last_index: int
@@ -41,11 +41,11 @@ class Status:
     sync_age: float = field(default=0, compare=False)
     """The seconds since the log was last synced."""
     snapshot_age: float | None = field(default=None, compare=False)
-    """The seconds since the log was cut at a snapshot; None if it was not since this start."""
+    """The seconds since the log was compacted; None if it has not been since this start."""
 
 
 def status_of(driver: Driver) -> Status:
-    """The present status."""
+    """The current status."""
     node = driver.node
     members = node.members.nodes
     voters = tuple(sorted(node.voters.nodes))

@@ -1,7 +1,7 @@
-"""All that a replica asks of the operating system. The simulation replaces this, and nothing else.
+"""A replica's interface to the operating system. The simulation replaces only this folder.
 
-- `current.py`: the clocks, chance, and the system of the running task.
-- `files.py`, `sockets.py`, `threads.py`: the calls, without any decision.
-- `deleted_files.py`: whether an open file was deleted.
+- `current.py`: clocks, randomness, and the system of the running task.
+- `files.py`, `sockets.py`, `threads.py`: thin wrappers around the system calls.
+- `deleted_files.py`: detects that an open file was deleted.
 - `forks.py`: keeps the descriptors out of forked children.
 """

@@ -13,7 +13,7 @@ from ionian.impl.runtime.system.threads import SteadyWorker, ThreadWorker, Worke
 
 
 class System:
-    """The real one."""
+    """The real operating system."""
 
     def __init__(self) -> None:
         self.files = Files()

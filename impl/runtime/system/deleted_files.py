@@ -15,7 +15,7 @@ _STATX_NLINK = 4
 _AT_STATX_DONT_SYNC = 0x4000
 _FLAGS = _AT_EMPTY_PATH | _AT_STATX_DONT_SYNC
 _statx = getattr(ctypes.PyDLL(None), "statx", None) if sys.platform == "linux" else None
-"""It answers from memory, so it keeps Python's lock. To get that back would take longer."""
+"""The call answers from memory, so it keeps the GIL. Reacquiring the GIL would take longer."""
 
 
 class _Answer(ctypes.Structure):

@@ -1,4 +1,4 @@
-"""The calls for files. Each raises OSError.
+"""The system calls for files. Each may raise OSError.
 
 A file is named within the descriptor of its folder, never by a path: the path may lead to another
 folder by now.
@@ -17,7 +17,7 @@ from ionian.impl.runtime.system import deleted_files, forks
 try:
     import fcntl
 except ImportError:
-    HAS_FOLDERS = False  # clients and simulations need none, so the import goes on
+    HAS_FOLDERS = False  # clients and simulations need none, so the import continues
 else:
     HAS_FOLDERS = True
 
@@ -39,7 +39,7 @@ class Files:
         if not path.exists():
             with suppress(FileExistsError):
                 os.mkdir(path)
-        # Also if it was there: whoever made it may not have synced its name.
+        # Sync even if it existed: whoever made it may not have synced its name.
         with suppress(PermissionError):
             parent = self.open(None, str(path.parent), os.O_RDONLY)
             try:
@@ -68,7 +68,7 @@ class Files:
         fcntl.flock(folder, fcntl.LOCK_EX | fcntl.LOCK_NB)
 
     def unlock(self, folder: int) -> None:
-        """Release the lock, also for a child that is between its fork and its exec."""
+        """Release the lock, even for a child that is between its fork and its exec."""
         fcntl.flock(folder, fcntl.LOCK_UN)
 
     def names(self, folder: int) -> list[str]:
@@ -88,7 +88,7 @@ class Files:
         _sync(folder, data_only=False)
 
     def free_bytes(self, folder: int) -> float:
-        """The room on a folder's disk. It is infinite if the file system does not tell."""
+        """The free space on a folder's disk; infinite if the file system does not report it."""
         with suppress(OSError):
             disk = os.fstatvfs(folder)
             if disk.f_blocks:
@@ -100,7 +100,7 @@ class Files:
         return os.fstat(descriptor).st_size
 
     def read(self, descriptor: int, size: int, offset: int) -> bytes:
-        """So many bytes; fewer at the end of the file."""
+        """Read this many bytes, or fewer at the end of the file."""
         parts = []
         while size and (part := os.pread(descriptor, min(size, _MOST_AT_ONCE), offset)):
             parts.append(part)
@@ -118,11 +118,11 @@ class Files:
                 raise OSError(errno.ENOSPC, short)
 
     def truncate(self, descriptor: int, size: int) -> None:
-        """Cut the end off."""
+        """Truncate the file."""
         os.ftruncate(descriptor, size)
 
     def sync(self, descriptor: int) -> None:
-        """Make the content durable. That of a deleted file never is."""
+        """Make the content durable. Raises OSError if the file was deleted."""
         _sync(descriptor, data_only=True)
         if deleted_files.is_deleted(descriptor):
             raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")

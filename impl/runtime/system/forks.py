@@ -12,7 +12,7 @@ from contextlib import suppress
 from weakref import WeakSet
 
 descriptors: set[int] = set()
-"""Of open files and folders. Remove each before it is closed."""
+"""The descriptors of open files and folders. Remove each before it is closed."""
 sockets: WeakSet[socket.socket] = WeakSet()
 
 

@@ -1,4 +1,4 @@
-"""The calls for TCP. Each raises OSError."""
+"""The system calls for TCP. Each may raise OSError."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from ionian.impl.runtime.system import forks
 from ionian.impl.runtime.system.threads import ThreadWorker, last_work
 
 _TCP_OPTIONS = {"TCP_KEEPIDLE": 5, "TCP_KEEPINTVL": 2, "TCP_KEEPCNT": 3, "TCP_USER_TIMEOUT": 10_000}
-"""Where the system has them, they also end a connection to a vanished end that sends no pings."""
+"""Keepalive options. Where supported, they detect a vanished peer that sends no pings."""
 
 
 class Accepted(Protocol):

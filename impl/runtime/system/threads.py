@@ -1,6 +1,6 @@
-"""Threads of the replica's own.
+"""The replica's own threads.
 
-Python's pools would not do. The program may keep them busy, and they take no more work once its
+Python's pools are unsuitable. The program may keep them busy, and they take no more work once its
 main thread has returned.
 """
 
@@ -112,7 +112,7 @@ class ThreadWorker:
 
 
 class SteadyWorker(ThreadWorker):
-    """One for many short jobs. It wakes the event loop by a pipe, with one byte for each job.
+    """A worker for many short jobs. It wakes the event loop through a pipe, one byte per job.
 
     asyncio's own way costs a third system call, and an exception.
     """

@@ -18,7 +18,7 @@ from ionian.impl.runtime.machine.sessions import StateMachine
 
 View: TypeAlias = Callable[[Any], object]
 Seen: TypeAlias = dict[str, object]
-"""Frozen values, by the words for them."""
+"""Frozen values, by their descriptions."""
 
 _CLOCKS = ("time", "time_ns", "datetime.now", "datetime.utcnow", "datetime.today", "date.today")
 _VALUE_MODULES = ("datetime", "decimal", "fractions", "uuid", "pathlib", "ipaddress")
@@ -64,7 +64,7 @@ def difference(found: Seen, expected: Seen) -> str:
 
 
 def _attributes(thing: object) -> Iterator[tuple[str, object]]:
-    """Its data, also the defaults in its class; no methods or properties."""
+    """An object's data attributes, including class defaults, without methods or properties."""
     for name in dir(thing):
         value = getattr_static(thing, name, None)
         if ismemberdescriptor(value):

@@ -32,7 +32,7 @@ from ionian.impl.runtime.testing.comparing import (
 from ionian.impl.runtime.testing.virtual import run
 
 _FAULTS = ("crash", "outage", "partition", "power-loss", "move", "members", "snapshot")
-"""Those after which a node restores a snapshot, or applies commands again."""
+"""The faults after which a node restores a snapshot, or applies commands again."""
 _NOT_DETERMINISTIC = "apply is not deterministic"
 _LOSES_STATE = "the snapshot loses state"
 
@@ -46,7 +46,7 @@ class Coverage:
     """The commands at which `apply` raised an exception."""
     faults: int = 0
     restores: int = 0
-    """By nodes that crashed or fell behind."""
+    """The restores by nodes that crashed or fell behind."""
     other_processes: int = 0
     """The runs that a new process has repeated. It must be able to import `make` and `view`."""
 
@@ -69,7 +69,7 @@ def assert_replicates(
         view: Returns what must be equal on all nodes, besides results. By default, all attributes.
         runs: The number of simulated clusters, each with the next seed.
         steps: The number of random commands in each run.
-        seed: That of the first run.
+        seed: The seed of the first run.
     """
     __tracebackhide__ = True
     check_function("make", make)
@@ -187,9 +187,11 @@ def _restore(machine: StateMachine, snapshot: list[bytes]) -> None:
 
 
 class _Passenger:
-    """The object of one life of a simulated node. It follows the script, one command at a time.
+    """The object of one incarnation of a simulated node.
 
-    A replica would take a finding for the outcome of a command, so findings go into a list.
+    It follows the script, one command at a time.
+
+    A replica would treat a raised finding as the outcome of a command, so findings go into a list.
     """
 
     def __init__(self, reference: _Reference, findings: list[_Finding]) -> None:

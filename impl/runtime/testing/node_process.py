@@ -58,7 +58,7 @@ class Store:
         return self.values, self.counts
 
     def restore(self, state: tuple[dict[str, Value], dict[int, int]]) -> None:
-        """Take the values and the counts."""
+        """Restore the values and the counts."""
         self.values, self.counts = state
 
 

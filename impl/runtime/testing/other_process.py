@@ -1,4 +1,4 @@
-"""Applies commands in a new process. There, a set of texts has another order.
+"""Applies commands in a new process, where sets of strings have a different order.
 
 Pickle only passes the name of the user's class from a test to its own child process.
 """

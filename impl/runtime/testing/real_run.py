@@ -24,14 +24,14 @@ from ionian.impl.simulation.workload import READS, Requests, Workload
 
 KINDS = ("crash", "outage", "pause", "partition", "members")
 MOST_NODES = 15
-"""A trace has room for so many, so replacements end there."""
+"""The most nodes that a trace can name. No node is replaced beyond that."""
 _THINK = 0.05
 """The mean time between a client's operations, in seconds."""
 
 
 @dataclass(frozen=True)
 class Plan:
-    """A run lasts until its time is over, each kind of fault has struck, and the kills are done."""
+    """The plan of a run. It ends after its duration, all kinds of fault and all kills."""
 
     seed: int = 0
     nodes: int = 3
@@ -53,7 +53,7 @@ class Outcome:
     """For each node at the end: how often it has applied each command, by `invoked_event`."""
     error: str = ""
     story: list[str] = field(default_factory=list)
-    """Of a simulated run: the faults, and what the nodes have logged."""
+    """For a simulated run: the faults, and what the nodes have logged."""
 
     def miscounted(self) -> list[str]:
         """The commands that were lost, doubled, or applied after NotApplied."""
@@ -129,7 +129,7 @@ class _Scenario:
             raise RunFailed(f"clients were not served for {2 * PATIENCE:.0f} s {doing}") from None
 
     def _schedule(self) -> Iterator[str | None]:
-        """The kinds of faults, in shuffled rounds. None is a while without a fault."""
+        """The kinds of faults, in shuffled rounds. None is a period without a fault."""
         plan = self._plan
         end = monotonic() + plan.seconds
         for turn in count():

@@ -2,5 +2,5 @@
 
 - `messages.py`: the messages. `schema.py`: makes protobuf classes of them.
 - `health.py`: the messages of gRPC's health service.
-- `errors.py`: etcd's errors. `checks.py`: what is wrong with a request, whatever the store holds.
+- `errors.py`: etcd's errors. `checks.py`: stateless validation of requests.
 """

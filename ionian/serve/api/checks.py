@@ -1,4 +1,4 @@
-"""What is wrong with a request, whatever the store holds. The order of the checks is etcd's."""
+"""Validates requests without looking at the store. The checks run in etcd's order."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ionian.serve.api.schema import Message
 M = TypeVar("M", bound=Message)
 
 _MAX_NESTING = 32
-"""Of transactions. A response must stay within protobuf's 100 levels."""
+"""The nesting limit for transactions. A response must stay within protobuf's 100 levels."""
 
 
 def parse(kind: type[M], data: bytes) -> M:
@@ -42,7 +42,7 @@ def _unknown_fields(message: Any) -> Iterator[str]:
 
 
 def check_enum(kind: type[IntEnum], value: int) -> None:
-    """Refuse a number that has no meaning."""
+    """Refuse an unknown enum value."""
     if value and not 0 < value < len(kind):
         raise unimplemented(f"{kind.__name__} {value}")
 

@@ -84,7 +84,7 @@ class EtcdError(CallError):
 
 
 def invalid(problem: str) -> CallError:
-    """The error for a bad request that etcd has no words for."""
+    """The error for a bad request for which etcd has no error."""
     return CallError(Code.INVALID_ARGUMENT, f"ionian: {problem:.500}")
 
 

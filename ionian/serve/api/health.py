@@ -19,7 +19,7 @@ class ServingStatus(IntEnum):
 
 
 class HealthCheckRequest(Message):
-    """An empty name stands for the whole server."""
+    """An empty name means the whole server."""
 
     service: str = tag(1)
 

@@ -10,7 +10,10 @@ from enum import IntEnum
 from ionian.serve.api.schema import Message, Unsigned, Unsigned32, compiled, tag
 
 API_VERSION = "3.4.31"
-"""Clients choose their calls by it. From this release on, Kubernetes trusts progress notices."""
+"""The reported etcd version. Clients choose their calls by it.
+
+From this version on, Kubernetes trusts progress notifications.
+"""
 
 
 # --- All services

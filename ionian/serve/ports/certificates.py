@@ -12,10 +12,10 @@ from time import monotonic
 from ionian.serve.services.member import logger
 
 _PATIENCE = 1.0
-"""Seconds for a look at the files. If their disk hangs, the loaded ones stay in use."""
+"""The timeout in seconds for checking the files. After it, the loaded ones stay in use."""
 _QUIET_SECONDS = 10.0
 _CUT_OFF = re.compile(rb"^-(?!----END).*\Z|\0\0\Z", re.MULTILINE)
-"""A file ends in a block's first line, or in zeros. OpenSSL would load the blocks before that."""
+"""Matches a half-written PEM file, from which OpenSSL would load only the complete blocks."""
 
 
 @dataclass(frozen=True)
@@ -28,11 +28,11 @@ class ClientTLS:
 
     @property
     def files(self) -> list[Path]:
-        """Those that are given."""
+        """The files that are set."""
         return [file for file in (self.certificate, self.key, self.authority) if file]
 
     def context(self) -> ssl.SSLContext:
-        """For the server's end of a connection. Raises OSError."""
+        """The context for the server's end of a connection. Raises OSError."""
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         # Without a password, OpenSSL would ask the terminal for that of an encrypted key.
         context.load_cert_chain(self.certificate, self.key, password="")
@@ -45,7 +45,7 @@ class ClientTLS:
 
 
 class Handshakes:
-    """Gives each connection of a port the present files, and logs the handshakes that fail."""
+    """Gives each connection of a port the current files, and logs the handshakes that fail."""
 
     def __init__(self, tls: ClientTLS) -> None:
         self._tls = tls

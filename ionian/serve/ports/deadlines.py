@@ -11,7 +11,7 @@ _UNITS = {b"H": 3600, b"M": 60, b"S": 1, b"m": 1e-3, b"u": 1e-6, b"n": 1e-9}
 
 
 class DeadlineExceeded(CallError):
-    """Ends a call when its client's time is over."""
+    """Ends a call when its deadline has passed."""
 
     def __init__(self) -> None:
         super().__init__(Code.DEADLINE_EXCEEDED, "context deadline exceeded")

@@ -69,7 +69,7 @@ def application(
 
 
 async def _route(routes: ASGIApp, scope: Scope, receive: Receive, send: Send) -> None:
-    """HAProxy probes with OPTIONS by default. Unlike etcd's, the answer lets no web page in."""
+    """HAProxy probes with OPTIONS by default. Unlike etcd's, the answer allows no CORS."""
     answer = Response() if scope["method"] == "OPTIONS" else routes
     await answer(scope, receive, send)
 

@@ -15,7 +15,7 @@ class StartError(Exception):
 def bound(url: Url, patience: float, *, dual: bool = False) -> socket.socket:
     """A socket that listens at a URL. It drops a client that is dead for `patience` seconds.
 
-    If it is `dual`, 0.0.0.0 and [::] each stand for all addresses of both families, as in etcd.
+    If it is `dual`, 0.0.0.0 and [::] each mean all addresses of both families, as in etcd.
     """
     dual = dual and url.host in ("0.0.0.0", "::") and socket.has_dualstack_ipv6()
     host = "::" if dual else url.host
@@ -27,7 +27,7 @@ def bound(url: Url, patience: float, *, dual: bool = False) -> socket.socket:
     except OSError as error:
         reason = str(error.strerror).partition(" (while")[0]
         raise StartError(f"cannot listen at {url}: {reason}; choose another URL") from None
-    # A watcher whose machine has vanished would stay for ever. Connections inherit these options.
+    # A watcher whose machine has vanished would stay forever. Connections inherit these options.
     listening.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     pause = math.ceil(patience / 4)
     options = {

@@ -18,11 +18,11 @@ from ionian.serve.services.maintenance import Maintenance
 from ionian.serve.services.member import Member
 
 _Checks: TypeAlias = Mapping[str, Callable[[], Awaitable[str]]]
-"""By etcd's names. Each returns why it has failed, or an empty text."""
+"""The health checks, by etcd's names. Each returns why it failed, or an empty string."""
 
 
 def routes(member: Member, metrics: Metrics) -> list[Route]:
-    """Every port has these."""
+    """The monitoring routes, which every port has."""
     illness = Maintenance(member).illness
     read_here = partial(illness, ignores_space=True, is_local=True)
     read_with_majority = partial(illness, ignores_space=True, is_local=False)

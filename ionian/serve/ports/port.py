@@ -1,4 +1,4 @@
-"""Runs an ASGI application at a socket: accepts clients, watches their time, and stops."""
+"""Runs an ASGI application at a socket: accepts clients, enforces timeouts, and stops."""
 
 from __future__ import annotations
 
@@ -22,9 +22,9 @@ from ionian.serve.services.task_helpers import Turn
 from ionian.serve.services.urls import Url
 
 _OWN_DESCRIPTORS = 128
-"""Clients must leave so many to the log, the snapshots and the peers."""
+"""The file descriptors that are reserved for the log, the snapshots and the peers."""
 _CHECKS = 60
-"""How often each connection is checked within the member's patience."""
+"""How often each connection is checked within the client timeout."""
 
 
 def connections_per_port(limits: Limits, urls: Sequence[Url]) -> int:

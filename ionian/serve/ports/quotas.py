@@ -19,7 +19,7 @@ def client_left() -> CallError:
 
 
 class Quotas:
-    """All ports share one. Use it in `with` around each call."""
+    """The quotas that all ports share. Use it in `with` around each call."""
 
     def __init__(self, limits: Limits) -> None:
         self.limits = limits
@@ -56,7 +56,7 @@ class Body:
         self.has_ended = not event.get("more_body")
 
     async def fill(self, size: int) -> None:
-        """Read on within a message, until `data` has a size or the body ends."""
+        """Keep reading within a message, until `data` has a size or the body ends."""
         room = self._room
         seconds = room.limits.patience
         counted = 0

@@ -1,7 +1,7 @@
 """The files of `etcdctl snapshot save`.
 
 Such a file is a backup of the replica, zeros up to a multiple of 512 bytes, and the SHA-256 of
-both. etcdctl demands that length, and does not look further.
+both. etcdctl requires that length, and does not look further.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ _MAGIC = b"IONIAN"
 
 
 class Backups:
-    """Sends one backup at a time, by way of a folder that holds nothing else."""
+    """Sends one backup at a time, through a dedicated folder."""
 
     def __init__(self, member: Member, folder: Path) -> None:
         self._member = member
@@ -56,7 +56,7 @@ class Backups:
         writing = asyncio.create_task(member.replica.backup(file, stale=member.leader is None))
         try:
             await asyncio.shield(writing)
-        finally:  # the replica writes on if the client leaves, and the next one must wait for that
+        finally:  # the replica keeps writing if the client leaves, so the next backup must wait
             await asyncio.gather(writing, return_exceptions=True)
         return file
 

@@ -1,7 +1,7 @@
-"""The leader ends the leases whose time is over.
+"""The leader revokes expired leases.
 
 It counts a lease's time from the moment at which it sees the renewal, on its own monotonic clock.
-So a lease may end late, but never early. A new leader sees all renewals anew.
+So a lease may end late, but never early. A new leader restarts all timers.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ionian.serve.store import commands
 from ionian.serve.store.store import Store, paced
 
 _GLANCE = 0.1
-"""Seconds between two looks at the leases."""
+"""Seconds between two checks of the leases."""
 _AT_ONCE = 1000
 
 
@@ -39,7 +39,7 @@ class _Timers:
         self._seen = 0
 
     def due(self, store: Store) -> list[_Timer] | LongWork[list[_Timer]]:
-        """Some leases whose time is over. They stay due until the store has lost them."""
+        """Some expired leases. They stay due until the store has removed them."""
         stale = len(self._by_lease) if self._has_many_revoked(store) else 0
         return paced(store.leases.renewals - self._seen + stale, lambda: self._due(store))
 
@@ -78,7 +78,7 @@ async def _lead(member: Member, term: int) -> None:
     def stored_term(store: Store) -> int:
         return store.leases.term
 
-    # A restored cluster begins at term 1 again, but its store heeds only terms that grow.
+    # A restored cluster begins at term 1 again, but its store accepts only increasing terms.
     number = max(term, await member.replica.read(stored_term) + 1)
     if member.replica.status().term != term:
         return

@@ -34,7 +34,7 @@ class Health:
         member = self._member
         request = await anext(requests, None)
         if request is None or await anext(requests, None) is not None:
-            raise invalid("a watch of the health takes one request")
+            raise invalid("a health watch takes one request")
         if request.service:
             await send(_response(ServingStatus.SERVICE_UNKNOWN))
             await forever()

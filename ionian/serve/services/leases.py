@@ -20,7 +20,7 @@ from ionian.serve.store.store import Store, paced
 
 _MAX_TTL = 9_000_000_000
 _RENEWALS_AT_ONCE = 256
-"""Of one stream. A client renews all its leases on one, and each should not wait for the disk."""
+"""Concurrent renewals per stream. A client renews all its leases on one, so they share fsyncs."""
 
 
 class Leases:

@@ -24,7 +24,7 @@ class Maintenance:
         self._hashing = asyncio.Lock()
 
     async def status(self, _: pb.Empty) -> bytes:
-        """Status. It asks nobody."""
+        """Status, from local state only."""
         status = self._member.replica.status()
         summary = self._member.summary
         errors = [] if status.leader else [Error.NO_LEADER.text]
@@ -103,7 +103,7 @@ class Maintenance:
             response.compact_revision = keyspace.compacted
             return LongWork(keyspace.snapshot)
 
-        async with self._hashing:  # writes go on beside a copy, but each copy takes memory
+        async with self._hashing:  # writes continue beside a copy, but each copy takes memory
             saved: SavedKeyspace = await self._member.look(copy)
             last = revision if revision > 0 else response.header.revision
             response.hash = await asyncio.to_thread(checksum, saved, last)

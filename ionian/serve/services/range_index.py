@@ -37,10 +37,10 @@ class Spans:
     def __init__(self) -> None:
         self._single: dict[bytes, Span] = {}
         self._by_length: dict[int, dict[bytes, list[Span]]] = {}
-        """Then by stem. Each list is sorted."""
+        """The ranges by stem length, and then by stem. Each list is sorted."""
 
     def add(self, span: Span) -> None:
-        """Add one that is not there."""
+        """Add a range that is not in the set."""
         if not span.end:
             self._single[span.start] = span
             return
@@ -48,7 +48,7 @@ class Spans:
         insort(self._by_length.setdefault(len(stem), {}).setdefault(stem, []), span)
 
     def remove(self, span: Span) -> None:
-        """Remove one that is there."""
+        """Remove a range that is in the set."""
         if not span.end:
             del self._single[span.start]
             return
@@ -61,7 +61,7 @@ class Spans:
             del self._by_length[len(stem)]
 
     def holding(self, key: bytes) -> list[Span]:
-        """Those that hold a key."""
+        """The ranges that contain a key."""
         found = [self._single[key]] if key in self._single else []
         for length, by_stem in self._by_length.items():
             for span in by_stem.get(key[:length], ()):

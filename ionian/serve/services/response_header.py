@@ -15,7 +15,10 @@ from ionian.serve.api import messages as pb
 _HEADER_TAG = b"\x0a"
 """The header is field 1 of each response, so it comes first. Its length always fits one byte."""
 _SHORT_BYTES = 4 << 20
-"""So much is copied in one step. A longer step would hold Python's lock, and delay heartbeats."""
+"""The bytes that are copied in one step.
+
+A longer step would hold the GIL, and delay heartbeats.
+"""
 
 
 class HeaderFields:
@@ -41,7 +44,7 @@ class HeaderFields:
 
 
 def _joined_in_steps(header: bytes, body: memoryview) -> bytes:
-    """`bytes.join` would not do: given a view, it holds Python's lock for the whole copy."""
+    """Join in steps. Given a view, `bytes.join` holds the GIL for the whole copy."""
     joined = BytesIO()
     joined.write(header)
     for start in range(0, len(body), _SHORT_BYTES):

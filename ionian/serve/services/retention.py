@@ -21,7 +21,7 @@ from ionian.serve.store import commands
 
 _HOUR = 3600
 _SAMPLES = 10
-"""Between two compactions."""
+"""The longest interval between two compactions."""
 
 
 class _Sample(NamedTuple):
@@ -31,7 +31,7 @@ class _Sample(NamedTuple):
 
 @dataclass(frozen=True)
 class ByAge:
-    """Keeps the history of so many seconds. It compacts that often, and at least each hour."""
+    """Keeps the history of this many seconds. It compacts that often, and at least each hour."""
 
     seconds: float
 
@@ -54,7 +54,7 @@ class ByAge:
 
 @dataclass(frozen=True)
 class ByCount:
-    """Keeps so many revisions."""
+    """Keeps this many revisions."""
 
     revisions: int
     interval: float = 300
@@ -67,7 +67,7 @@ class ByCount:
 
 
 async def compact(member: Member, retention: ByAge | ByCount | None) -> None:
-    """Compact whenever it is due, for ever."""
+    """Compact whenever it is due, forever."""
     if retention is None:
         return await forever()
     await member.is_ready.wait()

@@ -1,4 +1,4 @@
-"""Tasks that end together, and tasks that take turns."""
+"""Helpers for asyncio: run tasks until the first one ends, and yield during long work."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from collections.abc import Coroutine
 from time import monotonic
 
 _TURN = 0.005
-"""Seconds after which the event loop gets its turn."""
+"""Seconds of work after which a task yields to the event loop."""
 
 
 async def race(*works: Coroutine[object, None, object]) -> None:
@@ -29,18 +29,18 @@ async def race(*works: Coroutine[object, None, object]) -> None:
 
 
 async def forever() -> None:
-    """Leave the end of a race to the others."""
+    """Wait until cancelled, so that another task ends the race."""
     await asyncio.Event().wait()
 
 
 class Turn:
-    """Lets long work in the event loop pause, so that heartbeats and other calls go on."""
+    """Lets long work in the event loop pause, so that heartbeats and other calls continue."""
 
     def __init__(self) -> None:
         self._end = monotonic() + _TURN
 
     async def share(self) -> None:
-        """Pause if the work has gone on for a while."""
+        """Pause if the work has run for a while."""
         if monotonic() > self._end:
             await asyncio.sleep(0)
             self._end = monotonic() + _TURN

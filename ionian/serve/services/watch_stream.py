@@ -4,8 +4,8 @@ A watcher from an old revision reads the history at the pace of its client. Once
 events are queued for it. If the client leaves too many there, the watcher goes back to reading the
 history. So it never has a gap, and only a compaction cancels it.
 
-A progress notice promises that all events up to its revision were sent. Kubernetes answers lists
-from its cache on that promise, and clients resume after that revision when they reconnect.
+A progress notification promises that all events up to its revision were sent. Kubernetes answers
+lists from its cache on that promise, and clients resume after that revision when they reconnect.
 """
 
 from __future__ import annotations
@@ -182,7 +182,7 @@ class WatchStream:
     # --- Progress
 
     async def _answer_progress(self) -> None:
-        """One notice speaks for all watchers of the stream, so it waits for those that lag."""
+        """One notification covers all watchers of the stream, so it waits for those that lag."""
         self._wants_progress = False
         await self._watchers.settle()
         watchers = [watcher for watcher in self._by_id.values() if watcher in self._watchers]

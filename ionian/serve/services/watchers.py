@@ -19,9 +19,9 @@ from ionian.serve.store.keyspace import Changes, Keyspace
 from ionian.serve.store.store import Store
 
 AT_ONCE = 1000
-"""About so many changes are matched together. A revision is never split."""
+"""The approximate number of changes that are matched together. A revision is never split."""
 _FEW = 128
-"""So many changes are matched without a look at the clock."""
+"""The number of changes that are matched between two checks of the clock."""
 
 
 class Receiver(Protocol):
@@ -112,7 +112,7 @@ class Group:
         return found
 
     def match_at_once(self, changes: Changes) -> dict[Span, list[int]]:
-        """The same without a pause."""
+        """Match changes without yielding to the event loop."""
         found: dict[Span, list[int]] = defaultdict(list)
         self._match(changes.keys, 0, found)
         return found
@@ -173,7 +173,7 @@ class Watchers(Group):
             await asyncio.sleep(0)
 
     async def dispatch(self) -> None:
-        """Work through the backlog, for ever."""
+        """Work through the backlog, forever."""
         while True:
             await self._has_backlog.wait()
             turn = Turn()
@@ -185,7 +185,7 @@ class Watchers(Group):
         if news.compacted > self.dispatched + 1:  # a snapshot has skipped some changes
             self.end_compacted(news.compacted)
         matches = await self.match(news.changes, turn)
-        # No pause from here on: a progress notice would name less than an event before it.
+        # No pause from here on: a progress notification would name less than an event before it.
         for span, positions in matches.items():
             for watcher in list(self._by_span.get(span, ())):
                 if wanted := watcher.wanted(news.changes, positions):

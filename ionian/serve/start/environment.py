@@ -27,11 +27,11 @@ _OF_ETCDS_FLAGS = re.compile(
     re.VERBOSE | re.ASCII,
 )
 _OF_A_SERVICE = re.compile(r"_(SERVICE_HOST|PORT)(_|$)")
-"""Kubernetes sets such variables for each service, also for one named `etcd-discovery`."""
+"""Kubernetes sets such variables for each service, even for one named `etcd-discovery`."""
 
 
 def check(environment: Mapping[str, str], supported: Collection[str]) -> list[str]:
-    """The warnings about variables that are no flag of etcd. As in etcd, an empty one is unset.
+    """The warnings about variables that match no etcd flag. As in etcd, an empty one is unset.
 
     Raises:
         StartError: A variable sets a flag of etcd that `ionian serve` lacks.

@@ -59,10 +59,10 @@ class Flags:
 
 @dataclass(frozen=True)
 class Peers:
-    """How a member meets the others. Addresses are HOST:PORT."""
+    """The settings for peer connections. Addresses are HOST:PORT."""
 
     cluster: dict[str, str] = field(default_factory=dict)
-    """The addresses by name, also its own. Empty for a lone member without a port."""
+    """The addresses by name, including its own. Empty for a lone member without a port."""
     listen: str | None = None
     joins: bool = False
     token: str = ""
@@ -98,7 +98,7 @@ class Config:
 def configure(flags: Flags) -> Config:
     """The configuration of one member. Raises StartError."""
     if not flags.name or set(flags.name) & set(",="):
-        raise StartError(f"--name must be a text without , and =; got {flags.name!r}")
+        raise StartError(f"--name must be a string without ',' or '='; got {flags.name!r}")
     if flags.restore and flags.initial_cluster_state == "existing":
         raise StartError("--restore founds a new cluster; a member that joins must leave it out")
     tls = _client_tls(flags)

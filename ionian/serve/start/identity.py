@@ -24,7 +24,7 @@ RAFT = "raft"
 SEATED = "seated"
 """An empty file. It says that a member which has joined was once part of the cluster."""
 TRANSIT = ".ionian-transit"
-"""For a backup on its way in or out. Each start deletes it, so its name must be ours alone."""
+"""Holds a backup during a save or restore. Each start deletes it, so its name must be unique."""
 
 
 class Identity(Struct, frozen=True):

@@ -70,7 +70,7 @@ class _Child:
     config: Config
     process: BaseProcess
     pipe: Connection
-    """It brings an empty text when the member is ready, or an error."""
+    """Delivers an empty string when the member is ready, or else an error."""
 
 
 def run(configs: list[Config], say: Callable[[str], object]) -> None:

@@ -32,7 +32,7 @@ _WORDS = {
 
 
 def _reworded(text: str) -> str:
-    """A text of the replica in an operator's words, with ids as etcdctl shows them."""
+    """Reword a replica's message for etcd operators, with ids as etcdctl shows them."""
     for ours, theirs in _WORDS.items():
         text = text.replace(ours, theirs)
     return _ID.sub(lambda found: f"{int(found[0]):x}", text)

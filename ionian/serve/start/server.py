@@ -98,7 +98,7 @@ class _Server:
         self._watchers.notice(store)
 
     def bind(self, opened: AsyncExitStack) -> None:
-        """Take the ports for clients. A port that is in use should fail before any file exists."""
+        """Bind the ports for clients. A port that is in use should fail before any file exists."""
         config = self._config
         applications = self._applications()
         connections = port.connections_per_port(config.limits, [url for url, _ in applications])

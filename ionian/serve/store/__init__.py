@@ -1,4 +1,4 @@
-"""The replicated object. It has no clock and no chance, and lives in memory.
+"""The replicated object. It uses no clock or randomness, and lives in memory.
 
 - `store.py`: the state machine. `commands.py`: what the log holds.
 - `transaction.py`: Put, DeleteRange and Txn. `ranges.py`: Range.

@@ -1,4 +1,4 @@
-"""The commands in the log. A tag keeps its meaning for ever. Times are seconds since 1970."""
+"""The commands in the log. A tag keeps its meaning forever. Times are seconds since 1970."""
 
 from __future__ import annotations
 

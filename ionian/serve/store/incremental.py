@@ -1,7 +1,7 @@
-"""Large work in small steps.
+"""Sorts and encodes large collections in small steps.
 
-One call into C holds Python's lock to its end, even in a thread. With a million records, the member
-would miss its heartbeats.
+One call into C holds the GIL to its end, even in a thread. With a million records, the member would
+miss its heartbeats.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """The keys, and their history since the last compaction.
 
-A record is an encoded `KeyValue`; empty bytes stand for no record. Bytes in a few flat lists take
-little memory, and give the garbage collector nothing to do. The history is an undo log: an old
-revision is the present without the later changes.
+A record is an encoded `KeyValue`; empty bytes mean that there is none. Bytes in a few flat lists
+take little memory, and give the garbage collector nothing to do. The history is an undo log: an old
+revision is the current one without the later changes.
 """
 
 from __future__ import annotations
@@ -24,9 +24,9 @@ _CHANGE_COST = 128
 _FORGOTTEN = b"\n\0"
 """A `KeyValue` without contents. It says that a key existed before the last compaction."""
 _PASTS = 64
-"""So many lists at old revisions can be paged through at once, each in linear time."""
+"""This many lists at old revisions can be paged through at once, each in linear time."""
 _PAST_KEYS = 2_000_000
-"""Beyond so many changed keys in all of them, the oldest are dropped."""
+"""Beyond this many changed keys in all of them, the oldest are dropped."""
 
 
 def covers(start: bytes, end: bytes, key: bytes) -> bool:
@@ -106,7 +106,7 @@ class _Past:
     """The keys that exist now, and did not then."""
 
     def follow(self, history: Changes) -> None:
-        """Learn the further changes."""
+        """Process the changes since the last call."""
         later = history[self.position :]
         self.position = len(history)
         for key, record, earlier in zip(later.keys, later.records, later.earlier, strict=True):
@@ -134,7 +134,7 @@ class Keyspace:
         self.history = Changes()
         self._ordered: SortedList[bytes] = SortedList()
         self._base: dict[bytes, bytes] = {}
-        """The records before the history. To work them out for a snapshot would hold up writes."""
+        """The records before the history. To work them out for a snapshot would delay writes."""
         self._pasts: list[_Past] = []
         """The last one used comes last. Members differ in these, and no answer depends on them."""
 
@@ -199,7 +199,7 @@ class Keyspace:
         return _between(self._ordered, start, end)
 
     def records(self, start: bytes, end: bytes) -> Iterator[bytes]:
-        """The present records in a range."""
+        """The current records in a range."""
         return map(self.live.__getitem__, self.keys(start, end))
 
     # --- Old revisions
@@ -230,7 +230,7 @@ class Keyspace:
         return filter(None, (changed[key] if key in changed else self.live[key] for key in keys))
 
     def effort_at(self, revision: int, start: bytes, end: bytes) -> int:
-        """How many more records an old revision may make a read look at than the present one."""
+        """How many more records an old revision may make a read look at than the current one."""
         past = self._kept_past(revision, start, end)
         if past is None:
             return len(self.history) - self.history.position(revision + 1)

@@ -33,7 +33,7 @@ def effort(keyspace: Keyspace, request: pb.RangeRequest) -> int:
 
 
 def is_simple(request: pb.RangeRequest) -> bool:
-    """Whether it asks for the present record of one key, as most do."""
+    """Whether it asks for the current record of one key, as most do."""
     is_cut = request.keys_only or request.count_only
     return not (request.range_end or request.revision or is_cut or _has_filter(request))
 

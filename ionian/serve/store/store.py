@@ -84,7 +84,7 @@ class Store:
         """Apply an encoded command."""
         try:
             command = commands.decode(encoded)
-        except DecodeError as error:  # to go on without it would part this member from the others
+        except DecodeError as error:  # skipping it would make this member diverge
             raise SystemExit(f"the log has a command of a later release ({error})") from None
         if type(command) is commands.Put:  # most commands are, and none is long
             return self._put(pb.PutRequest.FromString(command.request))
@@ -208,7 +208,7 @@ class Store:
     # --- Snapshots
 
     def snapshot(self) -> Copy:
-        """The state as plain values. Commands go on while it is written."""
+        """The state as plain values. Commands continue while it is written."""
         leases = self.leases
         saved = _Saved(
             format=_FORMAT,
@@ -224,7 +224,7 @@ class Store:
         return Copy(saved)
 
     def restore(self, saved: _Saved) -> None:
-        """Take the state of a snapshot."""
+        """Restore the state of a snapshot."""
         if saved["format"] != _FORMAT:
             raise ValueError("the snapshot is from a later release of Ionian")
         self.keyspace = Keyspace.restored(saved["keyspace"])

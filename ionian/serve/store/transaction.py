@@ -72,7 +72,7 @@ class Transaction:
         self._keyspace.write(self._revision, key, b"")
 
     def txn(self, request: pb.TxnRequest, response: pb.TxnResponse) -> None:
-        """A Txn. All comparisons, also nested ones, see the state before it."""
+        """A Txn. All comparisons, including nested ones, see the state before it."""
         steps: list[tuple[pb.RequestOp, pb.ResponseOp]] = []
         self._choose(request, response, steps)
         for operation, _ in steps:

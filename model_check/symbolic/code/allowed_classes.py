@@ -33,7 +33,7 @@ WITHOUT_CONTENT = {
     "_tuplegetter", "TypeVar", "getset_descriptor", "member_descriptor", "object", "ellipsis",
     "Logger", "RootLogger",
 }  # fmt: skip
-"""Classes of Python whose objects are told apart by their places alone."""
+"""Built-in classes whose objects are distinguished only by identity."""
 
 
 def is_python(module: str | None) -> bool:
@@ -59,13 +59,13 @@ def _returns_at_once(function: object) -> bool:
 
 
 def factories_of(cls: type) -> list[object]:
-    """What makes the defaults of a dataclass."""
+    """The default factories of a dataclass."""
     fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ()
     return [field.default_factory for field in fields]
 
 
 def fault_of_class(cls: type) -> str:
-    """The part of a class that has no model; empty if there is none."""
+    """The part of a class that is not modelled; empty if there is none."""
     if type(cls) not in _METACLASSES or issubclass(cls, type):
         return "the metaclass"
     for base in cls.__bases__:
@@ -104,7 +104,7 @@ def _may_hold(cls: type, name: str, value: typing.Any) -> bool:
 
 
 def may_be_constant(thing: object) -> bool:
-    """For an object of one of Python's classes that is no number, text or usual container."""
+    """For an object of one of Python's classes that is not a number, string or usual container."""
     if isinstance(thing, logging.Logger):
         return not thing.filters
     kind = type(thing)

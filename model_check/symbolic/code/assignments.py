@@ -1,4 +1,4 @@
-"""What the text of a package assigns to a field. This only suggests a shape."""
+"""What the source of a package assigns to a field. This only suggests a shape."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Assignments(NamedTuple):
     annotation: str
     """Empty if there is none."""
     module: str
-    """Where the annotation stands."""
+    """The scope in which the annotation is resolved."""
     is_set_once: bool
     only_counts: bool
     """Whether each sets the field to a natural number, or adds one."""

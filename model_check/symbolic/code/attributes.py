@@ -42,7 +42,7 @@ def attribute(thing: object, name: str) -> Any:
         thing = resolve(thing)
         if _hides(thing, name):
             kind = getattr(type(thing), "stands_for", type(thing))
-            raise Undecided(f"`.{name}` of this {kind.__name__} has no model")
+            raise Undecided(f"`.{name}` of this {kind.__name__} is not modelled")
     return getattr(thing, name)
 
 
@@ -51,7 +51,7 @@ def _hides(thing: object, name: str) -> bool:
         return name.startswith("_") or not hasattr(thing.stands_for, name)
     if isinstance(thing, logging.Logger):
         return name not in LOGGING
-    # The errors of the models have other texts than Python's.
+    # The errors of the models have different messages from Python's.
     return name == "args" and type(thing).__module__ == "builtins"
 
 
@@ -59,7 +59,7 @@ def looked_up(thing: object, name: str, /, *default: object) -> Any:
     """`getattr`."""
     thing = resolve(thing)
     if name.startswith("__") or isinstance(thing, Trusted | ModuleType):
-        raise Undecided(f"to look `.{name}` up has no model")
+        raise Undecided(f"looking up `.{name}` is not modelled")
     now.path.search.dependencies.add(f".{name}")
     is_computed = isinstance(getattr(type(thing), name, None), property)
     try:

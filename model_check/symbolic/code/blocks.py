@@ -70,7 +70,7 @@ class Marked:
 
 
 def mark_of(node: ast.AST) -> Mark | None:
-    """That of an expression which is a branch, or that of the omitted `else` of an `if`."""
+    """The block of an expression that is a branch, or of the omitted `else` of an `if`."""
     return getattr(node, "mark", None)
 
 

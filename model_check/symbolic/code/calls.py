@@ -76,7 +76,7 @@ from ionian.model_check.symbolic.values.terms import (
 
 _MISSING: Any = object()
 _FEW = 3
-"""A replay has the same sums as its path if its lists are at most so long."""
+"""A replay has the same sums as its path if its lists are at most this long."""
 _NUMBERS = (int, Int, bool, Bool)
 
 
@@ -91,7 +91,7 @@ def _type(value: object) -> type:
     found = type_of(value)
     if issubclass(found, Trusted):
         advice = "use only the methods of its interface"
-        raise Undecided("the class of an object from the caller has no model", advice)
+        raise Undecided("the class of an object from the caller is not modelled", advice)
     return found
 
 
@@ -101,7 +101,7 @@ def is_instance(value: object, kinds: Any) -> bool:
     if type(kinds) in (tuple, UnionType):
         return any(is_instance(value, kind) for kind in get_args(kinds) or kinds)
     if not isinstance(kinds, type) or getattr(kinds, "_is_protocol", False):
-        raise Undecided("only `isinstance` with classes has a model, and not with protocols")
+        raise Undecided("only `isinstance` with classes is modelled, and not with protocols")
     return issubclass(_type(value), kinds)
 
 
@@ -134,15 +134,15 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
 def _extreme_of_any(
     items: Items[Any], is_max: bool, default: Any = _MISSING, key: Any = None
 ) -> Any:
-    """Any item: that it is the extreme one is only a wish, unless summaries need it."""
+    """An arbitrary item. Being the extremum is only a soft constraint, unless summaries need it."""
     if key is not None:
-        raise Undecided("an extreme by a key in a list of any length has no model")
+        raise Undecided("`min` or `max` with a key over a list of any length is not modelled")
     if not items.size:
         if default is _MISSING:
             raise ValueError("an empty sequence has no extreme")
         return default
     if type(items.read(INDEX)) not in terms.KINDS:
-        raise Undecided("in a list of any length, only numbers and bytes have an extreme")
+        raise Undecided("in a list of any length, `min` and `max` need numbers or bytes")
     found = items.read(number("place of an extreme", 0, items.size - 1))
     beats = operator.ge if is_max else operator.le
     if type(found) is Bytes and now.path.summaries.orders_bytes:
@@ -152,7 +152,7 @@ def _extreme_of_any(
 
 
 def _exact_if_short(items: Items[Any], holds: Callable[[int], bool]) -> None:
-    """Wish for what Python would compute, although the model allows more."""
+    """Prefer the result that Python would compute, although the model allows more."""
     each = range(_FEW)
     now.run.wish(lambda _: [items.size <= _FEW, *[any_of(items.size <= i, holds(i)) for i in each]])
 
@@ -167,7 +167,7 @@ def _sum(values: Any, start: int = 0) -> int:
         cases = values.cases()
         if all(type(item) in _NUMBERS for _, item in cases):
             return sum((ite(present, as_int(item), 0) for present, item in cases), start)
-        raise Undecided("only a sum of numbers has a model")
+        raise Undecided("only a sum of numbers is modelled")
     content = content_of(values)
     if isinstance(content, list):
         return sum(cast("list[int]", content), start)  # other items raise Python's error
@@ -180,7 +180,7 @@ def _sum(values: Any, start: int = 0) -> int:
 
 def _numbers_in(items: Items[object]) -> Items[int]:
     if type(items.read(INDEX)) not in _NUMBERS:
-        raise Undecided("only a sum of numbers has a model")
+        raise Undecided("only a sum of numbers is modelled")
     return cast("Items[int]", items)
 
 
@@ -204,7 +204,7 @@ def _count(values: Any, wanted: object) -> Any:
         return operator.countOf(content, wanted)
     item = content.read(INDEX)
     if not isinstance(item, type) or not isinstance(wanted, type):
-        raise Undecided("to count in a list of any length has no model")
+        raise Undecided("counting in a list of any length is not modelled")
     return content.size if item is wanted else 0
 
 
@@ -227,7 +227,7 @@ def _all(values: Any) -> bool:
 
 def _next(stream: Any, default: Any = _MISSING) -> Any:
     if type(stream) is not Stream:
-        raise Undecided(f"`next` of a {type(stream).__name__} has no model")
+        raise Undecided(f"`next` of a {type(stream).__name__} is not modelled")
     found = stream.find(lambda _: True) if stream.is_open() else list(itertools.islice(stream, 1))
     if found or default is not _MISSING:
         return found[0] if found else default
@@ -239,11 +239,11 @@ def _zip(*sources: Any, strict: bool = False) -> Stream:
     if not any(stream.is_open() for stream in streams):
         return Stream(zip(*streams, strict=strict))
     if not all(stream.is_open() for stream in streams):
-        raise Undecided("to zip a list of any length with a plain one has no model")
+        raise Undecided("zipping a list of any length with a plain one is not modelled")
 
     def rows(columns: list[Items[object]]) -> Items[object]:
         if strict and not all_of(*[column.size == columns[0].size for column in columns]):
-            raise Undecided("a strict zip of lists with different lengths has no model")
+            raise Undecided("a strict zip of lists with different lengths is not modelled")
         size = functools.reduce(least, [column.size for column in columns])
         return Items(size, lambda i: tuple(column.read(i) for column in columns))
 
@@ -291,7 +291,7 @@ def _bisect(plain: Any) -> Any:
         if not is_open(values):
             return plain(values, wanted, lo, hi, key=key)
         if hi is not None or type(lo) is not int or lo < 0 or (lo and lo > length(values)):
-            raise Undecided("a bisection within a part of a list of any length has no model")
+            raise Undecided("a bisection within a part of a list of any length is not modelled")
         items: Any = content_of(values)
         rank = key or (lambda item: item)
         before = operator.le if plain is bisect.bisect_right else operator.lt
@@ -319,7 +319,7 @@ def _tuple(given: Iterable[object] = ()) -> Iterable[object]:
 def _dict(source: Any = (), /, **named: Any) -> Dict:
     source = resolve(source)
     if type(source) not in (Dict, dict) and hasattr(type(source), "keys"):
-        raise Undecided("a dict of another mapping has no model")
+        raise Undecided("a dict of another mapping is not modelled")
     found = source.copy() if type(source) is Dict else Dict({})
     for key, value in (
         () if type(source) is Dict else source.items() if type(source) is dict else source
@@ -338,7 +338,7 @@ def _from_keys(keys: Any, value: object = None, /) -> object:
 
 def _deque(values: object = (), maxlen: object = None) -> Deque:
     if maxlen is not None and (type(maxlen) is not int or maxlen < 1):
-        raise Undecided("only a constant `maxlen` above 0 has a model")
+        raise Undecided("only a constant `maxlen` above 0 is modelled")
     found = Deque([], maxlen)
     found.extend(to_iterate(values))
     return found
@@ -346,7 +346,7 @@ def _deque(values: object = (), maxlen: object = None) -> Deque:
 
 def _default_dict(factory: object, /) -> object:
     if factory is not int:
-        raise Undecided("only `defaultdict(int)` has a model")
+        raise Undecided("only `defaultdict(int)` is modelled")
     return counts(defaultdict)
 
 
@@ -382,14 +382,14 @@ def _natively(function: Callable[..., Any]) -> Callable[..., Any]:
         if function.__name__ in ("join", "bytes"):  # a tuple is the same to these
             given = [tuple(a) if type(a) in (List, Stream) else a for a in given]
         if not all(map(is_plain, given)):
-            raise Undecided(f"`{function.__name__}` of a symbolic value has no model")
+            raise Undecided(f"`{function.__name__}` of a symbolic value is not modelled")
         return modelled(function(*given))
 
     return call
 
 
 def modelled(value: Any) -> Any:
-    """A model in the place of a new list, set or dict, so that each change of it is seen."""
+    """A model in place of a new list, set or dict, so that each change of it is seen."""
     if type(value) is list:
         return List(value)
     if type(value) is set:
@@ -491,7 +491,7 @@ def with_keywords(model: Callable[..., Any], allowed: Collection[str] = ()) -> C
     def call(*arguments: object, **named: object) -> Any:
         for name in named:
             if name not in allowed:
-                raise Undecided(f"the keyword `{name}` has no model here")
+                raise Undecided(f"the keyword `{name}` is not modelled here")
         return model(*arguments, **named)
 
     return call

@@ -1,9 +1,9 @@
-"""Ends a path in the middle of a method, where a new call of that method would take over.
+"""Cut points: ends a path in the middle of a method, where a new call would behave the same.
 
 Suppose that the invariant holds after an `if`, and that a new call from this state gets to the same
-place without a change. If the method has no local name but `self`, both go on alike. The proof
+place without a change. If the method has no local name but `self`, both continue alike. The proof
 covers the new call, so the first one may end. The paths before and after that place then add up,
-and do not multiply. Only a call that has changed something ends so, and the new call has not.
+and do not multiply. Only a call that has changed something ends this way, and the new call has not.
 """
 
 from __future__ import annotations

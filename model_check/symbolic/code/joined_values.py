@@ -1,7 +1,7 @@
-"""Makes one value of the values of two ways (`joins.py`).
+"""Merges the values of two branches into one (`joins.py`).
 
-Two new objects become one only if each has no other partner. So two names share an object after
-the join exactly if they do on the way that is taken. No container is ever part of a choice.
+Two new objects become one only if each has no other partner. So two names share an object after the
+join exactly if they do on the branch that is taken. No container is ever part of a choice.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ class ValueJoiner:
     def __init__(self, is_a: bool, began: int) -> None:
         self._is_a, self._began = is_a, began
         self._partners: dict[int, object] = {}
-        """For each new object; None if it stays as it is."""
+        """The partner of each new object; None if it stays unchanged."""
         self._made: dict[int, object] = {}
 
     def _is_new(self, thing: object) -> bool:
@@ -58,7 +58,7 @@ class ValueJoiner:
         return is_known and writes.birth_of(thing) >= self._began
 
     def value(self, a: Any, b: Any) -> Any:
-        """For a result, a field or an item."""
+        """Merge a result, a field or an item."""
         if a is b:
             return a
         if type(a) is type(b) is tuple and len(a) == len(b):
@@ -114,7 +114,7 @@ class ValueJoiner:
         return made
 
     def part(self, thing: object, name: str, a: Any, b: Any) -> Any:
-        """For a field of an object, or for the content of a container."""
+        """Merge a field of an object, or the content of a container."""
         if a is b or not isinstance(thing, Mutable):
             return self.value(a, b)
         if type(a) is Opaque or type(b) is Opaque:

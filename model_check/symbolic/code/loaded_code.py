@@ -83,7 +83,7 @@ class Program(hooks.Program):
         super().__init__()
         self.package = package
         self.digests: dict[str, str] = {}
-        """For each function, by its name. `.name` stands for the functions that have this name."""
+        """The digest of each function, by name. `.name` covers all functions with that name."""
         self.obstacle: Undecided | None = None
         """Why nothing can be proved about this code."""
         self.is_transparent = True
@@ -114,7 +114,7 @@ class Program(hooks.Program):
         return executed | {f".{name}" for each in executed for name in self._mentions.get(each, ())}
 
     def digest(self, name: str) -> str:
-        """Of a dependency. `=field` stands for what the code assigns to a field."""
+        """The digest of a dependency. `=field` means what the code assigns to a field."""
         if name == EVERYTHING:
             types = [function.__annotations__ for function in self._names]
             return hashlib.sha256(repr((self.digests, types)).encode()).hexdigest()
@@ -123,7 +123,7 @@ class Program(hooks.Program):
         # A function without a digest was made during the proof, by one that has a digest.
         return self.digests.get(name, "")
 
-    # --- What there is
+    # --- Collecting the code
 
     def _visit(self, thing: object, name: str) -> None:
         def note(*facts: object) -> None:
@@ -162,7 +162,7 @@ class Program(hooks.Program):
         if isinstance(thing, Iterator):
             self._refuse(f"the global `{name}` is an iterator")
         if not allowed_classes.may_be_constant(thing):
-            self._refuse(f"`{name}` holds a {kind.__name__}, which has no model")
+            self._refuse(f"`{name}` holds a {kind.__name__}, which is not modelled")
         self.is_transparent &= kind.__name__ in allowed_classes.WITHOUT_CONTENT
         return [(name, getattr(thing, "func", None))]
 
@@ -170,7 +170,7 @@ class Program(hooks.Program):
         self._classes.add(cls)
         if fault := allowed_classes.fault_of_class(cls):
             file = getattr(sys.modules.get(cls.__module__), "__file__", "")
-            self._refuse(f"{fault} of {cls.__name__} has no model", short_path(file))
+            self._refuse(f"{fault} of {cls.__name__} is not modelled", short_path(file))
         others = [(name, part) for part in (*cls.__bases__, *allowed_classes.factories_of(cls))]
         types = name, repr(inspect.get_annotations(cls))  # shapes and claims come from them
         return [*self._members(name, vars(cls)), *others, types]
@@ -211,7 +211,7 @@ class Program(hooks.Program):
             if type(module) is ModuleType and is_python(module.__name__):
                 for part in sorted(n for n in used if allowed_classes.varies(module, n)):
                     place = f"{short_path(code.co_filename)}:{code.co_firstlineno}"
-                    self._refuse(f"`{module.__name__}.{part}` has no model", place)
+                    self._refuse(f"`{module.__name__}.{part}` is not modelled", place)
         return name
 
     def _globals(self, module: ModuleType) -> list[tuple[str, object]]:
@@ -246,7 +246,7 @@ class Program(hooks.Program):
 
     @contextmanager
     def rewritten(self) -> Iterator[None]:
-        """Give all functions their rewritten bodies, for a while. Raises Undecided."""
+        """Temporarily give all functions their rewritten bodies. Raises Undecided."""
         if self.obstacle is not None:
             raise self.obstacle
         before, hooks.program = hooks.program, self
@@ -260,7 +260,7 @@ class Program(hooks.Program):
 
     @contextmanager
     def plain(self) -> Iterator[None]:
-        """Within `rewritten`: give the functions their own bodies back, for a while."""
+        """Within `rewritten`: temporarily restore the original bodies."""
         swapped = list(self._plain)
         self._restore()
         try:
@@ -304,7 +304,7 @@ class Program(hooks.Program):
         if merges is not None:
             return merges
         if is_python(function.__globals__.get("__name__")):
-            raise Undecided(f"`{function.__module__}.{function.__qualname__}` has no model")
+            raise Undecided(f"`{function.__module__}.{function.__qualname__}` is not modelled")
         if not is_own(function):
             return False
         self._swap(function)
@@ -313,4 +313,4 @@ class Program(hooks.Program):
     def prepare_class(self, cls: type) -> None:
         """Check that a class is part of the code. Its methods are rewritten then."""
         if cls not in self._classes:
-            raise Undecided(f"`{cls.__module__}.{cls.__qualname__}` has no model")
+            raise Undecided(f"`{cls.__module__}.{cls.__qualname__}` is not modelled")

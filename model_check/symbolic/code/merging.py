@@ -1,4 +1,4 @@
-"""Saves paths. None of this changes a result: an expression with an effect forks as usual."""
+"""Merges paths. This never changes a result: an expression with an effect forks as usual."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ionian.model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, f
 
 
 def merged(expression: Callable[[], Any]) -> Any:
-    """The value of an expression. If it is a number, a flag or None, its ways count as one."""
+    """The value of an expression. If it is a number, a flag or None, its branches count as one."""
     outcomes = now.path.outcomes(expression) if now.is_symbolic else None
     if outcomes is None or outcomes.raises:
         return expression()

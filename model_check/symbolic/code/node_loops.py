@@ -24,7 +24,7 @@ class Target:
 
 
 class Filling:
-    """The body of a loop whose rounds end by adding at most one item to a container."""
+    """The body of a loop whose iterations end by adding at most one item to a container."""
 
     def __init__(self, loop: ast.For) -> None:
         self._targets: set[Target] = set()
@@ -32,7 +32,7 @@ class Filling:
         self._is_plain &= not needs_its_frame(*loop.body)
         self.may_skip = False
         self.body = copy.deepcopy(loop.body) if self._is_plain else []
-        """That of a function which returns the item in a tuple, or else None."""
+        """The body of a function which returns the item in a tuple, or else None."""
         self._end_with_return(self.body, is_last=True)
 
     @property
@@ -69,7 +69,10 @@ class Filling:
 
 
 def after_a_match(search: ast.For) -> list[ast.stmt]:
-    """What a search does at its match, if that does not depend on the item. Else it is empty."""
+    """What a search does at its match, if that does not depend on the item.
+
+    Otherwise it is empty.
+    """
     *before, last = search.body
     assert isinstance(last, ast.If), "a search ends with its test"
     *found, leaving = copy.deepcopy(last.body)

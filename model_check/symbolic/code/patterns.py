@@ -41,7 +41,7 @@ def named(name: str, pattern: Pattern) -> Pattern:
 
 
 def either(*patterns: Pattern) -> Pattern:
-    """`a | b`. Python demands that all capture the same names."""
+    """`a | b`. Python requires that all capture the same names."""
     return lambda value, found: any(pattern(value, found) for pattern in patterns)
 
 

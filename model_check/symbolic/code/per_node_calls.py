@@ -49,7 +49,7 @@ def rows_of(values: PerNodeContainer | Stream, reads_all: bool = False) -> Rows:
 def _sum(rows: Rows, start: int = 0) -> int:
     for present, item in rows.cases():
         counts = type_of(item) in (bool, int) and all_of(as_int(item) >= 0, as_int(item) <= 1)
-        demand(implies(present, counts), "a sum of other values than 0 and 1")
+        demand(implies(present, counts), "a sum of values other than 0 and 1")
     return start + rows.each(None, truth).count()
 
 
@@ -108,7 +108,7 @@ def _ordered(value: Any) -> object:
     if isinstance(value, tuple):
         return tuple(map(_ordered, value))
     if type_of(value) not in (int, bytes):
-        refuse("an extreme of other values than numbers, bytes and tuples")
+        refuse("`min` or `max` of values other than numbers, bytes and tuples")
     return value
 
 
@@ -130,7 +130,7 @@ MODELS: dict[object, Callable[..., Any]] = {
 def with_per_node_containers(
     plain: object, model: Callable[..., Any], callee: Callable[[Any], Any]
 ) -> Callable[..., Any]:
-    """The model of a built-in function, also for a crowd as its first argument."""
+    """The model of a built-in function, extended to a per-node container as first argument."""
     if plain not in MODELS:
         return model
 
@@ -159,7 +159,7 @@ def collected(
     round_for: Callable[[Any], Any],
     may_skip: bool,
 ) -> PerNodeContainer:
-    """The container after a loop whose rounds each add an item (`node_loops.py`).
+    """The container after a loop whose iterations each add an item (`node_loops.py`).
 
     The result takes the place of the old container, which refuses each further use.
     """

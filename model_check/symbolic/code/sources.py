@@ -1,4 +1,4 @@
-"""Finds the text of a running function, and compiles its rewritten form."""
+"""Finds the source of a running function, and compiles its rewritten form."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ def codes_in(code: CodeType) -> Iterator[CodeType]:
 
 
 def digest_of(code: CodeType) -> str:
-    """It changes with what a function does, and not with its place in the file."""
+    """A digest of a function's behaviour, independent of its position in the file."""
     parts = []
     for inner in codes_in(code):
         constants = [_stable(c) for c in inner.co_consts if not isinstance(c, CodeType)]
@@ -88,16 +88,16 @@ class Source:
                     return node
         where = f"{short_path(self._file)}:{code.co_firstlineno}"
         advice = "start Python again, and delete __pycache__ if that does not help"
-        raise Undecided(f"{where} is not the text of the running `{code.co_name}`", advice)
+        raise Undecided(f"{where} is not the source of the running `{code.co_name}`", advice)
 
     def _compiled(self, node: Definition, code: CodeType, name: str) -> CodeType:
-        """The function stands in a shell that gives it the same free variables."""
+        """Compile the function inside a wrapper that gives it the same free variables."""
         private = [n for n in (*code.co_names, *code.co_varnames) if _is_mangled(n, code)]
         node.args.defaults, node.args.kw_defaults = [], [None] * len(node.args.kwonlyargs)
         enter = ast.parse(f"{HOOKS!r}.enter({name!r})", mode="eval").body
         if private:
             enter = ast.parse(
-                f"{HOOKS!r}.refuse('a name with `__` has no model')", mode="eval"
+                f"{HOOKS!r}.refuse('a name with `__` is not modelled')", mode="eval"
             ).body
         for part in ast.walk(enter):
             ast.copy_location(part, node)
@@ -118,7 +118,7 @@ class Source:
             )
         found = list(codes_in(module))[2]
         if found.co_freevars != code.co_freevars:
-            raise Undecided(f"the closure of `{code.co_qualname}` has no model")
+            raise Undecided(f"the closure of `{code.co_qualname}` is not modelled")
         return _with_hooks(found).replace(co_name=code.co_name, co_qualname=code.co_qualname)
 
 

@@ -1,4 +1,4 @@
-"""Texts and logging. A text of symbolic values stays unknown, but all code that makes it runs."""
+"""Strings and logging. A string built from symbolic values is unknown, but its code still runs."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _IN_A_RECORD = {"message", "asctime", *vars(logging.makeLogRecord({}))}
 
 
 def is_plain(value: object) -> bool:
-    """Whether a value is a number, a text or a tuple of such, with no model in it."""
+    """Whether a value is a number, a string or a tuple of such, with no model in it."""
     if type(value) is tuple or type(value) is frozenset:
         return all(map(is_plain, value))
     return value is None or type(value) in (int, bool, str, bytes, float, range, type)
@@ -58,7 +58,7 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
         return convert(value)
     if has_str and isinstance(value, BaseException):
         if not all(is_plain(part) or isinstance(part, Term | Text) for part in value.args):
-            raise Undecided("the text of an error that holds an object has no model")
+            raise Undecided("formatting an error that holds an object is not modelled")
         return Text(is_filled=False)
     for part in _shown_in(value):
         text_of(part)
@@ -66,7 +66,7 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
 
 
 def _shown_in(value: Any) -> Iterable[object]:
-    """The values whose texts are part of its own."""
+    """The values whose strings are part of this value's string."""
     kind: Any = type(value)
     if isinstance(value, Term | Ratio | Counts) or kind.__repr__ is object.__repr__:
         return []
@@ -85,7 +85,7 @@ def _shown_in(value: Any) -> Iterable[object]:
         return value.args
     if dataclasses.is_dataclass(type(value)):
         return [getattr(value, field.name) for field in dataclasses.fields(value) if field.repr]
-    raise Undecided(f"the text of this {type_of(value).__name__} has no model")
+    raise Undecided(f"formatting this {type_of(value).__name__} is not modelled")
 
 
 def _only_terms(items: list[object]) -> list[object]:
@@ -99,17 +99,17 @@ def _only_terms(items: list[object]) -> list[object]:
                 continue
             if _may_raise(item, repr) is False:
                 continue
-        raise Undecided("the text of an item of a container may raise an error")
+        raise Undecided("formatting an item of a container may raise an error")
     return []
 
 
 def _may_raise(value: object, convert: Callable[[object], str]) -> bool:
-    """When the text of a value raises an error, or has no model. It must change nothing."""
+    """When formatting a value raises an error, or is not modelled. It must change nothing."""
     if now.path.is_merging:
         raise Unmergeable
     outcomes = now.path.outcomes(lambda: text_of(value, convert))
     if outcomes is None:
-        raise Undecided("the text of an object has an effect", "change nothing in `__repr__`")
+        raise Undecided("formatting an object has an effect", "change nothing in `__repr__`")
     return outcomes.raises
 
 
@@ -119,7 +119,7 @@ def formatted(value: Any, conversion: str, form: Any) -> str | Text:
     if not now.is_symbolic:
         return format(value if convert is None else convert(value), form)
     if type(form) is not str:
-        raise Undecided("a symbolic format has no model")
+        raise Undecided("a symbolic format is not modelled")
     value = text_of(value, convert or str) if convert or not form else resolve(value)
     if is_plain(value):
         return format(value, form)
@@ -129,7 +129,7 @@ def formatted(value: Any, conversion: str, form: Any) -> str | Text:
     if type_of(value) in (int, bool) and _FOR_INTEGERS.fullmatch(form):
         format(0, form)
         return Text()
-    raise Undecided(f"the format `{form}` of a symbolic {type_of(value).__name__} has no model")
+    raise Undecided(f"the format `{form}` of a symbolic {type_of(value).__name__} is not modelled")
 
 
 def text(*parts: Any) -> str | Text:
@@ -138,7 +138,7 @@ def text(*parts: Any) -> str | Text:
 
 
 class _Field:
-    """Stands for a value in Python's own formatting, which so runs the same code and checks."""
+    """A proxy for a value in Python's own formatting, which thus runs the same code and checks."""
 
     def __init__(self, value: object) -> None:
         self._value = value
@@ -165,7 +165,7 @@ def modulo(left: Any, right: object) -> object:
     if not now.is_symbolic or not isinstance(left, str | bytes) or is_plain(right):
         return left % right
     if type(left) is not str or not _WITH_PERCENT.fullmatch(left):
-        raise Undecided("this format has no model", "write an f-string")
+        raise Undecided("this format is not modelled", "write an f-string")
     parts = right if issubclass(type_of(right), tuple) else (right,)
     left % tuple(map(_Field, iterated(parts)))
     return Text(is_filled=False)
@@ -176,7 +176,7 @@ def with_braces(form: str, /, *values: object, **named: object) -> str | Text:
     if is_plain((*values, *named.values())):
         return form.format(*values, **named)
     if not _WITH_BRACES.fullmatch(form):
-        raise Undecided("this format has no model", "write an f-string")
+        raise Undecided("this format is not modelled", "write an f-string")
     form.format(*map(_Field, values), **{name: _Field(value) for name, value in named.items()})
     return Text(is_filled=False)
 
@@ -193,7 +193,7 @@ def _write(
     stacklevel: int = 1,
     extra: dict[str, object] | None = None,
 ) -> None:
-    """The level decides whether the texts are made. So nothing may depend on that."""
+    """The level decides whether the strings are made. So nothing may depend on that."""
     fields = entries_of({} if extra is None else extra)
     if type(stacklevel) is not int or any(name in _IN_A_RECORD for name, _ in fields):
         raise Undecided("these options of a logger may raise an error")
@@ -201,7 +201,7 @@ def _write(
         if is_plain(value) or isinstance(value, Term | Text):
             continue
         if _may_raise(value, str) or _may_raise(value, repr):
-            raise Undecided("the text of a logged value has no model", "log its numbers")
+            raise Undecided("formatting a logged value is not modelled", "log its numbers")
 
 
 def _log(level: object, /, *arguments: object, **options: Any) -> None:
@@ -232,7 +232,7 @@ LOGGING: dict[str, Callable[..., object]] = {
 
 
 def logger_method(name: str) -> Callable[..., object]:
-    """Python asks for it before the arguments. Nodes that those count are no quorum."""
+    """Python evaluates this before the arguments. Nodes that those count are not a quorum."""
     tallies, before = now.path.tallies, len(now.path.tallies)
 
     def call(*arguments: object, **options: object) -> object:

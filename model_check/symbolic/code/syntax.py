@@ -41,7 +41,7 @@ def bind(name: str, value: ast.expr) -> ast.expr:
 
 
 def has(kinds: type | tuple[type, ...], *nodes: ast.AST) -> bool:
-    """Whether a node of these kinds stands within some nodes."""
+    """Whether a node of these kinds occurs within some nodes."""
     return any(isinstance(inner, kinds) for node in nodes for inner in ast.walk(node))
 
 

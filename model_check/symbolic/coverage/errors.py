@@ -1,4 +1,4 @@
-"""Finds the code that only raises an error, or only puts one into words."""
+"""Finds the code that only raises an error, or only builds its message."""
 
 from __future__ import annotations
 

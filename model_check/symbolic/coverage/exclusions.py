@@ -34,7 +34,7 @@ class Excluded:
     off: Mapping[str, object] = field(default_factory=dict)
     """The fields and parameters that switch a feature on, with their values while it is off."""
     holders: str = ""
-    """The classes that get these values from the caller. A namesake elsewhere is no switch."""
+    """The classes that get these values from the caller. The same name elsewhere is ignored."""
     functions: str = ""
     """Whole functions, as long as no path enters them and no other code uses them."""
     checks: str = ""
@@ -59,7 +59,7 @@ class Unreached:
 def unreached_in(
     names: Names, reached: Collection[Block], exclusions: Mapping[str, Excluded]
 ) -> list[Unreached]:
-    """All such blocks."""
+    """All blocks that no path reaches."""
     owners = _Owners(names, exclusions)
     entered = {block.function for block in reached}
     owners.add_functions([each for each in names.functions if each.name not in entered])

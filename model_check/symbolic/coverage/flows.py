@@ -15,7 +15,7 @@ _SET_BY_STRING = ("setattr", "__setattr__", "namedtuple", "NamedTuple", "make_da
 
 
 def final_uses(uses: Iterable[ast.AST], names: Names, ends: Collection[ast.AST]) -> set[ast.AST]:
-    """Follow a function through tables and variables, to where it is called or lost from sight."""
+    """Follow a function through tables and variables, to where it is called or escapes."""
     waiting, found = list(uses), set()
     seen = set(ends)
     while waiting:
@@ -63,7 +63,7 @@ def _reads_of_argument(argument: ast.AST, call: ast.Call, names: Names) -> list[
             return None
         parameters = [*function.args.posonlyargs, *function.args.args]
         if len(parameters) - len(function.args.defaults) > len(call.args) and not call.keywords:
-            continue  # a namesake, which needs more arguments
+            continue  # another function of this name, which needs more arguments
         for parameter, given in zip(parameters, call.args, strict=False):
             if given is argument:
                 found += [node for node in within(function) if name_in(node) == parameter.arg]

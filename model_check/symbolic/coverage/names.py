@@ -58,7 +58,7 @@ def within(*nodes: ast.AST, enters_functions: bool = True) -> Iterator[ast.AST]:
 
 
 class Names:
-    """Those of some functions, and of the modules that define them."""
+    """The names in some functions, and of the modules that define them."""
 
     def __init__(self, functions: Sequence[Marked]) -> None:
         self.functions = functions
@@ -130,7 +130,7 @@ class Names:
         return self._uses[variable.id]
 
     def declarers_of(self, field: str) -> list[str]:
-        """The classes whose bodies declare a field. An empty string stands for a module."""
+        """The classes whose bodies declare a field. An empty string means a module."""
         scopes = [self.scope_of(n) for n in self._uses[f"{field}="] if isinstance(n, ast.Name)]
         return [getattr(each, "name", "") for each in scopes if not isinstance(each, Definition)]
 

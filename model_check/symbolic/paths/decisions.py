@@ -1,7 +1,7 @@
 """The decisions that lead to a path.
 
-Python cannot copy a running function. So each path starts anew, follows a script of decisions, and
-leaves a script for the other side of each fork that it meets after that.
+Python cannot copy a running function. So each path starts afresh, follows a script of decisions,
+and leaves a script for the other side of each fork that it meets after that.
 """
 
 from __future__ import annotations
@@ -13,11 +13,11 @@ from typing import NamedTuple, TypeAlias
 from ionian.model_check.symbolic.values.signals import Undecided
 
 MOST_DECISIONS = 400
-"""On one path."""
+"""The limit on the decisions of one path."""
 
 
 class Decision(NamedTuple):
-    """The way that a path takes at a condition."""
+    """The branch that a path takes at a condition."""
 
     value: bool
     is_forced: bool
@@ -26,14 +26,14 @@ class Decision(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class Joined:
-    """The ways through a call or an `if` that a path takes all at once."""
+    """The branches through a call or an `if` that a path takes all at once."""
 
     ways: tuple[Steps, ...]
 
 
 Steps: TypeAlias = list[Decision | Joined]
 ALONE = Joined(())
-"""The path takes a single way, whose steps follow."""
+"""The path takes a single branch, whose steps follow."""
 _YES, _NO = Decision(True, False), Decision(False, False)
 
 
@@ -74,7 +74,7 @@ class Script:
         return step
 
     def fork(self, ends: list[Steps]) -> None:
-        """This script goes on with the first of the ends. Each other one gets its own."""
+        """This script continues with the first of the ends. Each other one gets its own."""
         self.later += [self.steps + end for end in reversed(ends[1:])]
         self.steps += ends[0]
 

@@ -1,4 +1,4 @@
-"""What a path has learnt so far. It only grows, so to undo a way of a join is to cut it back."""
+"""What a path has learnt so far. It only grows, so truncating it undoes a branch of a join."""
 
 from __future__ import annotations
 
@@ -34,12 +34,12 @@ class Function(NamedTuple):
 
 @dataclass(eq=False)
 class Knowledge:
-    """The inputs, facts and claims of a path, or those that one way has added."""
+    """The inputs, facts and claims of a path, or those that one branch has added."""
 
     facts: Facts = field(default_factory=dict)
     """Forks are decided by these alone. That is fast, and at worst adds impossible paths."""
     known: dict[object, None] = field(default_factory=dict)
-    """The keys of all formulas that are true here, also of those that follow from the facts."""
+    """The keys of all formulas that are true here, including those that follow from the facts."""
     universals: list[Universal] = field(default_factory=list)
     points: Points = field(default_factory=dict)
     stops: Points = field(default_factory=dict)
@@ -52,7 +52,7 @@ class Knowledge:
     tallies: list[Tally] = field(default_factory=list)
     """What the code has counted in a cluster of any size, in the order of time."""
     claims: list[tuple[Claim, bool | Universal]] = field(default_factory=list)
-    """Those that are not proved yet."""
+    """The claims that are not proved yet."""
 
     def sizes(self) -> list[int]:
         """For `cut_back`."""
@@ -74,7 +74,7 @@ class Knowledge:
         return added
 
     def learn(self, more: Knowledge) -> None:
-        """Add what a way has learnt."""
+        """Add what a branch has learnt."""
         for name in _PARTS:
             if added := getattr(more, name):
                 part = getattr(self, name)
@@ -85,7 +85,7 @@ _PARTS = [part.name for part in fields(Knowledge)]
 
 
 def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
-    """What both ways know stays. All else gets its way as a premise. Raises Unlike.
+    """What both branches know stays. All else gets its branch as a premise. Raises Unlike.
 
     Both must have the same facts about all indexes.
     """

@@ -1,7 +1,7 @@
 """The last index that passes a test, as a term. Unlike a search, it does not fork.
 
-Such an index always exists, so its definition is true on every path and on every way of a join.
-The name of its variable says what it stands for. So paths share it, and what Z3 has learnt of it.
+Such an index always exists, so its definition is true on every path and on every branch of a join.
+The name of its variable says what it represents. So paths share it, and what Z3 has learnt of it.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ def last_where(low: int, high: int, test: Callable[[int], bool]) -> int:
         back = now.run.first(0, high - low - 1, lambda i: test(high - i))
         return low if back is None else high - back
     if any(getattr(end, "has_index", False) for end in (low, high)):
-        raise Undecided("a search for each item of a list of any length has no model")
+        raise Undecided("a search for each item of a list of any length is not modelled")
     path = now.path
     passes, shifts = path.at_any_index(test)
     if passes is False or (high <= low) is True:

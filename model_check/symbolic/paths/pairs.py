@@ -58,7 +58,7 @@ class _Pairs(Fact):
 
     def claim(self, claim: Claim) -> None:
         if self._template():
-            # No assumption speaks of these variables. So all claims can share them.
+            # No assumption mentions these variables. So all claims can share them.
             some = [terms.variable(Int, f"the {name} of a pair") for name in ("position", "index")]
             now.run.claim(claim, self._at(*some))
 

@@ -94,5 +94,5 @@ class Replay(Run):
         self.lines.append((label, _LONG_LIST.sub(_abridged, text())))
 
     def observe(self, *values: object) -> None:
-        """Keep them for the comparison."""
+        """Record values for the comparison with the path."""
         self.observed += values

@@ -37,7 +37,7 @@ class Universal(Fact):
         now.path.use(self)
 
     def claim(self, claim: Claim) -> None:
-        """Demand it."""
+        """Require it."""
         now.path.demand(claim, self)
 
     def reads(self, index: int) -> Points:

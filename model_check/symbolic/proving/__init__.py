@@ -1,7 +1,9 @@
-"""Proves obligations about a package of Python.
+"""Proves obligations about a Python package.
 
-- `obligations.py`: what a proof consists of, and the words in which to write one.
-- `scope.py`: what it covers. `unreachable.py`: counterexamples that only show a weak invariant.
-- `prover.py` follows all paths of one obligation. `replays.py` holds paths against CPython.
-- `results.py`: the outcomes. `cache.py` keeps them. `runner.py` goes through a whole proof.
+- `obligations.py`: the classes and helpers with which a proof is written.
+- `scope.py`: what a proof covers, assumes and excludes.
+- `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
+- `replays.py`: cross-checks paths against CPython.
+- `unreachable.py`: recognizes counterexamples that only show a weak invariant.
+- `results.py`: the outcomes. `cache.py`: caches the proved ones.
 """

@@ -1,6 +1,6 @@
-"""Keeps proved obligations, so that a proof repeats only what a change can reach.
+"""Caches proved obligations, so that a proof repeats only what a change can affect.
 
-An obligation depends on the engine, on the text of the proof and the spec, on all classes and
+An obligation depends on the engine, on the source of the proof and the spec, on all classes and
 constants of the code, on the functions that some path has entered, and on the names that those use.
 No other function can matter: every path of the old code is then a path of the new one.
 """
@@ -28,9 +28,9 @@ from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.spec.language import IonianError
 
 _VERSIONS = 4
-"""Of the code, for each obligation. So to undo a change costs no proof."""
+"""The code versions that are cached per obligation, so that undoing a change needs no new proof."""
 _FOLDERS = 24
-"""The cache keeps so many of the latest proofs."""
+"""The cache keeps this many of the latest proofs."""
 
 
 class _Kept(msgspec.Struct, frozen=True):
@@ -46,7 +46,7 @@ class _Kept(msgspec.Struct, frozen=True):
 
 @cache  # a later edit of a file does not change what this process has imported
 def digest_of_sources(packages: tuple[str, ...]) -> str:
-    """It changes with the engine, with each file of these packages, with Python and with Z3."""
+    """A digest of the engine, the files of these packages, and the versions of Python and Z3."""
     found = hashlib.sha256(f"{sys.version} {sys.flags.optimize} {z3.get_version()}".encode())
     for package in ("ionian.model_check.symbolic", *packages):
         folder = Path(importlib.import_module(package).__path__[0])
@@ -57,7 +57,7 @@ def digest_of_sources(packages: tuple[str, ...]) -> str:
 
 
 class Cache:
-    """The proved obligations of one subject. A file that is damaged or unwritable is left out."""
+    """The proved obligations of one target. Damaged or unwritable files are ignored."""
 
     def __init__(
         self, program: Program, subject: ProofTarget, seed: int, sources: Sequence[Marked] = ()

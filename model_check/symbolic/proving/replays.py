@@ -34,12 +34,12 @@ from ionian.model_check.symbolic.values.writes import fields_of
 _LONG_TABLE = 100
 """In characters."""
 _MOST_LINES = 1_000_000
-"""Wrong code may loop for ever in a state that the prover has made up."""
+"""Wrong code may loop forever in a state that the prover has made up."""
 
 
 @dataclass
 class _AnyOf:
-    """The plain form of a text or of counts, which the models do not compute."""
+    """The plain form of a string or of counts, which the models do not compute."""
 
     kind: type
 

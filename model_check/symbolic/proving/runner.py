@@ -1,4 +1,4 @@
-"""Goes through all obligations of a proof, up to the first counterexample."""
+"""Runs all obligations of a proof, up to the first counterexample."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ from ionian.spec.language import IonianError
 from ionian.spec.language.errors import short_path
 
 Load = Callable[[], ProofTarget]
-"""Makes the subject, also in another process."""
+"""Builds the proof target. It must also work in another process."""
 
 
 def prove_all(
@@ -69,7 +69,7 @@ def _reached_by(proof: CodeProof) -> set[Block]:
 
 
 def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
-    """A kept outcome may have left a block to an obligation that no longer reaches it."""
+    """A cached outcome may have left a block to an obligation that no longer reaches it."""
     obligations, reached = proof.subject.obligations, _reached_by(proof)
     stale = [each for each in proof.proved if each.is_reused and not each.skipped <= reached]
     if not stale or len(proof.proved) < len(obligations):
@@ -113,7 +113,7 @@ def _identity(program: Program, subject: ProofTarget) -> object:
 def _begin(
     load: Load, settings: Settings, expected: object, reached: set[Block]
 ) -> Callable[[int], Outcome]:
-    """A worker reads the files anew. Its outcomes count only if it finds the same code."""
+    """A worker reads the files afresh. Its outcomes count only if it finds the same code."""
     gc.set_threshold(100_000)  # most objects are terms, which stay; a higher one costs memory
     subject = load()
     program = Program(subject.package)
@@ -160,7 +160,7 @@ def _lines(
 
 
 def _gaps(unreached: list[Unreached], coverage: Coverage) -> list[Doubt]:
-    """One for each line."""
+    """The coverage gaps, one for each line."""
     advice = (
         "delete it, make it only raise an error, extend an obligation so that it gets there, "
         f"or exclude its feature in {short_path(coverage.file)}"

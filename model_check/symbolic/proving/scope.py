@@ -56,11 +56,11 @@ class Limit:
     """Something that a proof assumes, or leaves out."""
 
     words: str
-    """For the verdict."""
+    """The short description, for the verdict."""
     note: str
-    """For the manual."""
+    """The long description, for the manual."""
     parts: str = ""
-    """The parts of the interface that it excludes, with spaces between. `*` stands for any text."""
+    """The parts of the interface that it excludes, with spaces between. `*` is a wildcard."""
     code: Excluded | None = None
     """The code that it allows to stay unreached."""
 
@@ -96,7 +96,7 @@ class Scope:
 
     package: str
     file: str
-    """Where it stands."""
+    """The file that defines the scope."""
     covers: str
     proved: Mapping[str, str]
     """For each kind of obligation: the parts that it calls or has a claim for."""

@@ -1,4 +1,4 @@
-"""Counterexamples that show a gap in the invariant, and perhaps no mistake in the code.
+"""Counterexamples that show a gap in the invariant, and not necessarily a bug in the code.
 
 The invariant was written for the fields and the assertions that the code had then. A state that
 breaks a new `assert`, or that needs a certain value in a new field, is often unreachable.
@@ -21,7 +21,7 @@ _CONNECTIVES = {"and": "all_of", "or": "any_of", "not": "not_", "if": "ite"}
 
 
 def guessed_field_in(path: Path, goal: bool) -> str:
-    """A field that no clause reads, and on which a path or its goal depends; or an empty text."""
+    """A field that no clause reads, and on which a path or its goal depends; or an empty string."""
     if not path.guessed:
         return ""
     facts = [fact for key, fact in path.facts.items() if key not in path.bounds]

@@ -1,4 +1,4 @@
-"""What a constructor sets for good. It runs on symbolic ids and options, so no value is fixed."""
+"""Fields that only the constructor sets. It runs on symbolic ids and options, so none is fixed."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _FORKS = object()
 
 
 def constant(name: str, make: Callable[[], T]) -> T:
-    """Objects that never change. Unless their making forks, all paths share them."""
+    """Objects that never change. Unless creating them forks, all paths share them."""
     if not now.is_symbolic:
         return make()
     path, made = now.path, now.path.search.constants

@@ -11,7 +11,7 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, flag, implies, ite, not_, number
 
 WATCHED = 3
-"""Of a cluster of any size. A replay has just these."""
+"""The number of watched nodes in a cluster of any size. A replay has only these."""
 _STRANGER = 99
 
 
@@ -60,7 +60,7 @@ def one_and_the_others(ids: Sequence[int]) -> tuple[int, ...]:
 
 
 def any_sender(cluster: Sequence[int], ids: Sequence[int], name: str) -> int | None:
-    """Any of some members, or None. In a cluster of any size, the first one stands for all."""
+    """Any of some members, or None. In a cluster of any size, the first one represents all."""
     place = number(name, 0, len(ids))
     if not ids or place == len(ids):
         return None
@@ -71,7 +71,7 @@ def any_sender(cluster: Sequence[int], ids: Sequence[int], name: str) -> int | N
 
 
 def any_non_member(ids: Sequence[int]) -> int:
-    """Any number that is no member's id."""
+    """An arbitrary id of a non-member."""
     found = now.run.new("stranger", int, _STRANGER)
     now.run.define(not_(is_member(ids, found)))
     return found

@@ -60,7 +60,7 @@ class Shape(ABC):
 
     def column(self, name: str) -> Any:
         """An arbitrary function from positions to such values."""
-        raise Undecided(f"a list of {type(self).__name__} has no model")
+        raise Undecided(f"a list of {type(self).__name__} is not modelled")
 
 
 class Scalar(Shape):
@@ -241,7 +241,7 @@ class ListOf(Shape):
 
 
 def maxlen_of(values: object) -> int | None:
-    """That of a deque; None for any other value."""
+    """The `maxlen` of a deque; None for any other value."""
     if isinstance(values, lists.Deque):
         return values.bound
     return values.maxlen if isinstance(values, deque) else None

@@ -1,4 +1,4 @@
-"""Shapes for what a node keeps only to show it: a text, counts by any key, a record of counters."""
+"""Shapes for monitoring data: a string, counts by any key, or a record of counters."""
 
 from __future__ import annotations
 

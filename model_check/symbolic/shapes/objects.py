@@ -91,7 +91,7 @@ class Objects:
                 now.path.spellings[value.key] = f"{words}.{name}"
 
     def table_of(self, shaped: Shaped) -> Table:
-        """The shapes of all fields, also of those that its table does not list."""
+        """The shapes of all fields, including those that its table does not list."""
         made = self._made.get(id(shaped.thing)) or self._made.get(id(shaped.template))
         return made.table if made else completed(shaped.table, shaped.template, self._ids)
 
@@ -100,7 +100,8 @@ class Objects:
     ) -> set[tuple[int, str]]:
         """For a loop: give any values to these fields, and to those that no table lists.
 
-        Returns what a round may then change: the id of each object, with the name of its field.
+        Returns what an iteration may then change: the id of each object, with the name of its
+        field.
         """
         return {
             free
@@ -112,7 +113,7 @@ class Objects:
     def check(self, *objects: Shaped) -> None:
         """Check that each field has its shape, and that no two fields share a container.
 
-        A shape is no rule of the protocol. So a misfit refutes nothing; it raises Undecided.
+        A shape is not a rule of the protocol. So a mismatch refutes nothing; it raises Undecided.
         """
         owners = {id(each.thing): f"a {type(each.thing).__name__}" for each in objects}
         constants = []
@@ -158,7 +159,7 @@ def renew(thing: object, name: str, value: object) -> tuple[int, str]:
         setattr(thing, name, value)
         return id(thing), name
     if type(old) is not type(value):
-        return id(None), ""  # it stays as it is, and no round may change it
+        return id(None), ""  # it stays as it is, and no iteration may change it
     for part in old.parts:
         setattr(old, part, getattr(value, part))
     return id(old), ""
@@ -178,7 +179,7 @@ def _demand(thing: object, name: str, fits: bool) -> None:
 
 
 def _check_template(template: object, table: Table) -> None:
-    """If a field has got another form, its old shape would give counterexamples to right code."""
+    """If a field has got another form, its old shape would give counterexamples to correct code."""
     if now.is_symbolic and not now.path.is_first:
         return
     for name, shape in table.items():
@@ -188,7 +189,7 @@ def _check_template(template: object, table: Table) -> None:
 
 
 def _owned_in(value: object, shape: Shape | None = None) -> list[object]:
-    """What a later call may change through a field. Each shape makes these anew."""
+    """What a later call may change through a field. Each shape makes these afresh."""
     if shape is not None and holds_counters(shape):
         return [value]
     if type(value) is tuple:

@@ -22,7 +22,7 @@ class Support:
     def __init__(
         self, cluster: Cluster, tallies: Sequence[Tally], when: bool, shows: bool = True
     ) -> None:
-        """Each counted node implies `shows`, which speaks of no peer. So an unseen one does."""
+        """Each counted node implies `shows`, which mentions no peer. So an unseen one does."""
         self._cluster = cluster
         self._tallies = [tally for tally in tallies if tally.role == cluster.role]
         self._when = when

@@ -4,7 +4,7 @@ A path has the ids and the items of the watched nodes, and only counts the unsee
 watched nodes are those that the call names, such as the node itself and the sender. The last one is
 arbitrary. So a real call has a path for each choice of that node, and this follows:
 
-    What all paths claim or demand of the last watched node holds for each unseen node.
+    What all paths claim or require of the last watched node holds for each unseen node.
 
 What a path merely *finds* at the watched nodes says nothing of the others. So a model must never
 choose its result by that. It may only refuse, because one refusal leaves the whole proof open.
@@ -36,7 +36,7 @@ from ionian.model_check.symbolic.values.terms import (
 )
 
 LIMIT = 2**63
-"""No message has room for a larger id."""
+"""No message can hold a larger id."""
 
 
 class Cluster(tuple[int, ...]):

@@ -40,7 +40,7 @@ class Mutable(Symbolic):
         self.has_changed = True
 
     def _lacks(self, use: str) -> NoReturn:
-        raise Undecided(f"{use} of a symbolic {self.stands_for.__name__} has no model")
+        raise Undecided(f"{use} of a symbolic {self.stands_for.__name__} is not modelled")
 
     def size(self) -> int:
         """The number of items."""
@@ -52,7 +52,7 @@ class Mutable(Symbolic):
 
 
 class OfAllNodes(Mutable):
-    """The base of the containers in `per_node_containers.py`. Other containers leave operations to these."""
+    """The base of the per-node containers. Other containers delegate mixed operations to them."""
 
     __slots__ = ()
 
@@ -82,10 +82,10 @@ def of_another_class(other: object) -> bool:
     """`container == other`, where the classes differ. Any but these could answer for itself."""
     kind = type_of(other)
     if isinstance(other, OfAllNodes):
-        raise Undecided("this `==` has no model for any number of nodes")
+        raise Undecided("this `==` is not modelled for any number of nodes")
     if other is None or kind in (int, bool, bytes, str, tuple, list, deque, set, frozenset, dict):
         return False
-    raise Undecided(f"`==` between a container and a {kind.__name__} has no model")
+    raise Undecided(f"`==` between a container and a {kind.__name__} is not modelled")
 
 
 def taken_for(container: Mutable, take: Callable[[], T], source: object) -> T:
@@ -103,7 +103,7 @@ def taken_for(container: Mutable, take: Callable[[], T], source: object) -> T:
     try:
         return take()
     except Exception as error:
-        raise Undecided("an error while a container is filled has no model") from error
+        raise Undecided("an error while a container is filled is not modelled") from error
     finally:
         for name, part in parts.items():
             setattr(container, name, part)

@@ -57,11 +57,11 @@ class PerNodeContainer(OfAllNodes):
         self.rows = rows
 
     def yielded(self) -> Rows:
-        """What a loop over it gets."""
+        """The rows that a loop iterates over."""
         return self.rows
 
     def version(self) -> object:
-        """It differs after each change."""
+        """A value that differs after each change."""
         return self.rows
 
     def watched_items(self) -> list[Case[object]]:
@@ -89,7 +89,7 @@ class PerNodeContainer(OfAllNodes):
 
     def _present_items(self) -> list[object]:
         if self.rows.repeats > 0:
-            raise Undecided("this use of a sequence that may repeat an id many times has no model")
+            raise Undecided("this use of a sequence that may repeat an id many times is not modelled")
         return [item for present, item in self.watched_items() if present]
 
     def __iter__(self) -> Iterator[object]:
@@ -153,7 +153,7 @@ class PerNodeTuple(PerNodeContainer):
     def count(self, node: object) -> int:
         """For a watched id. If it has a second copy, it may have any number of further ones."""
         rows = self.rows.of_ids()
-        demand(is_int(node) and not_(rows.cluster.hides(node)), "to count this value")
+        demand(is_int(node) and not_(rows.cluster.hides(node)), "counting this value")
         found = sum(all_of(present, same(item, node)) for present, item in rows.cases())
         if is_zero(rows.repeats):
             return found
@@ -185,7 +185,7 @@ class PerNodeTuple(PerNodeContainer):
 
 
 class PerNodeList(PerNodeTuple):
-    """A list. Once it is sorted, its positions have a model."""
+    """A list. Once it is sorted, its positions are modelled."""
 
     __slots__ = ("falls",)
     parts = ("rows", "falls")
@@ -215,7 +215,7 @@ class PerNodeList(PerNodeTuple):
     def sort(self, key: object = None, reverse: object = False) -> None:
         are_numbers = all(type_of(item) is int for _, item in self.rows.cases())
         if key is not None or type(reverse) is not bool or not are_numbers:
-            refuse("to sort other values than numbers, or by a key,")
+            refuse("sorting values other than numbers, or by a key,")
         self.changes()
         self.falls = reverse
 
@@ -417,7 +417,7 @@ class PerNodeDict(PerNodeContainer):
         if place is not None:
             return self.with_values().watched[place][1]
         if self.of_unseen is None:
-            refuse("to look up a node that the call does not name")
+            refuse("looking up a node that the call does not name")
         return self.of_unseen(as_int(key))
 
     def __getitem__(self, key: object) -> object:
@@ -429,7 +429,7 @@ class PerNodeDict(PerNodeContainer):
     def __setitem__(self, key: object, value: object) -> None:
         place = self._place(key) if type_of(key) is int else None
         if place is None or not self.rows.cluster.present[place]:
-            refuse("to set the value of a node that the call does not name")
+            refuse("setting the value of a node that the call does not name")
         watched = list(self.with_values().watched)
         watched[place] = True, value
         self._become(replace(self.rows, watched=tuple(watched)))
@@ -457,11 +457,11 @@ class PerNodeView(PerNodeContainer):
 
     @property
     def rows(self) -> Rows:  # type: ignore[override]  # nothing sets those of a view
-        """Those of the dict."""
+        """The rows of the dict."""
         return self.of.with_values().by_node(self.pick)
 
     def version(self) -> object:
-        """That of the dict."""
+        """The version of the dict."""
         return self.of.rows
 
 
@@ -473,7 +473,7 @@ class PerNodeKeys(PerNodeView, PerNodeFrozenSet):
 
 
 def watched_in(values: Iterable[T]) -> list[T]:
-    """All items, or those of the watched nodes. A claim must speak of one of them at a time."""
+    """All items, or those of the watched nodes. A claim must be about one of them at a time."""
     found: object = values
     if not isinstance(found, PerNodeContainer):
         return list(values)
@@ -481,7 +481,7 @@ def watched_in(values: Iterable[T]) -> list[T]:
 
 
 def size_of(values: Collection[object]) -> int:
-    """`len(values)`, for a claim. It counts as no quorum."""
+    """`len(values)`, for a claim. It does not count as a quorum."""
     found: object = values
     return found.rows.size() if isinstance(found, PerNodeContainer) else length(values)
 

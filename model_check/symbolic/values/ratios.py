@@ -20,7 +20,7 @@ def rank_of(value: float) -> int:
 
 
 def with_rank(rank: int) -> float:
-    """The share with a rank."""
+    """The ratio with a given rank."""
     highest = rank_of(math.nextafter(1, 0))
     return float(struct.unpack(">d", min(rank, highest).to_bytes(8))[0])
 
@@ -37,7 +37,7 @@ def _comparison(compare: Callable[[float, float], bool]) -> Callable[[object, ob
 
 
 class Ratio(Symbolic):
-    """It is known only by its rank. It may be a float, or the integer 0."""
+    """A ratio that is known only by its rank. It may be a float, or the integer 0."""
 
     __slots__ = ("rank",)
     stands_for = numbers.Real
@@ -54,6 +54,6 @@ class Ratio(Symbolic):
 
 
 def share(name: str) -> float:
-    """An arbitrary one."""
+    """An arbitrary ratio."""
     rank = number(f"rank of {name}")
     return cast("float", Ratio(rank)) if now.is_symbolic else with_rank(rank)

@@ -42,22 +42,22 @@ from ionian.model_check.symbolic.values.terms import (
 
 
 def refuse(what: str) -> NoReturn:
-    """A use that has a model only for a fixed number of nodes."""
-    raise NeedsASize(f"{what} has no model for any number of nodes")
+    """A use that is modelled only for a fixed number of nodes."""
+    raise NeedsASize(f"{what} is not modelled for any number of nodes")
 
 
 def demand(condition: bool, otherwise: str) -> None:
-    """Refuse unless a condition holds. If it speaks of each watched node, it then holds for all."""
+    """Refuse unless a condition holds. If it mentions each watched node, it then holds for all."""
     if condition is not True and now.run.may_be(not_(condition)):
         refuse(otherwise)
 
 
 def go_through_all_nodes() -> None:
-    """Within the round for one node, no further node is watched."""
+    """Within the iteration for one node, no further node is watched."""
     if now.path.is_merging:
         raise Unmergeable
     if now.path.is_in_a_round:
-        refuse("to go through all nodes within a loop over them")
+        refuse("iterating over all nodes within a loop over them")
 
 
 @dataclass(frozen=True, eq=False)
@@ -151,10 +151,13 @@ class Rows:
         return replace(self, watched=tuple(made))
 
     def of_ids(self) -> Rows:
-        """Demand that each item is its node's id. Else an unseen item could equal a watched one."""
+        """Require that each item is its node's id.
+
+        Otherwise an unseen item could equal a watched one.
+        """
         for node, (present, item) in zip(self.cluster, self.watched, strict=True):
             is_own = present is False or (type_of(item) is int and same(node, item))
-            demand(implies(present, is_own), "a set of other values than the nodes' ids")
+            demand(implies(present, is_own), "a set of values other than the nodes' ids")
         return self
 
     def has_id(self, given: object) -> bool:
@@ -163,7 +166,7 @@ class Rows:
         if node is None:
             return any_of(*[all_of(present, same(item, None)) for present, item in self.extra])
         if not is_int(node):
-            refuse(f"to look for a {type_of(node).__name__} among ids")
+            refuse(f"looking for a {type_of(node).__name__} among ids")
         for own, (present, _) in zip(self.cluster, self.watched, strict=True):
             if own is node:
                 return any_of(present, *[all_of(c, _equal(node, n)) for c, n in self.extra])
@@ -171,7 +174,7 @@ class Rows:
         if self.which is not None:
             hidden = all_of(hidden, self.unseen > 0, make(Bool, _is_in, node, self.which))
         elif not self.is_whole:
-            demand(not_(hidden), "to look for a node that the call does not name")
+            demand(not_(hidden), "looking for a node that the call does not name")
         return any_of(hidden, *[all_of(c, _equal(node, n)) for c, n in self.cases()])
 
 
@@ -190,7 +193,7 @@ def _through(made: Callable[[object], list[object]], present: bool, item: object
         refuse("a comprehension with an effect")
     if outcomes.raises:
         with suppress(Exception):
-            made(item)  # if it has no model, this says why
+            made(item)  # if it is not modelled, this says why
         refuse("a comprehension that may raise an error")
     cases = [(when, values[0]) for when, values in outcomes.cases if values]
     if len(cases) < 2:

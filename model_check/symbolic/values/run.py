@@ -26,7 +26,7 @@ class Fact(ABC):
 
     @abstractmethod
     def claim(self, claim: Claim) -> None:
-        """Demand it."""
+        """Require it."""
 
 
 class Run(ABC):
@@ -62,7 +62,7 @@ class Run(ABC):
 
     @abstractmethod
     def demand(self, claim: Claim, goal: bool) -> None:
-        """Demand a truth value. `settle` raises Violation if it may be false."""
+        """Require a truth value. `settle` raises Violation if it may be false."""
 
     @abstractmethod
     def settle(self) -> None:
@@ -74,7 +74,7 @@ class Run(ABC):
         self.define(fact)
 
     def claim(self, claim: Claim | str, goal: bool | Fact) -> None:
-        """Demand a truth value or a fact."""
+        """Require a truth value or a fact."""
         if goal is True:
             return
         stated = Claim(claim) if isinstance(claim, str) else claim
@@ -95,10 +95,10 @@ class Run(ABC):
         """Prefer counterexamples with these properties, given their indexes. No proof uses them."""
 
     def approximate(self) -> None:  # noqa: B027  # optional
-        """Note that a model allows more than Python, so a replay may take another way."""
+        """Note that a model over-approximates Python, so a replay may take a different path."""
 
     def cite(self, lemma: str) -> None:  # noqa: B027  # optional
-        """Note that the proof rests on a lemma of the spec."""
+        """Note that the proof depends on a lemma of the spec."""
 
     def show(self, label: str, text: Callable[[], str]) -> None:  # noqa: B027  # optional
         """Add a line to the report of a replay."""
@@ -108,7 +108,7 @@ class Run(ABC):
 
 
 class Now:
-    """The present run. A process has one at a time."""
+    """The current run. A process has one at a time."""
 
     __slots__ = ("is_symbolic", "path", "run")
 
@@ -125,7 +125,7 @@ now = Now()
 
 @contextmanager
 def running(run: Run | None) -> Iterator[None]:
-    """Make a run the present one, for a while. With None, rewritten code acts as plain code."""
+    """Temporarily make a run the current one. With None, rewritten code acts as plain code."""
     before = cast("Run", getattr(now, "run", None)), now.path, now.is_symbolic
     now.run = run or before[0]
     now.is_symbolic = run is not None and run.is_symbolic

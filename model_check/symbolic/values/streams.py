@@ -33,7 +33,10 @@ _BROKEN = cast("Iterator[object]", Opaque())
 
 
 class Derived(Symbolic):
-    """What `zip` and its like make of open streams. As in Python, it reads them only when used."""
+    """What `zip` and similar functions make of open streams.
+
+    As in Python, it reads them only when used.
+    """
 
     __slots__ = ("bases", "combine")
     stands_for = Iterator
@@ -114,13 +117,13 @@ class Stream(Lazy):
         if self._iterator is None:
             self._begin()
             self._iterator = iterated(self.source)
-        # After an error, `map` goes on and a generator does not. So the rest has no model.
+        # After an error, `map` continues and a generator does not. So the rest is not modelled.
         iterator, self._iterator = self._iterator, _BROKEN
         try:
             found = self._next_of(iterator)
         except (StopIteration, RuntimeError) as error:
             if isinstance(error.__cause__ or error, StopIteration):
-                raise Undecided("a StopIteration within an iterator has no model") from error
+                raise Undecided("a StopIteration within an iterator is not modelled") from error
             raise
         self._iterator = iterator
         if not found:
@@ -137,7 +140,7 @@ class Stream(Lazy):
         self._begin()
         self.changes()
         source = self.source
-        self.source = Opaque()  # what is left of it after a search has no model
+        self.source = Opaque()  # what is left of it after a search is not modelled
         return source.items() if type(source) is Derived else items_in(source)
 
     def take(self) -> Content:
@@ -145,7 +148,7 @@ class Stream(Lazy):
         if not self.is_open():
             return [item for item in self]  # noqa: C416  # `list` would ask for a length
         if self.keep is not None:
-            raise Undecided("to filter a list of any length has no model")
+            raise Undecided("filtering a list of any length is not modelled")
         source, make = self._open_source(), self.make
         if make is None:
             return source
@@ -167,7 +170,7 @@ class Stream(Lazy):
             return []
         found = cast("list[object]", next(Stream([index], lambda _: passing(index))))
         if not found:
-            raise Undecided("a search through a list of any length goes on after its match")
+            raise Undecided("a search through a list of any length continues after its match")
         return found
 
     def cases(self) -> list[Case[object]]:
@@ -180,13 +183,13 @@ class Stream(Lazy):
         return found
 
     def has_all_nodes(self) -> bool:
-        """Whether it reads a crowd, perhaps through other iterators, and has not begun."""
+        """Whether it is unread and reads a per-node container, perhaps through other iterators."""
         if type(self.source) is Stream:
             return self.source.has_all_nodes()
         return isinstance(self.source, PerNodeContainer) and self._iterator is None
 
     def of_all_nodes(self, reads_all: bool = False) -> Rows:
-        """All items, if the source is a crowd. Unless Python reads all, the rest has no model."""
+        """All items of a per-node source. If Python stops early, the rest is not modelled."""
         self._begin()
         self.changes()
         source = self.source

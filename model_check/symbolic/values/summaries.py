@@ -1,4 +1,4 @@
-"""Summaries: what one obligation uses in the place of code that another one checks."""
+"""Summaries: what one obligation uses in place of code that another one checks."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Protocol, TypeVar
 from ionian.model_check.symbolic.values.signals import Undecided
 
 T = TypeVar("T")
-_NO_CONTENT = "the content of a symbolic byte string has no model"
+_NO_CONTENT = "the content of a symbolic byte string is not modelled"
 
 
 class Solution(Protocol):
@@ -19,13 +19,13 @@ class Solution(Protocol):
 
 
 class Summaries:
-    """Those of a path. This class has none; a subclass may also give byte strings a content."""
+    """The summaries of a path. This class has none; a subclass may give byte strings a content."""
 
     orders_bytes = False
     """Whether the order of byte strings has a meaning, so that `max` must be exact."""
 
     def instead_of(self, function: object) -> Callable[..., object] | None:
-        """What to call in the place of a function or a class. None if it runs as it is."""
+        """What to call in place of a function or a class. None if it runs as it is."""
         return None
 
     def compare(self, relation: Callable[..., bool], data: bytes, constant: bytes) -> bool:
@@ -34,7 +34,7 @@ class Summaries:
 
     def concatenate(self, left: bytes, right: bytes) -> bytes:
         """`left + right`."""
-        raise Undecided("`+` of a symbolic bytes has no model")
+        raise Undecided("`+` of a symbolic bytes is not modelled")
 
     def plain(self, rank: int, value: Solution) -> bytes | None:
         """A byte string with the content that a solution gives to a rank. None if any will do."""

@@ -1,6 +1,7 @@
-"""Builds terms with the C functions of Z3. Its Python operators check each sort many times.
+"""Builds terms through Z3's C API, because its Python operators check each sort many times.
 
-Z3 may free a bare result at its next call. So each one is wrapped at once, which counts it.
+Z3 may free a bare result at its next call. So each one is wrapped at once, which increments its
+reference count.
 """
 
 from __future__ import annotations
@@ -60,7 +61,7 @@ def built(build: Build, *parts: z3.ExprRef) -> z3.ExprRef:
 
 
 def substituted(term: z3.ExprRef, old: z3.ExprRef, new: z3.ExprRef) -> z3.ExprRef:
-    """A term with one part in the place of another."""
+    """A term with one part in place of another."""
     return z3.ExprRef(z3.Z3_substitute(CONTEXT, term.ast, 1, array([old]), array([new])), _MAIN)
 
 

@@ -36,14 +36,14 @@ The modules:
 - `explanations.py`: the possible explanations of a line: one, or several if the trace leaves a
   choice.
 - `checker.py`: the search among them.
-- `search_budget.py`: how long that search goes on.
-- `after_mismatch.py`: takes an invalid line as given, so that the check can go on.
+- `search_budget.py`: limits that search.
+- `after_mismatch.py`: takes an invalid line as given, so that the check can continue.
 - `reasons.py`: one sentence that says why a line is invalid.
 
 **Few choices.** A step that is not traced is taken as late as possible, if nothing depends on it
 earlier: a write is finished when a message that waited for it arrives. After a crash, only states
-that fit the node's next lines are tried. Of two that these lines cannot distinguish, the one that
-allows more stands for both.
+that fit the node's next lines are tried. Of two that these lines cannot distinguish, only the more
+permissive one is tried.
 
 **Backtracking.** For each node, the search keeps the choices on which its state depends: those made
 at this node, and those of every node that it has heard from. If a line is invalid, the search
@@ -56,8 +56,8 @@ return to that choice for them. A trace that is found invalid in this way is che
 the heuristic.
 
 **Limits.** Both searches together repeat about as many lines as the trace has, unless the line is
-about members (`search_budget.py`). If choices are left untried, the result says so. After going back 5,000
-times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
+about members (`search_budget.py`). If choices are left untried, the result says so. After going
+back 5,000 times the verdict is UNDECIDED. Recorded traces rarely need more than a few.
 
 The line that is reported is the farthest one that any explanation has reached.
 """

@@ -1,4 +1,4 @@
-"""Takes an invalid line of etcd/raft as given, so that `trace validate --continue` can go on.
+"""Accepts an invalid line of etcd/raft as given, for `trace validate --continue`.
 
 The line is explained once more, by a replay that forbids nothing: a step is taken without the rule
 that forbids it, the spec's node gets the values that the line shows, and a message says what the

@@ -97,9 +97,9 @@ def _steps_with_lines(run: Run) -> list[tuple[Step, int]]:
 def check_all(
     events: list[Event], decided: Callable[[Findings], None] = lambda _: None
 ) -> tuple[Findings, tuple[InvalidLine, ...]]:
-    """Check a trace, and go on behind each invalid line. Uses the heuristic.
+    """Check a trace, and continue after each invalid line. Uses the heuristic.
 
-    `decided` gets the findings before the check goes on.
+    `decided` gets the findings before the check continues.
     """
     checker, found = TraceChecker(events), list[InvalidLine]()
     verdict, _, line = first = checker.check()
@@ -114,7 +114,7 @@ def check_all(
 
 
 def check(events: list[Event]) -> Findings:
-    """Check a trace: first with the heuristic, then without it if the result rests on it."""
+    """Check a trace: first with the heuristic, then without it if the result depends on it."""
     first = TraceChecker(events)
     found = first.check()
     if found[0] != "invalid" or not first.used_heuristic or first.effort.is_spent:
@@ -137,7 +137,7 @@ class TraceChecker:
 
     Attributes:
         retries: How often the search has returned to a choice.
-        used_heuristic: Whether a choice was excluded by the heuristic, or for lack of effort.
+        used_heuristic: Whether a choice was excluded by the heuristic, or by the budget.
         effort: How many lines may be explained again.
         farthest: The position of the farthest invalid line among the events.
         invalid_line: That line, with the reason.
@@ -163,7 +163,7 @@ class TraceChecker:
         self.concerns_members = False
         self.farthest_steps: list[tuple[Step, int]] = []
         self._phases = dict(self.replay.phases)
-        """Those before the present line."""
+        """The choices before the current line."""
         self._before = self.replay.run.state, self._phases
         """The state before the farthest invalid line."""
         self._forget_choices()
@@ -231,7 +231,7 @@ class TraceChecker:
         self._forget_choices()
 
     def _choice_here(self) -> _Choice:
-        """The present line with its possible explanations."""
+        """The current line with its possible explanations."""
         replay = self.replay
         event = self.events[replay.position]
         replay.quiet = replay.position <= self.farthest

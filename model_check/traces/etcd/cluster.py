@@ -348,7 +348,7 @@ class TracedCluster:
     def _beginning_of_founding(self, found: list[int]) -> list[int]:
         """The founding members of a trace that ends before it names all of them.
 
-        Unused numbers stand for the others.
+        Unused numbers are placeholders for the others.
 
         Empty if the lines are not the beginning of a cluster.
         """

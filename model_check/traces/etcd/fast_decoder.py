@@ -1,7 +1,7 @@
-"""Reads a line at once if it is exactly as the library and a JSON logger write it.
+"""A fast path for lines that are exactly as the library and a JSON logger write them.
 
 Nearly all lines of a trace have this form. The general reader takes several times as long. It gets
-all other lines, and words every error.
+all other lines, and reports every error.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ _NODE = "[1-9][0-9]{0,19}"
 _NODES = rf'\[(?:"{_NODE}"(?:,"{_NODE}")*+)?\]'
 _PREFIX = r"[\t !#-z]*+\{"
 _VALUE = r'(?:"[ !#-\[\]-~]*+"|(?:0|[1-9][0-9]{0,19})(?:\.[0-9]++)?),'
-"""Of a logger's field: a plain text or a number."""
+"""The value of a logger's field: a plain string or a number."""
 _FIELD = rf'("[A-Za-z_@]++":){_VALUE}'
 _TAG = '"tag":"trace","event":'
 _OUTER = re.compile(f"{_PREFIX}((?:{_FIELD})*?){_TAG}")

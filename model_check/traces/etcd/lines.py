@@ -167,7 +167,7 @@ def named_nodes(events: Sequence[Event]) -> set[int]:
 def decode(
     line: int, found: dict[str, Any], skipped: dict[str, None]
 ) -> tuple[Event, dict[str, Any]]:
-    """The event in a line's JSON object, and its fields in the library's spelling."""
+    """The event in a line's JSON object, and its fields as the library names them."""
     fields = field(line, outer_fields(line, found, skipped), "event", dict)
     if not may_have_other_fields(fields):
         with suppress(BadLine):
@@ -279,5 +279,5 @@ def _identity(line: int, found: object, where: str, *, nobody: bool = False) -> 
             line, where, f'must be a node\'s number in quotes, such as "1"; got {quoted(found)}'
         )
     if int(found) == NOBODY and not nobody:
-        raise BadLine(line, where, 'must name a node; "0" stands for none')
+        raise BadLine(line, where, 'must name a node; "0" means none')
     return int(found)

@@ -1,4 +1,4 @@
-"""Finds the trace lines of etcd's library in a log, and brings them into the library's spelling."""
+"""Extracts the trace lines of etcd's library from a log, and normalizes their fields."""
 
 from __future__ import annotations
 
@@ -75,7 +75,7 @@ def may_have_other_fields(event: Fields) -> bool:
 def plain(
     line: int, path: str, value: Any, words: tuple[str, ...], skipped: dict[str, None]
 ) -> Any:
-    """The value of a field, such as `event.state`. What is wrong with it stays, for the decoder."""
+    """The value of a field, such as `event.state`. Errors are left for the decoder."""
     name = path.rpartition(".")[2]
     if isinstance(value, dict) and name in _PARTS:
         kept = known_fields(line, value, _PARTS[name], skipped, where=f"{path}.")

@@ -1,4 +1,4 @@
-"""Explains the lines of etcd/raft that apply a change of members, from an entry or a snapshot."""
+"""Explains the lines of etcd/raft that apply a membership change, from an entry or a snapshot."""
 
 from __future__ import annotations
 
@@ -187,7 +187,7 @@ def _rejects(replay: Replay, n: Node) -> bool:
 
 
 def _check_voters(replay: Replay, event: Event, n: Node) -> None:
-    """Raise TraceMismatch if the present voters differ from those in the line."""
+    """Raise TraceMismatch if the current voters differ from those in the line."""
     incoming = replay.cluster.shown(replay.run.peek("config", n).incoming)
     if event.new_conf != incoming:
         why = (
@@ -198,7 +198,7 @@ def _check_voters(replay: Replay, event: Event, n: Node) -> None:
 
 
 def _fits_ahead(replay: Replay, n: Node) -> bool:
-    """Whether the present outgoing voters agree with the node's next line."""
+    """Whether the current outgoing voters agree with the node's next line."""
     shown = replay.cluster.outgoing_after(replay.position)
     return shown is None or shown == replay.cluster.shown(replay.run.peek("config", n).outgoing)
 

@@ -42,7 +42,7 @@ _DEEDS = {
     "answer_heartbeat": "answer a MsgHeartbeat",
     "answer_snapshot": "answer a MsgSnap",
     "answer_vote": "answer a MsgVote",
-    "apply_change": "apply a change of members",
+    "apply_change": "apply a membership change",
     "ask": "ask this node for a vote",
     "become_leader": "become leader",
     "campaign": "start an election",
@@ -50,7 +50,7 @@ _DEEDS = {
     "keep_commit": "look for committed entries",
     "lose": "give up its election",
     "propose": "append a proposal",
-    "propose_change": "append a change of members",
+    "propose_change": "append a membership change",
     "ready": "hand out a Ready",
     "receive": "receive this message",
     "report_unreachable": "send this MsgApp",
@@ -143,11 +143,11 @@ def _against_rule(
     elif rule == "apply committed changes before campaigning":
         why = (
             f"{name} must not start an election yet: "
-            "it has not applied a committed change of members"
+            "it has not applied a committed membership change"
         )
     elif rule == "one change at a time":
         why = (
-            f"{name} must not append another change of members: "
+            f"{name} must not append another membership change: "
             f"the one at entry {run.peek('pending_change', n)} is not applied yet"
         )
     return Reason(why, NAMED.get(rule, ""))

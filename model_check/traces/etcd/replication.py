@@ -217,7 +217,7 @@ def _arrives(replay: Replay, n: Node, m: Message) -> bool:
 
 
 def _report_before_recount(replay: Replay, event: Event, n: Node) -> None:
-    """Take an untraced report if a leader tries to commit after an acknowledgement with no news."""
+    """Take an untraced report if a leader tries to commit after a redundant acknowledgement."""
     message = event.wire
     p = replay.cluster.nodes[message.source]
     if (

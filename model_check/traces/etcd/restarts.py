@@ -95,7 +95,7 @@ def _configs(cluster: TracedCluster, run: Run, compacted: int) -> list[ConfigAt]
     """The configurations that the application may have stored.
 
     Founding entries change nothing, and the application may skip those after its snapshot. So one
-    position stands for all positions among the founding entries: the first that a snapshot allows.
+    position represents all positions among the founding entries: the first that a snapshot allows.
     """
     founding = len(cluster.peers)
     found: list[ConfigAt] = sorted(run.peek("configs"), key=lambda c: c.index)

@@ -1,12 +1,12 @@
-"""How long the search looks for another explanation of the lines before one that fails.
+"""Limits the backtracking that looks for another explanation of the lines before a failing one.
 
 The explanations of all earlier choices multiply, so trying them all can take minutes. But every
 line shows the term, vote, commit index, role, log length and voters of its node, so a wrong choice
 about these fails soon. The search therefore repeats about as many lines as the trace has.
 
-A wrong choice about members can stay hidden for long: no line shows the learners, nor a change
-that waits in the log. For such a failure the search goes on, and tries each choice once more.
-It does not if other lines rule out the failing one: then no choice can make the trace valid.
+A wrong choice about members can stay hidden for long: no line shows the learners, nor a change that
+waits in the log. For such a failure the search continues, and tries each choice once more. It does
+not if other lines rule out the failing one: then no choice can make the trace valid.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from ionian.model_check.traces.etcd.state import Replay
 from ionian.model_check.traces.verdict import TraceMismatch
 
 LEAST_LINES = 2_000
-"""The search may repeat so many lines, however short the trace is."""
+"""The search may repeat this many lines, however short the trace is."""
 
 _FOR_MEMBERS = 4
 _SHOWN = re.compile(r"(state\.\w+|role|log|name) == ")
@@ -37,11 +37,11 @@ class SearchBudget:
 
     @staticmethod
     def for_trace(events: Sequence[Event]) -> SearchBudget:
-        """The effort that a whole trace is worth."""
+        """The budget for a whole trace."""
         return SearchBudget(max(len(events), LEAST_LINES))
 
     def for_members(self) -> SearchBudget:
-        """A new and greater effort, for a second search about members."""
+        """A new, larger budget for a second search about membership."""
         return SearchBudget(self.allowed * _FOR_MEMBERS)
 
     @property

@@ -32,7 +32,7 @@ Way = partial[None]
 and raises TraceMismatch if they do not fit the line. Its arguments identify it.
 """
 Proposal = tuple[tuple[str, int], ...] | None
-"""The parts of a change of members; None for a command."""
+"""The parts of a membership change; None for a command."""
 
 
 @dataclass(frozen=True)
@@ -43,7 +43,7 @@ class Phase:
         boot: Which line of the start comes next, until the node has started.
         founding: How many lines about founding members have come.
         began: Among founding entries, the index of the configuration with which the node started.
-        batch: The proposals that were logged but not yet appended. None stands for a command.
+        batch: The proposals that were logged but not yet appended. None means a command.
         late: Changes that were handed to the application, but not applied before it restored a
             snapshot that includes them.
         handed_out: Whether the Ready of the node's next line was already taken.
@@ -64,7 +64,7 @@ class Replay:
         run: The behaviour of the spec.
         phases: For each node, its position within an operation with several lines.
         sent: The spec's messages for each message that a line has shown.
-        position: The present line's position among the events.
+        position: The current line's position among the events.
         quiet: Whether to leave out the reason for a mismatch, which is costly to write.
     """
 
@@ -181,7 +181,7 @@ class Replay:
     # --- what a line shows
 
     def shows(self, event: Event, n: Node, action: str, **instead: Any) -> None:
-        """Compare a line with the present state. `instead` replaces expected values."""
+        """Compare a line with the current state. `instead` replaces expected values."""
         run, ids = self.run, self.cluster.ids
         term, vote, commit, role, log, config = run.peek_each(
             ("term", "vote", "commit", "role", "log", "config"), n

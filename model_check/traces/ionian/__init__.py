@@ -10,7 +10,7 @@ a commit): the states before and after show which one it was. A Raft with one ev
 places: at the end of the loop's body, and where it sends.
 
 **Six kinds of lines**: `start` (the node comes up, with what is on its disk), `receive`, `step`
-(anything else), `send`, and `write` and `written`, if the node goes on while its disk writes. A
+(anything else), `send`, and `write` and `written`, if the node continues while its disk writes. A
 crash needs no line: it is a `start` of a node that was up.
 
 **What may be left out**: messages that are lost, PreVote, reads, leadership transfer. `next_index`
@@ -22,15 +22,15 @@ node to the state shown. Every field is compared. A message that is sent must be
 node has made (`checker.py`, which also checks the order of lines).
 
 **Correct Rafts differ from Figure 2.** They send late, know less and say less than the spec's
-nodes. `any_raft.py` has steps for this, and `late_messages.py` decides about a message that
-leaves after its moment. The spec may know more than a node: knowledge only permits steps. So a node
-may show a lower commit index than the spec's.
+nodes. `any_raft.py` has steps for this, and `late_messages.py` decides about a message that is sent
+late. The spec may know more than a node: knowledge only permits steps. So a node may show a lower
+commit index than the spec's.
 
 **Members** may change: a configuration entry is a step `change_members` of the spec. `members.py`
 translates it.
 
 **Disks** need not be empty when the trace begins (`initial_disks.py`), but must fit each other and
-the messages from before (`before_the_trace.py`). After an invalid line, the check can go on
+the messages from before (`before_the_trace.py`). After an invalid line, the check can continue
 (`after_mismatch.py`).
 
 **Writes.** If writes are logged, a node's lines count only from the `written` that covers them,

@@ -1,4 +1,4 @@
-"""Takes an invalid line as given, so that `trace validate --continue` can go on behind it.
+"""Accepts an invalid line as given, for `trace validate --continue`.
 
 The spec's node gets the state that the line shows, and the network gets the message. Then only what
 is wrong in itself is reported later, not what follows from this line.
@@ -112,7 +112,7 @@ def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequen
 def _ends_with(log: Sequence[Entry], last: int, term: int) -> bool:
     """Whether a log has an entry of this term at this index.
 
-    Index 0 stands before the first entry.
+    Index 0 is before the first entry.
     """
     return last <= len(log) and (log[last - 1].term == term if last else True)
 

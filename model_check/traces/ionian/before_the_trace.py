@@ -16,7 +16,7 @@ from ionian.model_check.traces.verdict import TraceMismatch
 
 
 class Past:
-    """The run before the first `start` of each node, as far as the lines tell of it."""
+    """The run before the first `start` of each node, as far as the lines reveal it."""
 
     def __init__(self, steps: Steps, given: Mapping[int, GivenDisk]) -> None:
         self.steps, self.given = steps, given
@@ -88,7 +88,7 @@ class Past:
     def has_made(self, m: Message) -> bool:
         """Whether a message may be from before its sender's first line.
 
-        If so, that binds later ones.
+        If so, it constrains later messages.
         """
         disk = self.given.get(m.source)
         if disk is None or not (disk.may_have_sent(m) or self._is_outdated(disk, m)):

@@ -51,7 +51,7 @@ class TraceChecker:
     Args:
         header: The first line of the trace.
         given: The disks that are not empty when the trace begins.
-        goes_on: Whether the check goes on after an invalid line, and takes that line as given.
+        goes_on: Whether the check continues after an invalid line, and takes that line as given.
     """
 
     def __init__(
@@ -125,7 +125,7 @@ class TraceChecker:
     def _fails(self, line: Line, mismatch: TraceMismatch, message_only: bool = False) -> None:
         """Note an invalid line.
 
-        If the check goes on, take the line as given; else raise the mismatch.
+        If the check continues, take the line as given; else raise the mismatch.
         """
         if self.goes_on or not self.invalid_lines:
             self._note(mismatch)
@@ -138,7 +138,7 @@ class TraceChecker:
 
     @contextmanager
     def attempt(self, node: int) -> Iterator[None]:
-        """A context for lines of one node, without logged writes. A mismatch takes all back."""
+        """A context for lines of one node, without logged writes. A mismatch undoes them all."""
         steps = self.steps
         mark, shown, sent = steps.run.mark(), steps.last_shown[node], len(steps.sent)
         led, commits = steps.led[node].copy(), steps.news.commits.copy()
@@ -176,7 +176,7 @@ class TraceChecker:
         elif line.event == "written":
             if not pending.writing:
                 why = (
-                    f"{self.steps.name(line.node)} has no write under way: "
+                    f"{self.steps.name(line.node)} has no write in progress: "
                     "a `write` must come before this `written`"
                 )
                 raise TraceMismatch("written", "a write is under way", why)

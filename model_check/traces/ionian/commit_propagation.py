@@ -1,15 +1,15 @@
 """Decides when a node may raise its commit index beyond what an AppendEntries has covered.
 
-TiKV's raft-rs does so in three ways. In each, the trace must show where the news came from:
+TiKV's raft-rs does so in three ways. In each, the trace must show where the commit index came from:
 
-| the line | demands |
+| the line | requires |
 |---|---|
 | receives a vote request or its reply | the sender knew of the commit |
 | receives a heartbeat without log fields | the node has acknowledged the entry in this term |
 | is a `step`, as for the answer to a read | some leader has sent this commit index |
 
-If the trace begins in the middle of a run, the first states stand for the lines before them.
-The spec's step `learn_commit` then checks that the node's entry is the committed one.
+If the trace begins in the middle of a run, the first states replace the lines before them. The
+spec's step `learn_commit` then checks that the node's entry is the committed one.
 """
 
 from __future__ import annotations

@@ -2,9 +2,9 @@
 
 The first `start` of a node shows its last entry, and nothing of the others. The trace is read once
 in advance, for what its messages say of them. An entry's index and term identify it, and all
-entries before it (Raft, section 5.3, Log Matching). So one message about an entry speaks for every
+entries before it (Raft, section 5.3, Log Matching). So one message about an entry applies to every
 log that has the entry. Where the messages leave a choice, the node's own steps decide
-(`initial_logs.py`). What no line speaks of can be anything: nothing is ever compared with it.
+(`initial_logs.py`). What no line mentions can be anything: nothing is ever compared with it.
 """
 
 from __future__ import annotations
@@ -149,7 +149,7 @@ class _Claims:
 
     def __init__(self) -> None:
         self.terms: defaultdict[int, set[int]] = defaultdict(set)
-        """For each index, the terms of the entries that some line speaks of."""
+        """For each index, the terms of the entries that some line mentions."""
         self.before: dict[tuple[int, int], int] = {}
         """For an entry, by index and term, the term of the one before it."""
         self.commands: dict[tuple[int, int], str] = {}
@@ -189,7 +189,7 @@ class _Claims:
             backwards.append((term, self.commands.get((index, term), "")))
             earlier = self.before.get((index, term)) or self._likely(index - 1, term)
             term = self._go_back(index - 1, term, earlier)
-            # Nobody speaks of the entries between this one and the next known one.
+            # No line mentions the entries between this one and the next known one.
             place = bisect_left(known, index) - 1
             below = known[place] if place >= 0 else 0
             backwards += [(term, "")] * (index - 1 - below)
@@ -211,7 +211,7 @@ class _Claims:
         return next((term for term in reversed(known) if self._fits(index, term, clues)), most)
 
     def _fits(self, index: int, term: int, clues: Clues) -> bool:
-        """Whether an entry, with those known to stand before it, agrees with the clues."""
+        """Whether an entry, with those known to precede it, agrees with the clues."""
         for at in sorted((i for i in (*clues.held, *clues.lacked) if i <= index), reverse=True):
             while index > at and (index, term) in self.before:
                 index, term = index - 1, self.before[index, term]

@@ -1,4 +1,4 @@
-"""What a node's own steps show of the log with which it began the trace.
+"""Infers a node's initial log from its own steps.
 
 A node that accepts an AppendEntries holds the entry before it. A node that deletes entries for one
 holds another entry than the message. This only chooses among the logs that the messages allow.
@@ -31,7 +31,7 @@ class FirstLog:
         self._state, self._clues = first, clues
         self._committed = max(first.commit_index, first.snapshot_index or 0)
         self._kept = first.last_log_index
-        """So many of its first entries are certainly still there."""
+        """This many of its first entries are certainly still there."""
         self._offered: dict[tuple[int, int], int] = {}
         """The term of an AppendEntries' last entry, by the message's term and that index."""
 

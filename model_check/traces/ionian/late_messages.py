@@ -3,12 +3,12 @@
 Many implementations have a thread for each peer. It builds a message, and sends it a moment later.
 By then the leader may have committed more, or stepped down. A leader may also send again what a
 follower is known to hold, and a follower may acknowledge fewer entries than it holds. All this is
-harmless: the network may delay and repeat any message, and who hears less does less.
+harmless: the network may delay and repeat any message, and a node that learns less only does less.
 
-So an AppendEntries is right if its entries stood in the leader's log at some moment of its term,
-and its commit index is not above the leader's. A leader never deletes entries, so it is enough to
-know its last log in each term. If the entries never stood there together, the message is *torn*:
-the log changed while a thread read it. Such a message can overwrite committed entries.
+So an AppendEntries is right if its entries were in the leader's log at some moment of its term, and
+its commit index is not above the leader's. A leader never deletes entries, so it is enough to know
+its last log in each term. If the entries were never there together, the message is *torn*: the log
+changed while a thread read it. Such a message can overwrite committed entries.
 """
 
 from __future__ import annotations

@@ -23,7 +23,7 @@ MOST_JOINT_VOTERS = 9
 where each majority of the one side goes with each of the other.
 """
 LONGEST_NAME = 300
-"""Room for any host name, with a scheme and a port."""
+"""Enough for any host name, with a scheme and a port."""
 LIMIT = 1 << 40
 """Terms and indexes must be below this value."""
 ROLES = ("follower", "candidate", "leader")
@@ -144,7 +144,7 @@ def read_header(line: int, source: str) -> Header:
 
 
 def decode_header(line: int, found: Mapping[str, Any]) -> Header:
-    """The same for the line's JSON object."""
+    """Decode the header from the line's JSON object."""
     if found.get("format") != NAME:
         raise BadLine(line, NO_HEADER)
     _known(line, found, HEADER_FIELDS)
@@ -157,7 +157,7 @@ def decode_header(line: int, found: Mapping[str, Any]) -> Header:
         or not 1 <= len(nodes) <= MOST_NODES
     ):
         what = (
-            f"A name is a number below 2⁶⁴, or a text of 1 to {LONGEST_NAME} printable characters"
+            f"A name is a number below 2⁶⁴, or a string of 1 to {LONGEST_NAME} printable characters"
         )
         raise BadLine(line, "nodes", f"must be a list of 1 to {MOST_NODES} different names. {what}")
     writes = "writes" in found and one_of(line, found, "writes", ("logged", "at once")) == "logged"
@@ -195,7 +195,7 @@ class Decoder:
         return self.event(line, position, json_object(line, source))
 
     def event(self, line: int, position: int, found: Mapping[str, Any]) -> Line:
-        """The same for the line's JSON object."""
+        """Decode one event from the line's JSON object."""
         event = one_of(line, found, "event", EVENTS)
         if event in OF_WRITES and not self.header.writes_logged:
             raise BadLine(line, "event", f'"{event}" needs "writes": "logged" in the header')
@@ -276,7 +276,7 @@ class Decoder:
             raise BadLine(
                 line,
                 "message.to",
-                f"must be another node than the sender; got {quoted(found['to'])}",
+                f"must differ from the sender; got {quoted(found['to'])}",
             )
         said = tuple([read(line, found, name, where) for name, read in MESSAGES[kind].items()])
         if kind == "append_entries":

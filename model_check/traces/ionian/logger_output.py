@@ -34,7 +34,7 @@ _OF_EVENTS = frozenset[str]().union(*lines.FIELDS.values())
 _OF_MESSAGES = frozenset[str]().union(*lines.MESSAGE_FIELDS.values())
 _OPTIONS = ("logged", "at once", "later", "partial", "whole", lines.NAME)
 _MOST_CONTEXT = 4
-"""A logger may add so many fields of a node's state to any line."""
+"""A logger may add this many fields of a node's state to any line."""
 
 
 def _is_header(found: Fields) -> bool:
@@ -145,7 +145,7 @@ class LoggedTrace:
         return {name: as_integer(as_word(value, _OPTIONS)) for name, value in known.items()}
 
     def plain_event(self, number: int, found: Fields) -> Fields:
-        """An event without a logger's additions. What is wrong with it stays, for the decoder."""
+        """An event without a logger's additions. Errors are left for the decoder."""
         lower = {name.lower(): value for name, value in found.items()}
         event = as_word(lower.get("event"), EVENTS)
         known = lines.FIELDS[event] if event in EVENTS else _OF_EVENTS

@@ -1,7 +1,7 @@
-"""Changes of members: who votes, as each node knows it from its log.
+"""Membership changes: who votes, as each node knows it from its log.
 
-The rules stand in `members.py`. This module translates configurations for the spec, and has
-the sentences for broken rules.
+The spec has the rules. This module translates configurations for the spec, and has the sentences
+for broken rules.
 
 Fixed members may commit with more or fewer nodes than a majority (Howard, Malkhi and Spiegelman,
 "Flexible Paxos", 2016). An election then needs enough nodes to share one with every commit, and
@@ -64,7 +64,7 @@ class Members:
             run.assign("configuration", (entry.term, Index(index)), present)
 
     def latest(self, log: Sequence[Entry], last: int) -> tuple[int, Configuration]:
-        """The latest configuration in a log up to an index, and where it stands.
+        """The latest configuration in a log up to an index, and its index.
 
         Index 0 is the beginning.
         """
@@ -115,7 +115,7 @@ def forbidden_change(
     voters = listed(map(str, old.voters))
     if rule == "one change at a time":
         return Reason(
-            f"{name} must not append another change of members yet: "
+            f"{name} must not append another membership change yet: "
             f"the one at entry {index} is not committed",
             CHANGE_AFTER_COMMIT,
         )

@@ -5,8 +5,8 @@ sent. No node can tell in which order the other lines happened, so every such or
 cluster.
 
 Some lines show what no earlier line of their node explains: a term from a message that is not part
-of the trace, or what a crash has left of a write. Such a line waits as long as another file can go
-on.
+of the trace, or what a crash has left of a write. Such a line waits as long as another file can
+continue.
 """
 
 from __future__ import annotations

@@ -80,7 +80,8 @@ class Steps:
         self.led: list[dict[int, Leadership]] = [{} for _ in header.nodes]
         """For each node, what it had in the terms that it has led since its last start."""
         self.idle: list[set[Message]] = [set() for _ in header.nodes]
-        """The messages that each node has handled in its present state.
+        """The messages that each node has handled in its current state.
+
         To handle one again adds nothing.
         """
         self.members = Members(header)
@@ -175,7 +176,7 @@ class Steps:
         if shown.role == "leader":
             self.run.add("leaders", Leader(Term(shown.term), n))
 
-    # --- Words
+    # --- Translation between trace and spec
 
     def _entry(self, shown: ShownEntry) -> Entry:
         """The spec's entry. Equal commands become the same Value."""
@@ -302,7 +303,7 @@ class Steps:
     def append(self, n: Node, entry: ShownEntry) -> None:
         """Let leader `n` append an entry.
 
-        Raises TraceMismatch if a rule for changes of members forbids it.
+        Raises TraceMismatch if a rule for membership changes forbids it.
         """
         run, command, value = self.run, entry[1], self.entry(entry).value
         if not isinstance(command, Configuration) or run.peek("role", n) is not Role.LEADER:
@@ -339,7 +340,7 @@ class Steps:
 
     @contextmanager
     def undone(self) -> Iterator[None]:
-        """A context whose lines are taken back at its end."""
+        """A context whose lines are undone at its end."""
         mark, last_shown = self.run.mark(), self.last_shown.copy()
         yield
         self.run.back(mark)
@@ -500,7 +501,7 @@ class Steps:
             raise self._state_mismatch(line, field, taken[-1].action if taken else action, said)
 
     def _hear_of_commit(self, line: Line) -> None:
-        """Raise the node's commit index to the one shown, if that news may have reached it."""
+        """Raise the node's commit index to the one shown, if it may have learned of the commit."""
         n, goal = self.nodes[line.node], line.shown.commit_index
         is_news = self.run.peek("commit_index", n) < goal
         if is_news and self.news.has_reached(self.run, line, self.sent.values()):

@@ -1,7 +1,7 @@
-"""What the lines of a trace tell of the logs.
+"""What the lines of a trace reveal about the logs.
 
-Every log is a beginning of some leader's log (Raft, section 5.3, Log Matching). So two numbers
-name a log, and a few numbers for each term say how the leaders' logs continue each other.
+Every log is a prefix of some leader's log (Raft, section 5.3, Log Matching). So two numbers name a
+log, and a few numbers for each term say how the leaders' logs continue each other.
 """
 
 from __future__ import annotations

@@ -53,7 +53,7 @@ class MonitorReport:
         leaders: The number of terms with a leader.
         commit_index: The highest commit index.
         not_seen: What the lines did not show.
-        findings: The first breach of each rule, in the order of the lines.
+        findings: The first violation of each rule, in the order of the lines.
     """
 
     leaders: int
@@ -88,7 +88,7 @@ class _Comparison(NamedTuple):
 
 
 class Monitor:
-    """Collects claims, and notes the first breach of each rule. Reasons may name lines."""
+    """Collects claims, and notes the first violation of each rule. Reasons may name lines."""
 
     def __init__(self, names_lines: bool = True) -> None:
         self.logs = Logs()
@@ -127,7 +127,7 @@ class Monitor:
         self.holds(claim)
 
     def holds(self, claim: Claim) -> None:
-        """A leader shows a beginning of its log."""
+        """A leader shows a prefix of its log."""
         for commit in self._committed_before(claim.term):
             self._compare(claim, commit, LEADER_IS_COMPLETE)
         if claim.log_term is not None:
@@ -171,7 +171,7 @@ class Monitor:
             self._commands.pop(term, None)
 
     def check_commands(self) -> None:
-        """Note a breach if an entry with two commands is committed by now."""
+        """Note a violation if an entry with two commands is committed by now."""
         for entry, finding in self._twins.items():
             for commit in self._longest:
                 if commit.log_term is None or commit.length < entry.length:
@@ -238,7 +238,7 @@ class Monitor:
             self._found(LEADER_IS_COMPLETE, why, leader, commit)
 
     def _compare(self, claim: Claim, commit: Claim, rule: str) -> bool:
-        """Check that one log is a beginning of the other. Returns whether that is certain."""
+        """Check that one log is a prefix of the other. Returns whether that is certain."""
         length = min(claim.length, commit.length)
         if claim.log_term is None or commit.log_term is None:
             return False
@@ -253,7 +253,7 @@ class Monitor:
         return False
 
     def _differs(self, pair: _Comparison, index: int) -> bool:
-        """Whether two logs differ at an index. If so, this notes the breach."""
+        """Whether two logs differ at an index. If so, this notes the violation."""
         if not self.logs.differ_at(index, pair.term, pair.committed_term):
             return False
         own = _terms(self.logs.terms_at(index, pair.term))

@@ -1,7 +1,8 @@
 """The commands of this replica's callers, from `submit` to their results.
 
-A command first waits here; if it ends now, it was not applied. Then it is proposed in a batch; from
-now on only its result tells what has happened. A result that is in doubt waits for the comparison.
+A command is first queued here. If it fails at that stage, it was not applied. It is then proposed
+in a batch, after which only its result tells what happened. A suspect result is held until the
+divergence check (`Comparison`) confirms it.
 """
 
 from __future__ import annotations
@@ -26,7 +27,7 @@ _BATCH_COMMANDS = 1024
 _BATCH_BYTES = 256 << 10
 _PROPOSED_COMMANDS = 4096
 _PROPOSED_BYTES = 8 << 20
-"""No further batch is proposed while this much has no result."""
+"""No further batch is proposed while this many bytes are in flight."""
 
 
 class _Call(Struct, gc=False):
@@ -67,7 +68,7 @@ class Commands:
         self.next_to_apply = 0
         """The number after that of the last applied batch."""
         self.held: dict[int, _Held] = {}
-        """The results of applied batches, until the comparison lets them out."""
+        """The results of applied batches, until the comparison releases them."""
         self._comparison = comparison
         self._versions = versions
         self._readers = readers
@@ -90,7 +91,7 @@ class Commands:
         """Accept an encoded command. Returns its future result."""
         pending = len(self.waiting) + self._proposed_commands
         if pending >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
-            raise Overloaded(f"{pending} commands wait at node {self._node}; submit fewer at once")
+            raise Overloaded(f"{pending} commands are pending at node {self._node}; submit fewer at once")
         call = _Call(command, self._loop.create_future(), self._now() + timeout, version)
         self.waiting.append(call)
         self._waiting_bytes += len(command)
@@ -219,7 +220,7 @@ class Commands:
         return batch.calls
 
     def tick(self, obstacle: Callable[[], str]) -> None:
-        """Notice timeouts. A timer for each call would cost more than the call."""
+        """Check for timeouts. A timer for each call would cost more than the call."""
         now = self._now()
         if now >= self._sweep_at:
             self._sweep_at = now + self._patience

@@ -1,9 +1,9 @@
 """Finds the proposed batches that the leader lacks, so that no other batch is sent twice.
 
-A late result proves no loss: the link or `apply` may be slow. The node's own log does. Once it ends
-in the present term, it is a beginning of the leader's log. A new leader is judged by it at once.
-Of the same leader, the node first asks where its log ends. That question follows the proposals on
-their connection, so the answer covers them.
+A late result does not prove a loss, because the link or `apply` may be slow. The node's own log
+does: once it ends in the current term, it is a prefix of the leader's log. After a leader change,
+the node checks its log at once. Under the same leader, it first asks where the leader's log ends.
+That request follows the proposals on their connection, so the answer covers them.
 """
 
 from __future__ import annotations
@@ -21,13 +21,13 @@ from ionian.impl.runtime.replica.settings import ELECTION_TICKS
 
 _ASK_TICKS = ELECTION_TICKS // 2
 _GUESS_TICKS = 2 * ELECTION_TICKS
-"""A leader of an earlier release cannot be asked. After so many ticks, its log should have come."""
+"""Ticks to wait for the log of a leader that cannot be asked, since it runs an earlier release."""
 _READ_BYTES = 1 << 20
 
 
 @dataclass
 class _Doubt:
-    """About the batches before `end`, until the node's log has reached `index`."""
+    """The batches before `end` may be lost. The node's log decides once it reaches `index`."""
 
     end: int
     index: int | None
@@ -54,12 +54,12 @@ class LostProposals:
         self._applier = applier
         self._ask = ask
         self._number = 0
-        """That of the present doubt."""
+        """The number of the current inquiry."""
         self._awaited: int | None = None
         self._ticks = 0
 
     def leader_changed(self) -> None:
-        """All batches are in doubt."""
+        """Treat all batches as possibly lost."""
         self._begin(0)
         self.blocks = True
 
@@ -77,13 +77,13 @@ class LostProposals:
             doubt.index = 0 if self._ticks % _GUESS_TICKS == 0 else None
 
     def receive(self, receipt: Receipt) -> None:
-        """Take the leader's answer."""
+        """Handle the leader's answer."""
         is_present = (receipt.number, receipt.term) == (self._number, self._node.current_term)
         if is_present and self.doubt is not None and self.doubt.index is None:
             self.doubt.index = receipt.last_index
 
     def proceed(self) -> None:
-        """Decide the doubt, if the log allows it by now."""
+        """Decide which batches were lost, if the log is long enough by now."""
         doubt = self.doubt
         if doubt is None:
             return

@@ -56,7 +56,7 @@ class _Read:
     deadline: float
     kind: Kind
     index: int = 0
-    """That of the state which the query saw."""
+    """The index of the state that the query saw."""
     value: object = None
     error: Exception | None = None
     round_index: int | None = None
@@ -65,7 +65,7 @@ class _Read:
 
 
 class Reads:
-    """Asks for confirmation, and asks again after `patience` seconds (duty 6)."""
+    """Confirms reads through Raft, and retries after `patience` seconds."""
 
     def __init__(
         self,
@@ -105,7 +105,7 @@ class Reads:
     ) -> asyncio.Future[Any]:
         """Accept a read. Returns its future result."""
         if len(self._pending) >= self._max_pending:
-            raise Overloaded(f"{len(self)} reads wait at this node; start fewer at once")
+            raise Overloaded(f"{len(self)} reads are pending at this node; start fewer at once")
         result = self._loop.create_future()
         read = _Read(query, result, self._now() + timeout, kind)
         self._pending[read] = None
@@ -120,7 +120,7 @@ class Reads:
         return read.result
 
     def catch_up(self) -> None:
-        """The applier has all that the node may have shown in an earlier life."""
+        """Call this once the applier has all entries that an earlier incarnation may have shown."""
         for read in self.early or ():
             self._applier.then(partial(self._run, read))
         self.early = None
@@ -257,7 +257,7 @@ class Reads:
             read.result.set_exception(read.error)
 
     def tick(self, obstacle: Callable[[], str]) -> None:
-        """Notice lost rounds and timeouts."""
+        """Check for lost rounds and timeouts."""
         now = self._now()
         if now >= self._look_at and self.watching:
             self._look_at = math.inf

@@ -1,1 +1,7 @@
-"""Detects nodes whose state differs from the majority's."""
+"""Detects nodes whose state differs from the majority's.
+
+- `comparison.py`: exchanges digests of results with the peers, and holds back unconfirmed states.
+- `tally.py`: counts which nodes agree with this one.
+- `audit.py`: compares whole states, where a different digest may be harmless.
+- `marker_file.py`: stores the *verdict*, the majority's digest from which this node has diverged.
+"""

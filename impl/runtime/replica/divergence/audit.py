@@ -6,8 +6,8 @@ A digest may differ although both nodes are right:
   node would ever repeat them.
 - A result had an undeclared class before the log had its baseline, and the nodes' defaults differ.
 
-Then the node proposes an entry without effect, and both hash their states there. If those are
-equal, the node takes the peer's digest. The peer's snapshot would have given it the same.
+Then the node proposes an no-op entry, and both hash their states there. If those are equal, the
+node takes the peer's digest. The peer's snapshot would have given it the same.
 """
 
 from __future__ import annotations
@@ -27,7 +27,7 @@ from ionian.impl.runtime.tasks import logger
 
 
 class Audit:
-    """Both sides. `propose` returns False if the entry has no chance."""
+    """Both sides of a state comparison. `propose` returns False if it cannot propose now."""
 
     def __init__(
         self,
@@ -49,7 +49,7 @@ class Audit:
         self._propose = propose
         self._own: dict[int, State] = {}
         self._theirs: dict[int, State] = {}
-        """Both by their indexes."""
+        """The own and the peer's state hashes, by index."""
         self._ticks = self._ask_at = 0
 
     def could_excuse(self, difference: Difference) -> bool:
@@ -58,7 +58,7 @@ class Audit:
         return is_guessed or (difference.majority is not None and not difference.is_exact)
 
     def turn_to(self, peer: int | None) -> None:
-        """Begin the comparison with a peer, go on with it, or end it."""
+        """Start, continue or finish the comparison with a peer."""
         if peer != self.peer:
             self.peer = peer
             self._own, self._theirs = {}, {}
@@ -77,7 +77,7 @@ class Audit:
                 self._ask_at = 2 * self._ticks + ELECTION_TICKS
 
     def receive(self, peer: int, frame: AskState | State) -> None:
-        """Take a peer's question or answer."""
+        """Handle a peer's question or answer."""
         if isinstance(frame, AskState):
             answer = partial(self._take_state, partial(self._send, peer))
             self._applier.after[entries.without_effect(peer)] = answer
@@ -85,9 +85,10 @@ class Audit:
             self._theirs[frame.index] = frame
 
     def excuse(self, inherited: Mark | None) -> Mark | None:
-        """The digest to go on from. If there is none, see `has_failed`.
+        """The digest to continue from. If there is none, see `has_failed`.
 
-        `inherited` is the majority's first digest, unless this node must answer for earlier ones.
+        `inherited` is the majority's first digest, unless this node is responsible for earlier
+        ones.
         """
         for index in self._own.keys() & self._theirs.keys():
             own, theirs = self._own[index], self._theirs[index]

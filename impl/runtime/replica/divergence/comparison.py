@@ -1,4 +1,4 @@
-"""Exchanges reports with the peers, and says which states of the object may be shown.
+"""Exchanges digests with the peers, and decides which states callers may see.
 
 Reports leave at the pace of heartbeats, so a stream of commands pays little for them. A read, a
 snapshot or a backup needs its index confirmed; the peers are then asked to report at once.
@@ -28,9 +28,9 @@ from ionian.impl.runtime.roster import Roster
 from ionian.impl.runtime.tasks import logger
 
 _KEPT = 1 << 13
-"""A node keeps so many digests beyond its own needs, so that a peer can find where they part."""
+"""The number of extra digests that a node keeps, so that a peer can find where they diverged."""
 _APPEAL_TICKS = 10 * ELECTION_TICKS
-"""So long does a node wait for the voters that could lift its verdict."""
+"""How long a node waits for the voters that could clear its verdict."""
 _TAKE_THEIRS = (
     ". If its code is right, submit any command, call snapshot() at the others, and start it again"
 )
@@ -49,7 +49,7 @@ class _Partner:
 
 
 class Comparison:
-    """One node's part. `proceed` and `tick` raise Diverged if the node must stop."""
+    """One node's divergence check. `proceed` and `tick` raise Diverged if the node must stop."""
 
     def __init__(
         self,
@@ -67,9 +67,9 @@ class Comparison:
         self.verdict: Mark | None = None
         """After Diverged: what the folder must remember."""
         self.is_acquitted = False
-        """Whether the verdict of an earlier life has ended. `acquit` is called then."""
+        """Whether the verdict of an earlier incarnation was cleared. `acquit` is called then."""
         self.problem = ""
-        """A dispute that has lasted for an election timeout, in words."""
+        """Describes a disagreement that has lasted for an election timeout."""
         self.is_busy = True
         """Whether `proceed` may have work. A stream of commands gives it none."""
         self._node = node
@@ -82,9 +82,9 @@ class Comparison:
         self._lives: defaultdict[int, int] = defaultdict(int)
         self._partners: dict[int, _Partner] = {}
         self._replayed = node.log.last_index
-        """Up to here, this life has applied what other code may have applied first."""
+        """Up to here, this incarnation has applied what other code may have applied first."""
         self._first_result = math.inf
-        """The index of this life's first command."""
+        """The index of this incarnation's first command."""
         self._wanted = self._asked = 0
         self._counted: Mark | None = None
         """The last digest at the last count; None if a peer has said something since."""
@@ -113,7 +113,10 @@ class Comparison:
         return max(min(applied, self._replayed), failures[-1].index if failures else 0)
 
     def notice_result(self) -> None:
-        """A command of this life was applied. All before the first one counts as replayed."""
+        """A command of this incarnation was applied.
+
+        All before the first one counts as replayed.
+        """
         if self._first_result == math.inf:
             self._first_result = self._sessions.digests.last.index
             self._replayed = max(self._replayed, self._sessions.digests.last.index)
@@ -123,7 +126,7 @@ class Comparison:
         if self.tally.dispute is not None:
             return self._undecided(self.tally.dispute)
         if self.tally.appeal is not None:
-            return f"waits for the others to lift the verdict on its index {self.tally.appeal}"
+            return f"waits for the others to recheck its divergence at index {self.tally.appeal}"
         if self._wanted > self.tally.trusted:
             return f"waits for a majority to apply index {self._wanted} with the same outcome"
         return ""
@@ -131,7 +134,7 @@ class Comparison:
     # --- Events
 
     def meet(self, roster: Roster) -> None:
-        """A peer's greeting was accepted."""
+        """A peer's handshake was accepted."""
         peer = roster.node
         if roster.life > self._lives[peer]:
             self._lives[peer] = roster.life
@@ -149,7 +152,7 @@ class Comparison:
             self._report(peer)
 
     def receive(self, peer: int, report: Report) -> None:
-        """Take a peer's report."""
+        """Handle a peer's report."""
         if report.life == self._lives[peer] and peer in self._partners:
             self._partners[peer].wants = report.wanted
             self.tally.hear(peer, report)
@@ -242,12 +245,12 @@ class Comparison:
         if tally.dispute is None:
             self.problem = ""
         if tally.own.last.origin != origin:
-            # Else each start would adopt the origin anew, and overlook what the replay did.
+            # Otherwise each start would adopt the origin afresh, and overlook what the replay did.
             self._demand_snapshot(max(tally.own.last.index, tally.start + 1))
             self._report_anew()
 
     def _is_audited(self, difference: Difference) -> bool:
-        """Whether the node goes on, since its state is that of the majority, or may prove so."""
+        """Whether the node may continue, because its state is or may be the majority's."""
         audit = self.audit
         peers = [peer for peer in difference.peers if self._partners[peer].knows_appeals]
         if not peers or not audit.could_excuse(difference):
@@ -261,7 +264,7 @@ class Comparison:
         mark = audit.excuse(difference.majority if is_unseen and not difference.is_exact else None)
         # Without a majority, both sides come here. They must not swap their digests.
         if mark is not None and (difference.majority is not None or peer < self._node.id):
-            text = "node %d: had other results up to index %d, but has the state of node %d"
+            text = "node %d: had different results up to index %d, but has the state of node %d"
             logger.warning(text, self._node.id, mark.index, peer)
             self._rejoin(mark)
         return not audit.has_failed
@@ -312,7 +315,7 @@ class Comparison:
         )
         self._send(peer, report)
 
-    # --- Words
+    # --- Error messages
 
     def _final(self, difference: Difference) -> str:
         node = f"node {self._node.id}"
@@ -332,9 +335,9 @@ class Comparison:
 
     def _where(self, difference: Difference) -> str:
         if not difference.is_exact:
-            return f"at index {difference.index} or before (apply had another outcome)"
+            return f"at index {difference.index} or before (apply had a different outcome)"
         texts = [each.text for each in self._sessions.failures if each.index == difference.index]
-        cause = f"here, {texts[0]}" if texts else "apply had another outcome"
+        cause = f"here, {texts[0]}" if texts else "apply had a different outcome"
         return f"at index {difference.index} ({cause})"
 
 

@@ -1,10 +1,10 @@
-"""The file `diverged`: the majority's digest at an index where this node had another one.
+"""The file `diverged` stores the *verdict*: the majority's digest where this node diverged.
 
-The node's state is rebuilt at each start, so mended code heals it. With the same mistake it must
-stop at the same index, even where no peer can tell it so, as in `salvage`. But the majority may
-have had the mistake. So the verdict is lifted if a majority of the others now agrees with the node.
+The node rebuilds its state at each start, so fixed code repairs it. With the same bug, it must stop
+at the same index even if no peer is available, as in `salvage`. But the bug may have been the
+majority's. So the verdict is cleared if a majority of the other nodes now agrees with this one.
 
-The file goes when the node's state at that index is confirmed.
+The file is deleted when the node's state at that index is confirmed.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ UNDECIDED = -1
 
 
 def pending_verdict(log: Log) -> Mark | None:
-    """The verdict that a start must face. Only a confirmed state gets into a snapshot."""
+    """The verdict that a starting node must check. Snapshots hold only confirmed states."""
     verdict = read_verdict(log.folder)
     return verdict if verdict is not None and verdict.index > log.snapshot_index else None
 

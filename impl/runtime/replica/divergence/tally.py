@@ -1,15 +1,15 @@
-"""Counts which nodes did the same as this one. `spec/raft_family/comparison.py` is its spec.
+"""Counts which nodes have this node's results. Its spec is `spec/raft_family/comparison.py`.
 
 Each node reports its running digests to all members. An index is *confirmed* here once a majority
 of the voters has the same digest there as this node, or once a node with the same digest says that
 it is confirmed. A node stops when it differs from a confirmed digest, or from so many voters that
-it cannot be in a majority. Until then, a voter that differs is a *rival*: more voters must speak.
+it cannot be in a majority. Until then, a voter that differs is a *rival*: more voters must report.
 
 During an upgrade, some voters cannot be compared: their release has no digests, or their digests
 have another origin. They *abstain*. While there is no rival, they count for this node, since the
-cluster must go on. What rests on them is `trusted`, but it is never reported as confirmed.
+cluster must continue. What depends on them is `trusted`, but it is never reported as confirmed.
 
-A node that repeats what a majority has once overruled *appeals*. It confirms nothing, and is no
+A node that repeats what a majority has once overruled *appeals*. It confirms nothing, and does not
 vote for others, until a majority has its digest without counting the node itself.
 """
 
@@ -29,12 +29,12 @@ _MAX_AHEAD = 1 << 16
 
 @dataclass(frozen=True)
 class Difference:
-    """Where this node's digests part from those of some peers."""
+    """Where this node's digests diverge from those of some peers."""
 
     peers: tuple[int, ...]
     index: int
     is_exact: bool
-    """If not, one side lacks the digests before `index`, so the cause may lie earlier."""
+    """Whether `index` is exact. If not, one side lacks earlier digests, which may differ too."""
     majority: Mark | None = None
     """The digest of a majority, if one is known."""
 
@@ -70,7 +70,7 @@ class Tally:
         self._compare_anew()
 
     def rejoin(self, mark: Mark) -> None:
-        """Go on from the digest of a peer whose state has proved equal to this node's."""
+        """Continue from the digest of a peer whose state has proved equal to this node's."""
         self.own.adopt(mark)
         self.own.lineage = object()
         self.start = self.own.last.index  # so the peers forget the former digests
@@ -83,7 +83,7 @@ class Tally:
             witness.differs_at = None
 
     def meet(self, peer: int, has_digests: bool) -> None:
-        """A peer has started, perhaps with other code. What it said before counts no more."""
+        """A peer has started, perhaps with other code. Discard its earlier reports."""
         self._witnesses.pop(peer, None)
         self._without_digests.discard(peer)
         if not has_digests:
@@ -94,7 +94,7 @@ class Tally:
         self._witnesses[peer] = self._witnesses.pop(peer)
 
     def hear(self, peer: int, report: Report) -> None:
-        """Take a report from the peer's present life."""
+        """Handle a report from the peer's current incarnation."""
         witness = self._witnesses.get(peer)
         run = Digests(report.origin, report.first_index, report.digests)
         if witness is None or not _continues(witness.report, report):
@@ -110,12 +110,12 @@ class Tally:
             witness.digests = run
 
     def count(self, voters: Voters) -> Difference | None:
-        """Bring all up to date. Returns the reason if this node must stop."""
+        """Recount the votes. Returns the reason if this node must stop."""
         if self.dispute is None and self.appeal is None:
             self._adopt_earliest_origin()
         for witness in self._witnesses.values():
             self._compare(witness)
-        # This comes before the votes. Else two nodes that replay the log with other code could
+        # This comes before the votes. Otherwise two nodes that replay the log with other code could
         # outvote the last node that still has what was acknowledged.
         if overruled := self._overruled():
             return overruled
@@ -159,7 +159,8 @@ class Tally:
 
     def _adopt_earliest_origin(self) -> None:
         for witness in self._witnesses.values():
-            # The digest of a node with a rival may hold its mistake. To adopt it would hide that.
+            # The digest of a node with a rival may include a wrong result. Adopting it would hide
+            # that.
             if witness.report.origin >= self.own.last.origin or witness.report.has_rival:
                 continue
             # From the first shared index on, all is compared.
@@ -198,7 +199,7 @@ class Tally:
             index = witness.differs_at
             if index is None or index <= by_majority or peer not in voters.nodes:
                 continue
-            # A peer that is overruled has stopped, or soon will. It may come back mended.
+            # A peer that is overruled has stopped, or soon will. It may come back with fixed code.
             if not witness.report.confirmed < index <= self.confirmed:
                 rivals[peer] = index
         if not rivals:
@@ -217,7 +218,10 @@ class Tally:
 
 
 def _decisive_index(rivals: dict[int, int], voters: Voters) -> int:
-    """Where the rivals become too many, since an earlier mistake may be theirs; else the last."""
+    """The index at which too many voters differ, or else the last difference.
+
+    An earlier difference may be the fault of the other side.
+    """
     for index in sorted(rivals.values()):
         if _are_too_many([peer for peer in rivals if rivals[peer] <= index], voters):
             return index

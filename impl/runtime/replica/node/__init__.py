@@ -1,1 +1,9 @@
-"""Runs one node: its start, its events and its messages."""
+"""Runs one node: its start, its events and its messages.
+
+- `startup.py`: starts from a folder, from a backup, or by joining a running cluster.
+- `driver.py`: creates the host's events, and orders writing, sending and applying.
+- `outbox.py`: sends Raft's messages. `inbox.py`: dispatches incoming frames that are not Raft's.
+- `leader_requests.py`: the leader's check before it removes a voter or transfers leadership.
+- `unavailability.py`: explains why calls get no answer.
+- `tracing.py`: records traces.
+"""

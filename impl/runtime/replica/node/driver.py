@@ -1,7 +1,7 @@
 """Drives the host: timers, frames, calls and finished writes become its events.
 
 All of this runs in the event loop. While the disk writes, calls and entries gather for the next
-write: that is the group commit. Any unexpected error stops the node, which then says nothing more.
+write: that is the group commit. Any unexpected error stops the node, which then sends nothing more.
 """
 
 from __future__ import annotations
@@ -61,15 +61,15 @@ from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20
-"""Bytes. A node whose object is further behind takes no more entries or proposals from others."""
+"""The apply backlog, in bytes, beyond which a node accepts no entries or proposals from peers."""
 _LEASE_UNITS = 1000
-"""In a second. Ticks would not do for the lease's clock: nodes may differ in their length."""
+"""Units of the lease clock per second. Ticks would not work: their length may differ by node."""
 
 
 class Driver:
-    """One life of a node. At its end, it closes what is in `opened`.
+    """One incarnation of a node. At its end, it closes what is in `opened`.
 
-    `describe` gives what the node tells a stranger of its status.
+    `describe` returns the status that the node reports to non-members.
     """
 
     def __init__(
@@ -209,7 +209,7 @@ class Driver:
     # --- Start and end
 
     async def start(self) -> None:
-        """Restore the snapshot, greet the peers, and start the clock."""
+        """Restore the snapshot, connect to the peers, and start the clock."""
         self.wake()
         self.applier.then(self._is_opened.set)
         await self._is_opened.wait()
@@ -225,7 +225,7 @@ class Driver:
         self.tasks.spawn(self._keep_time())
 
     def stop(self, error: BaseException | None = None) -> None:
-        """Fall silent at once, end all calls, and begin to release everything."""
+        """Stop sending at once, fail all calls, and begin to release all resources."""
         if self.ending is not None:
             return
         self.error = error
@@ -271,7 +271,7 @@ class Driver:
         return stopped
 
     def trouble(self) -> str:
-        """Why this node is of no use to its peers, although it runs; empty if it is."""
+        """Why this running node is unhealthy; empty if it is healthy."""
         busy_for = max(self.writer.busy_for(), self.log.folder.busy_for())
         is_hung = busy_for > 2 * max(self.settings.election_timeout, 1)
         return "its disk does not finish a write" if is_hung else ""
@@ -310,7 +310,7 @@ class Driver:
     def _beat(self) -> None:
         self.hearing.beat()
         trouble = self.trouble()
-        if not trouble:  # else its turn lapses
+        if not trouble:  # else its turn expires
             self._turn.beat()
         elif not self._has_trouble:
             logger.warning("node %d: %s", self.id, trouble)
@@ -490,7 +490,7 @@ class Driver:
                 raise
 
     def _notice_catching_up(self) -> None:
-        """Until then, a stale read could show less than one in an earlier life."""
+        """Release stale reads once they cannot show less than in an earlier incarnation."""
         if self.host.applied_index >= min(self._stored_at_start, self.node.log.last_index):
             self.reads.catch_up()
 
@@ -511,7 +511,7 @@ class Driver:
         log = self.log
         while host.writing is None:
             if self.admission.roster is not log.roster:
-                log.write(self.admission.roster)  # durable before anything that rests on a new peer
+                log.write(self.admission.roster)  # durable before anything that depends on a new peer
             if not host.has_work() and not log.unsynced:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))
@@ -557,7 +557,7 @@ class Driver:
             self.applier.run()
 
     def reaches_leader(self) -> bool:
-        """Whether a call has a chance. If not, it stays here, and its outcome stays known."""
+        """Whether a call could succeed. If not, it stays queued, so its outcome stays known."""
         leader = self.node.leader
         if leader is None or self.id not in self.node.members.nodes:
             return False

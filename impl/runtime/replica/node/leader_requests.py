@@ -1,8 +1,8 @@
-"""What a leader does when it is asked to remove a voter, or to hand over.
+"""The leader's safety check before it removes a voter or transfers leadership.
 
-Both can stop the cluster if they rest on a node that is down, lags, or has a disk that hangs. An
+Both can stop the cluster if they depend on a node that is down, lags, or has a disk that hangs. An
 open connection shows none of this, and on an idle cluster not even a heartbeat does. So the leader
-first appends an entry without effect, and goes on only when those nodes have stored it.
+first appends an no-op entry, and continues only when those nodes have stored it.
 """
 
 from __future__ import annotations
@@ -18,18 +18,18 @@ from ionian.impl.runtime.network.frames import Change, TransferLeadership
 from ionian.impl.runtime.system.current import system
 
 _REST = 5
-"""Election timeouts from one hand-over to a node to the next. Each refuses commands for one."""
+"""Election timeouts between two transfers to a node. Each attempt blocks commands for one."""
 
 
 def would_lose_quorum(members: Members, voters: Collection[int], down: Collection[int]) -> bool:
-    """Whether too few of the next voters run. Such a change can neither end nor be called off."""
+    """Whether too few of the next voters are up. Such a change cannot finish or be cancelled."""
     staying = set(members.voters).intersection(voters)  # Raft itself waits for the new ones
     return len(staying) < len(members.voters) and 2 * len(staying & set(down)) >= len(voters)
 
 
 @dataclass
 class _Trial:
-    """A request that waits for the entry at `index`. It lapses unless its caller asks again."""
+    """A request that waits for the entry at `index`. It expires unless its caller asks again."""
 
     request: Change | TransferLeadership
     term: int
@@ -38,7 +38,10 @@ class _Trial:
 
 
 class Requests:
-    """A refusal is silent, since the caller asks again and has its own timeout."""
+    """The pending requests.
+
+    Refusals are silent, since callers retry and have their own timeouts.
+    """
 
     def __init__(
         self,
@@ -48,7 +51,7 @@ class Requests:
         problem: Callable[[int], str],
     ) -> None:
         self.trials: dict[object, _Trial] = {}
-        """By what they would bring about."""
+        """The pending requests, by their goals."""
         self._node = node
         self._election_timeout = election_timeout
         self._happen = happen
@@ -57,7 +60,7 @@ class Requests:
         self._rests_until: dict[int, float] = {}
 
     def receive(self, request: Change | TransferLeadership) -> None:
-        """Take a request from any node."""
+        """Handle a request from any node."""
         node = self._node
         if not self._is_current(request):
             return
@@ -76,7 +79,7 @@ class Requests:
             self.trials[goal] = _Trial(request, node.current_term, node.log.last_index, until)
 
     def proceed(self) -> None:
-        """Grant what has passed its trial."""
+        """Grant the requests whose no-op entry the required nodes have stored."""
         for goal, trial in list(self.trials.items()):
             is_open = trial.term == self._node.current_term and self._now() < trial.until
             if not is_open or not self._is_current(trial.request):
@@ -114,5 +117,5 @@ class Requests:
                 self._rests_until[request.target] = self._now() + _REST * self._election_timeout
 
     def leader_changed(self) -> None:
-        """A hand-over that has succeeded needs no rest."""
+        """Clear the backoff after a successful transfer."""
         self._rests_until.clear()

@@ -1,11 +1,12 @@
-"""Sends the host's messages, and saves those that the next one would repeat.
+"""Sends the host's messages, and drops those that the next one would repeat.
 
 After each commit, a leader sends an AppendEntries without entries. Often a caller gets its result
 and submits again at once; that command's AppendEntries says the same. So the empty one waits for
 one turn of the event loop. This halves the messages, and Raft may lose any message anyway.
 
 A caller behind a socket needs longer for its next command. So the message lingers a little more, if
-it only tells of a commit, and its peer has had no calls of late. That peer applies so much later.
+it only announces a commit, and its peer has had no recent calls. That peer applies the entry
+correspondingly later.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ _CALLING = 1.0
 
 
 class Outbox:
-    """The way from the host to the network."""
+    """Passes the host's messages to the network."""
 
     def __init__(self, peers: Peers, transfers: Transfers) -> None:
         self.held: dict[int, AppendEntries] = {}
@@ -82,13 +83,13 @@ class Outbox:
         )
 
     def flush(self) -> None:
-        """Send what lingers."""
+        """Send the delayed messages."""
         self.stop_timer()
         while self._lingering:
             self._send(self._lingering.popitem()[1])
 
     def stop_timer(self) -> None:
-        """Send nothing by itself."""
+        """Cancel the timer for delayed messages."""
         if self._timer is not None:
             self._timer.cancel()
             self._timer = None

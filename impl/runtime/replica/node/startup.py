@@ -24,7 +24,10 @@ from ionian.impl.runtime.tasks import in_thread
 
 
 async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
-    """Lock and check the folder, and begin a new life in it. `opened` gets what must be closed."""
+    """Lock and check the folder, and begin a new incarnation in it.
+
+    `opened` gets what must be closed.
+    """
     log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
     origin = await in_thread(lambda: _origin(settings))
     roster = log.roster
@@ -125,7 +128,7 @@ async def _join(settings: Settings, own: Roster) -> Roster:
                 fix = f"; {REPLACE_IT}" if theirs.disowns(own) else ""
                 raise WrongFolder(f"{settings.folder} is refused: {objection}{fix}")
             if own.origin and own.node in own.founders:
-                raise WrongFolder(f"node {own.node} is a first member; pass from_backup, not join")
+                raise WrongFolder(f"node {own.node} is a founding member; pass from_backup, not join")
             return replace(own.merged(theirs), restored=theirs.restored)
         await asyncio.sleep(dialing.pause)
     raise NotApplied(f"cannot join, since no member answers ({'; '.join(problems.values())})")

@@ -1,4 +1,4 @@
-"""Records a trace: one file for each life of a node, with hashes in place of commands."""
+"""Records a trace: one file for each incarnation of a node, with hashes in place of commands."""
 
 from __future__ import annotations
 

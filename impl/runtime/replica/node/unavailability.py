@@ -11,10 +11,13 @@ from ionian.impl.runtime.replica.peer_health import PeerHealth
 def explain_unavailability(
     node: Raft, hearing: PeerHealth, peers: Peers, trouble: str, comparison: Comparison
 ) -> str:
-    """The node's leader, and each known fault. `trouble` is that of the node itself, if any."""
+    """Describe the node's leader and each known fault.
+
+    `trouble` is the node's own fault, if any.
+    """
     if not node.is_member:
         return f"node {node.id} is not a member: it was removed, or needs add_member"
-    leader = "knows no leader" if node.leader is None else f"has node {node.leader} as leader"
+    leader = "has no leader" if node.leader is None else f"has node {node.leader} as leader"
     facts = [f"node {node.id} {leader}"]
     for peer in node.members.nodes:
         if problem := hearing.problem(peer):

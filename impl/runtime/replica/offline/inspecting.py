@@ -15,7 +15,7 @@ from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
 from ionian.impl.runtime.replica.node.startup import check_files
 
 _LOOKS = 5
-"""A node that runs may change its files between two reads. Damage stays."""
+"""A running node may change its files between two reads, so only a repeated error is damage."""
 
 
 @dataclass
@@ -27,7 +27,7 @@ class Stored:
     term: int
     voted_for: int | None
     members: dict[int, str]
-    """By the log's last configuration, which may not be committed."""
+    """The members in the log's last configuration, which may not be committed."""
     voters: tuple[int, ...]
     learners: tuple[int, ...]
     snapshot_index: int
@@ -43,11 +43,11 @@ class Contents:
     """What keeps the node from starting."""
     notes: list[str] = field(default_factory=list)
     diverged_at: int | None = None
-    """The index at which the node has differed from others, until it is repaired."""
+    """The index at which the node has diverged from others, until it is repaired."""
 
 
 def inspect_folder(path: Path) -> Contents:
-    """Read and check every byte. Raises DiskError if this is no folder of a replica."""
+    """Read and check every byte. Raises DiskError if this is not a replica's folder."""
     with closing(Folder(path, make=False)) as folder:
         names = folder.names()
         if NAME not in names and not any(map(snapshots.index_in, names)):

@@ -25,10 +25,10 @@ def salvage(
 ) -> None:
     """Apply all that a stopped node has stored to a new object, and write a backup of that.
 
-    It lacks commands that never reached this node, and may hold some whose outcome was unknown.
-    The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
-    Raises Outdated if the object's version is too low, and Diverged if the node has differed from
-    the majority and the object repeats that mistake. `skip` is as for a replica.
+    The backup lacks commands that never reached this node, and may hold some whose outcome was
+    unknown. The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
+    Raises Outdated if the object's version is too low, and Diverged if the node has diverged from
+    the majority and the object diverges again. `skip` is as for a replica.
     """
     check_methods(machine)
     check_skip(skip)

@@ -1,1 +1,7 @@
-"""The operations that users and clients start on a running node."""
+"""The operations that users and clients start on a running node. Each one calls the driver.
+
+- `submit.py`: submits a command, once all members support its version.
+- `membership.py`: membership changes, address changes and leadership transfers.
+- `backups.py`: writes a backup of a running node.
+- `client_port.py`: serves the commands and reads of remote clients.
+"""

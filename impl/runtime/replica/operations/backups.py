@@ -1,4 +1,4 @@
-"""Writes backups: of a running node, once a majority has confirmed its state."""
+"""Writes a backup of a running node, once a majority has confirmed its state."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The port for clients. It takes calls and nothing else, so no client can act as a member."""
+"""The port for clients. It accepts only calls, so no client can act as a member."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ from ionian.impl.runtime.tasks import logger
 
 MAX_CLIENTS = 1000
 MAX_CALLS = 4096
-"""Those of one client that wait."""
+"""The limit on one client's pending calls."""
 MAX_BACKLOG = 16 << 20
 """Bytes of answers that wait for one client. Beyond that, it must ask again later."""
 _MAX_QUEUE = 256 << 20
@@ -113,7 +113,7 @@ class _Guest:
         self._codec = driver.applier.sessions.reading.defaults.for_clients
         self._calls: dict[int, asyncio.Future[Any]] = {}
         self._sizes: dict[int, int] = {}
-        """Of the answers to reads that are computed, and not sent yet."""
+        """The size of the read results that are computed but not yet sent."""
         self._computed = 0
         connection.max_queue = _MAX_QUEUE
 
@@ -135,7 +135,7 @@ class _Guest:
             if trouble := self._trouble():
                 raise Stopped(trouble)
             if len(self._calls) >= MAX_CALLS:
-                raise Overloaded(f"{MAX_CALLS} calls of this client wait; start fewer at once")
+                raise Overloaded(f"{MAX_CALLS} calls of this client are pending; start fewer at once")
             self._check_backlog()
             result = self._submit(frame) if isinstance(frame, Submit) else self._query(frame)
         except Exception as error:  # from bytes of any kind
@@ -146,11 +146,11 @@ class _Guest:
 
     def _check_backlog(self) -> None:
         if self._connection.queued + self._computed > MAX_BACKLOG:
-            raise Overloaded("large answers wait for this client")
+            raise Overloaded("this client has too many unread answers")
 
     def _submit(self, frame: Submit) -> asyncio.Future[Any]:
         if not frame.oldest <= frame.number < frame.oldest + clients.WINDOW:
-            raise ValueError(f"a client has at most {clients.WINDOW} commands under way")
+            raise ValueError(f"a client has at most {clients.WINDOW} commands in flight")
         # In the log, a command that cannot be read would stop every node.
         command = entries.check_size(self._codec.encode(self._codec.decode(frame.command)))
         ticket = clients.Ticket(frame.session, frame.nonce, frame.number, frame.oldest, command)

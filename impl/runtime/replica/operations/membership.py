@@ -1,4 +1,4 @@
-"""Changes of the members, their addresses and the leader, asked for at any node."""
+"""Membership changes, address changes and leadership transfers, requested at any node."""
 
 from __future__ import annotations
 
@@ -16,12 +16,12 @@ from ionian.impl.runtime.roster import Roster
 from ionian.impl.runtime.system.current import system
 
 _GLANCE = 0.01
-"""Seconds between two looks at a condition. These calls are rare."""
+"""The polling interval in seconds. These calls are rare."""
 
 
 @dataclass(frozen=True)
 class RequestedChange:
-    """What a call wants of the members. Fulfilling it twice changes nothing more."""
+    """The membership change that a call requests. Applying it is idempotent."""
 
     voter: int | None = None
     learner: int | None = None
@@ -41,7 +41,7 @@ class RequestedChange:
         return Members(tuple(sorted(voters)), learners=tuple(sorted(learners)))
 
     def may_begin(self, members: Members) -> bool:
-        """Whether no change is under way, or this one calls off a new voter that catches up."""
+        """Whether no change is in progress, or this one cancels adding a voter that still lags."""
         catching_up = set(members.next_voters) - set(members.voters)
         return members.is_settled or self.gone in catching_up
 
@@ -61,7 +61,7 @@ async def _insist(
     is_done: Callable[[], bool],
     deadline: float,
 ) -> None:
-    """Ask the leader again and again."""
+    """Repeat a request to the leader until it has taken effect."""
     asked_at: float | None = None
 
     def ask() -> bool:
@@ -85,7 +85,7 @@ async def _insist(
 
 
 async def change_members(driver: Driver, wish: RequestedChange, deadline: float) -> None:
-    """Return when the wish is fulfilled and committed."""
+    """Return when the requested change is committed."""
     host = driver.host
     stranded: tuple[int, ...] = ()
 
@@ -151,7 +151,7 @@ async def transfer_leadership(driver: Driver, target: int, deadline: float) -> N
 
 
 async def leave(driver: Driver) -> None:
-    """Before a shutdown: let the calls end, and hand over. Each gets one election timeout."""
+    """Finish pending calls, then transfer leadership. Each step gets one election timeout."""
     node = driver.node
     patience = driver.settings.election_timeout
 

@@ -1,4 +1,4 @@
-"""Lets a command into a running node, once the members can run its version."""
+"""Submits a command to a running node, once all members support its version."""
 
 from __future__ import annotations
 

@@ -1,1 +1,6 @@
-"""Lets members run different versions of the user's code."""
+"""Lets members run different versions of the user's code.
+
+- `versions.py`: admits commands for a new version of `apply` once all members have it.
+- `compatibility.py`: chooses each entry's format, and rejects commands that a member cannot read.
+- `after_restart.py`: records this node's defaults, and confirms its classes.
+"""

@@ -1,9 +1,10 @@
-"""What a node owes the cluster after a start, because its classes may have changed.
+"""Announces a node's classes to the cluster after a start, because they may have changed.
 
 1. It has the log record its defaults (`machine/defaults.py`).
 2. It confirms its classes, so that the others refuse commands that it could not read.
 
-Both bind the other members. So both wait until the node has shown that it reads the whole log.
+Both steps constrain the other members. So both wait until the node has shown that it reads the
+whole log.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ _CHECKED_BYTES = 16 << 20
 
 
 class Upgrade:
-    """`propose` returns False if the entry has no chance."""
+    """Runs both steps. `propose` returns False if it cannot propose now."""
 
     def __init__(
         self,
@@ -98,7 +99,7 @@ class Upgrade:
         return self._readers.awaits_defaults()
 
     def fail(self, error: BaseException) -> None:
-        """The node stops. If it needs other code, its classes bind nobody any more."""
+        """The node is stopping. If it needs other code, its classes no longer constrain anyone."""
         needs_other_code = isinstance(error, Outdated | Diverged)
         if needs_other_code or not self.is_confirmed:
             self._admission.update(self._admission.roster.after_failure(needs_other_code))
@@ -164,7 +165,7 @@ class Upgrade:
 
 
 def _first_part(defaults: Encoded) -> Encoded:
-    """As many as fit into one entry."""
+    """As many defaults as fit into one entry."""
     part = {}
     room = MAX_DEFAULT
     for key, data in defaults.items():

@@ -68,19 +68,19 @@ class Readers:
         self._roster: Roster | None = None
         self._members: Members | None = None
         self._unlike: dict[int, _Member] = {}
-        """Those with other classes."""
+        """The members whose classes differ from this node's."""
         self._earlier: list[int] = []
-        """Those that may run a release without format 2."""
+        """The members that may run a release without format 2."""
         self._starts: dict[int, dict[int, float]] = {}
-        """For each member: its present life, and when this node noticed that life."""
+        """For each member: its current incarnation, and when this node noticed that life."""
         self._has_defaults = False
 
     def meet(self) -> None:
-        """A peer's greeting was accepted."""
+        """A peer's handshake was accepted."""
         self._roster = None
 
     def look(self) -> bool:
-        """Notice new members and classes. Returns whether commands need `fitted`."""
+        """Check for new members and classes. Returns whether commands need `fitted`."""
         if self._admission.roster is not self._roster or self._node.members is not self._members:
             self._sort(self._admission.roster, self._node.members)
         if self._earlier and self._reading.format == SECOND:
@@ -145,7 +145,7 @@ class Readers:
             if refusal := _refusal(self._earlier[0], guess, command):
                 raise refusal
         elif any(record.first_defaults for record in codec.declared.records.values()):
-            command = codec.encode(codec.decode(command))  # its caller knew only the present ones
+            command = codec.encode(codec.decode(command))  # its caller knew only the current ones
         for node, member in self._unlike.items():
             self._check(node, member, command)
         return command
@@ -169,7 +169,7 @@ class Readers:
             raise refusal
 
     def entry(self, batch: Batch, version: int) -> bytes:
-        """The entry for a batch. Plain ones stay in format 1, so such a cluster can go back."""
+        """The entry for a batch. Plain ones stay in format 1, so such a cluster can downgrade."""
         if self._earlier:
             batch.forms = FIRST
             return encode_batch(batch, version)

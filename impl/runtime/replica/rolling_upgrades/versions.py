@@ -14,7 +14,7 @@ from ionian.impl.runtime.roster import Roster
 
 
 class Versions:
-    """What one node knows of the members' versions. Each greeting names that of its sender."""
+    """What one node knows of the members' versions, from their handshakes."""
 
     def __init__(
         self,
@@ -37,7 +37,7 @@ class Versions:
         return max(self._admitted, self._sessions.version_in_use)
 
     def decide(self, version: int, result: asyncio.Future[Any]) -> None:
-        """Admit a command's version, or end its call. The node must know the present members."""
+        """Admit a command's version, or end its call. The node must know the current members."""
         if version <= self.admitted() or result.done():
             return
         peers = [peer for peer in self._node.members.nodes if peer != self._node.id]
@@ -55,7 +55,7 @@ class Versions:
         roster = self._rosters.get(peer)
         if roster is None:
             # Version 1 must work in a new cluster of which only a majority has started.
-            unknown = f"node {peer} has not told its version ({self._problem(peer)})"
+            unknown = f"node {peer} has not reported its version ({self._problem(peer)})"
             return "" if version == 1 else unknown
         if roster.version < version and version > 1:
             return f"node {peer} has version {max(roster.version, 1)}"

@@ -1,1 +1,7 @@
-"""Takes, sends and restores snapshots and backups."""
+"""Takes, sends and restores snapshots.
+
+- `compaction.py`: `SnapshotMachine`, the host's state machine. It takes and restores snapshots.
+  It ignores commands: the driver passes those to the applier, which owns the user's object.
+- `transfers.py`: sends and receives snapshot files.
+- `staggering.py`: lets only one node take a snapshot at a time.
+"""

@@ -1,4 +1,4 @@
-"""Takes snapshots, cuts the log behind them, and restores them.
+"""Takes snapshots, compacts the log, and restores snapshots.
 
 The log names a snapshot only once the comparison has confirmed its state. Until then no peer can
 get the file, and the next start deletes it. So the state of a node that differs never spreads.
@@ -45,12 +45,12 @@ class _Taken:
 
 @dataclass(frozen=True)
 class Hooks:
-    """What the snapshot machine needs of its node."""
+    """The node's callbacks for the snapshot machine."""
 
     wake: Callable[[], None]
-    """It must have `proceed` called."""
+    """Schedules a call of `proceed`."""
     restored: Callable[[], None]
-    """The object has a snapshot's state."""
+    """Called when the object has been restored from a snapshot."""
     happen: Callable[[Event], object]
     is_awaited: Callable[[int], bool]
     """Whether a follower still needs entries up to an index. They then stay for one more interval;
@@ -59,7 +59,7 @@ class Hooks:
 
 
 class SnapshotMachine:
-    """The host's state machine, which stands in for the user's object and handles only snapshots.
+    """The host's state machine: a proxy for the user's object that handles only snapshots.
 
     The host expects each call to return at once, but the object may be slow and large. So a
     snapshot is only the name of a file here, and the driver gives the commands to the applier.
@@ -86,7 +86,7 @@ class SnapshotMachine:
         self._taken: _Taken | None = None
         self._cleaned_index = log.snapshot_index
         self._restores = 0
-        """Those that wait or run. Their files must stay."""
+        """The queued and running restores. Their files must not be deleted."""
 
     def apply(self, command: bytes) -> None:
         """Do nothing. The host leaves out empty entries, so the driver queues all by itself."""
@@ -125,7 +125,7 @@ class SnapshotMachine:
             return read(reader, index)
 
     def _open(self, name: str) -> SnapshotReader:
-        """The object cannot go on without this file, so its thread waits for a descriptor."""
+        """The object cannot continue without this file, so its thread waits for a descriptor."""
         while True:
             try:
                 return snapshots.reader_in(self._log.folder, name)
@@ -184,7 +184,7 @@ class SnapshotMachine:
             await self._take(host)
         except NoDescriptor as error:
             if not isinstance(self.failure, NoDescriptor):
-                logger.warning("node %d: a snapshot is put off: %s", host.id, error)
+                logger.warning("node %d: a snapshot is postponed: %s", host.id, error)
             self.failure = error
             self._is_put_off = True
             self._turn.give_back()
@@ -219,7 +219,7 @@ class SnapshotMachine:
             except Exception as error:
                 self.failure = error
                 self._demanded = 0
-                # All nodes would fail alike. The log still holds everything, so they go on.
+                # All nodes would fail alike. The log still holds everything, so they continue.
                 logger.exception("node %d: snapshot() failed, so the log keeps growing", host.id)
                 return
         self.failure = None

@@ -1,7 +1,8 @@
 """Lets the nodes take their snapshots in turns.
 
 A snapshot keeps its object busy, and all nodes would begin one at the same command. So each asks
-the leader, which lets one go at a time. A turn lapses unless it is renewed. Safety needs none.
+the leader, which lets one go at a time. A turn expires unless it is renewed. Safety does not depend
+on turns.
 """
 
 from __future__ import annotations
@@ -14,9 +15,9 @@ from ionian.impl.runtime.network.frames import AskTurn, GiveTurn
 from ionian.impl.runtime.system.current import system
 
 _LAPSE = 3
-"""Election timeouts without a renewal."""
+"""A turn expires after this many election timeouts without a renewal."""
 _LONGEST = 60.0
-"""Seconds. A snapshot that never ends must not let the logs of all others grow for ever."""
+"""The longest turn in seconds. A hung snapshot must not let all other logs grow forever."""
 
 
 class Turn:
@@ -59,7 +60,7 @@ class _Holder:
 
 
 class Turns:
-    """The leader's part."""
+    """The leader's side, which grants the turns."""
 
     def __init__(self, election_timeout: float, send: Callable[[int, GiveTurn], object]) -> None:
         self._lapse = _LAPSE * election_timeout
@@ -67,12 +68,12 @@ class Turns:
         self._now = system().monotonic
         self._holder: _Holder | None = None
         self._overdue: set[int] = set()
-        """Those whose snapshot has lasted too long. It gets no second turn."""
+        """The nodes whose snapshot took too long. Such a snapshot gets no second turn."""
         self._heard_at: dict[int, float] = {}
-        """Of the holder and of those that wait, in the order of their first request."""
+        """When the holder and each waiter last asked, in the order of their first requests."""
 
     def receive(self, node: int, request: AskTurn) -> None:
-        """Take a request, and pass the turn on if it is free."""
+        """Handle a request, and pass the turn on if it is free."""
         now = self._now()
         if request.stage == "done":
             self._heard_at.pop(node, None)

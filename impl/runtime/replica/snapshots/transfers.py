@@ -1,7 +1,8 @@
 """Sends and receives the files of snapshots.
 
 Each attempt has its own connection and its own file, and begins with the first part. So no state
-outlives a failed attempt. However an attempt ends, the leader is told (duty 8).
+outlives a failed attempt. However an attempt ends, the leader is told (requirement 8 of the
+caller's contract).
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""What the judge of `impl/liveness_oracle` is asked during faults of disks, processes and bandwidth.
+"""The liveness checks during disk, process and bandwidth faults.
 
-No `Outage` describes such faults, so the caller names the nodes that are well.
+No `Outage` describes such faults, so the caller names the healthy nodes.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ _BURST_SECONDS = 5.0
 
 
 class AvailabilityChecks:
-    """The demands under the present faults. Each may raise Stuck.
+    """The checks under the current faults. Each may raise Stuck.
 
     On slow links, the bound grows with the `ballast` of a snapshot.
     """
@@ -34,7 +34,7 @@ class AvailabilityChecks:
         self._world, self._load, self._random = world, load, random
         rate = world.network.rate
         self._size = 0 if rate == FAST else int(rate * random.uniform(1.5, 3))
-        """Of a command that fills a slow link for longer than an election timeout."""
+        """The size of a command that fills a slow link for longer than an election timeout."""
         self._slack = 0 if rate == FAST else 3 * (self._size + ballast) / rate
         self._bound = BOUND + self._slack
         self._subject = Replicas(world, nodes, load, self._bound)
@@ -55,11 +55,11 @@ class AvailabilityChecks:
             await self.demand_end(f"a write of {self._size} bytes at n{node.id}", large)
 
     async def demand_writes(self, node: Node, count: int) -> None:
-        """So many writes that arrive together."""
+        """Check this many concurrent writes."""
         await self._judge.demand_commands(count, at=node.id)
 
     async def demand_burst(self, nodes: Sequence[Node]) -> None:
-        """Some writes in a row are quick, as they are if the leader lasts."""
+        """Check that consecutive writes are fast, as they are under a stable leader."""
         node = self._random.choice(nodes)
         allowed = _BURST_SECONDS + self._slack + 6 * _BURST * self._world.network.delay
         end = self._world.loop.now + allowed
@@ -69,7 +69,7 @@ class AvailabilityChecks:
             raise self._judge.stuck(f"{_BURST} writes at node {node.id} took over {allowed:.0f} s")
 
     async def demand_end(self, what: str, call: Awaitable[str]) -> None:
-        """A call succeeds. Its result says what went wrong, if anything did."""
+        """Check that a call succeeds. Its result describes any failure."""
         task = self._subject.start(call)
         await self._judge.until(lambda _: "" if task.done() else f"{what} has not ended")
         if task.result():

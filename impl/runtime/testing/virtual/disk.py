@@ -37,7 +37,7 @@ class _File:
         del self.data[size:]
 
     def lose_power(self, random: Random) -> None:
-        """Some first changes survive, and a beginning of the next one."""
+        """Keep a prefix of the unsynced changes, and part of the next one."""
         lost = self.unsynced[random.randint(0, len(self.unsynced)) :]
         for undo in reversed(lost):
             new = self.data[undo.offset :].rstrip(b"\0")
@@ -50,7 +50,7 @@ class _File:
 
 
 class Disk:
-    """It outlives the processes of its computer."""
+    """A simulated disk. It outlives the processes of its computer."""
 
     def __init__(self) -> None:
         self.names: dict[str, _File] = {}
@@ -61,7 +61,7 @@ class Disk:
         self.calls_until_power_loss: int | None = None
 
     def recover(self) -> None:
-        """End a hang, and make room."""
+        """End a hang, and free the disk's space."""
         waiting, self.hung = self.hung or [], None
         self.is_full = False
         self.calls_until_power_loss = None
@@ -69,7 +69,7 @@ class Disk:
             resume()
 
     def lose_power(self, random: Random) -> None:
-        """Keep what is synced, and by chance some of the rest."""
+        """Keep what is synced, and a random part of the rest."""
         self.names = dict(random.choice([self.names, self.synced_names]))
         self.synced_names = dict(self.names)
         for file in self.names.values():
@@ -98,7 +98,7 @@ class VirtualFiles(Files):
         return disk
 
     def make_folder(self, path: Path) -> None:
-        """It is there."""
+        """Do nothing, because the folder always exists."""
 
     def open_folder(self, path: Path) -> int:
         """Descriptor 0 is the folder."""
@@ -154,19 +154,19 @@ class VirtualFiles(Files):
         return len(self._open[descriptor].data)
 
     def read(self, descriptor: int, size: int, offset: int) -> bytes:
-        """So many bytes; fewer at the end of the file."""
+        """Read this many bytes, or fewer at the end of the file."""
         self._check()
         return bytes(self._open[descriptor].data[offset : offset + size])
 
     def write(self, descriptor: int, data: bytes, offset: int) -> None:
-        """A full disk takes only a beginning."""
+        """Write the data. A full disk stores only a prefix."""
         if self._change().is_full:
             self._open[descriptor].write(data[: len(data.rstrip(b"\0")) // 2], offset)
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
         self._open[descriptor].write(data, offset)
 
     def truncate(self, descriptor: int, size: int) -> None:
-        """Cut the end off."""
+        """Truncate the file."""
         self._change()
         self._open[descriptor].truncate(size)
 

@@ -13,13 +13,13 @@ from ionian.impl.runtime.testing.virtual.nodes import Node, Nodes
 from ionian.impl.runtime.testing.virtual.process import World
 
 AT_ONCE = ("crash", "pause", "partition", "hung-disk")
-"""They make a node useless from their first moment on."""
+"""The faults that disable a node immediately."""
 OF_A_NODE = (*AT_ONCE, "power-loss", "full-disk", "odd-apply", "move", "versions")
 OF_ALL = ("slow", "delay", "silence", "outage")
 
 
 class Faults:
-    """Strikes, and heals."""
+    """Injects and repairs faults."""
 
     def __init__(self, world: World, nodes: Nodes, random: Random) -> None:
         self._world = world
@@ -79,7 +79,7 @@ class Faults:
         self._moved.append(node)
 
     async def _mix_versions(self, node: Node, healthy: Sequence[Node]) -> None:
-        """Upgrade one node at a time. This one is the last, and then goes back for a while."""
+        """Upgrade one node at a time. This one is the last, and then rolls back for a while."""
         for each in (*healthy, node):
             if each.version == 1:
                 each.version = 2

@@ -1,4 +1,4 @@
-"""Simulated replicas, as the judge of `impl/liveness_oracle` sees them."""
+"""Connects simulated replicas to the liveness oracle."""
 
 from __future__ import annotations
 
@@ -21,11 +21,11 @@ from ionian.impl.runtime.testing.virtual.store import VirtualStore
 _TICK = 0.1
 """Seconds. The election timeout is 1 s."""
 _TRANSFER = 2.0
-"""Seconds for one attempt at a transfer. The judge asks again by itself."""
+"""Seconds for one attempt at a transfer. The oracle retries by itself."""
 
 
 class Replicas:
-    """A `Subject` with a bound in seconds. The clients of the run go on writing meanwhile."""
+    """A `ClusterAdapter` with a time bound in seconds. The run's clients keep writing meanwhile."""
 
     def __init__(
         self, world: World, nodes: Nodes, load: Load, bound: float, spares: Sequence[Node] = ()
@@ -50,12 +50,12 @@ class Replicas:
         await asyncio.sleep(_TICK)
 
     async def suffer(self, outage: Outage) -> None:
-        """Let these faults last, and end those of the last outage."""
+        """Make these faults permanent, and repair those of the last outage."""
         before, self._outage = self._outage, outage
         if outage == before:
             return
         self._world.tell(
-            f"lasting faults; down: {sorted(outage.down)}; {describe_cuts(outage.cuts)}"
+            f"permanent faults; down: {sorted(outage.down)}; {describe_cuts(outage.cuts)}"
         )
         computers = {n: node.computer.name for n, node in self.by_id.items()}
         self._world.network.hold({(computers[a], computers[b]) for a, b in outage.cuts})
@@ -71,7 +71,7 @@ class Replicas:
         await asyncio.gather(*self._calls)
 
     def is_quorum(self, nodes: frozenset[int]) -> bool:
-        """Whether nodes decide in the committed configuration, and in their own later ones."""
+        """Whether nodes are a quorum of the committed configuration and of their later ones."""
         self._quorums.look_at({n: self._host(n) for n in self._running()})
         return self._quorums(nodes)
 
@@ -93,18 +93,18 @@ class Replicas:
         return self.start(self._load.demand(self.by_id[n], write=write, seconds=self._bound))
 
     def start(self, call: Awaitable[str]) -> asyncio.Task[str]:
-        """Start any call that has such a result. A problem goes into the story."""
+        """Start any call that has such a result. A problem is added to the run's log."""
 
         async def told() -> str:
             if problem := await call:
-                self._world.tell(f"a call of the judge has failed: {problem}")
+                self._world.tell(f"a call of the liveness oracle has failed: {problem}")
             return problem
 
         self._calls.append(asyncio.create_task(told()))
         return self._calls[-1]
 
     def transfer(self, leader: int, target: int) -> None:
-        """Ask a leader to hand over."""
+        """Ask a leader to transfer leadership."""
         self._do(leader, lambda at: at.transfer_leadership(target, timeout=_TRANSFER))
 
     def change(self, leader: int, goal: Members) -> bool:
@@ -146,12 +146,12 @@ class Replicas:
         return self._host(n).applied_index
 
     def is_member(self, n: int) -> bool:
-        """Whether a node takes itself for a member."""
+        """Whether a node considers itself a member."""
         return self._core(n).is_member
 
     def refusal(self) -> str:
         """A replica takes every call, so only the operator can hold one back."""
-        return "it has not handed over to the connected quorum"
+        return "it has not transferred leadership to the connected quorum"
 
     def describe(self) -> list[str]:
         """The state of all running nodes, in lines."""
@@ -167,7 +167,7 @@ class Replicas:
     def _replica(self, n: int) -> Replica[VirtualStore]:
         replica = self.by_id[n].replica
         if replica is None:
-            raise Stuck(f"n{n} does not run")
+            raise Stuck(f"n{n} is not running")
         return replica
 
     def _host(self, n: int) -> RaftHost:

@@ -52,14 +52,14 @@ class Load:
     async def demand(self, node: Node, *, write: bool, seconds: float, size: int = 0) -> str:
         """One more operation at a node. Returns why it was not answered in time, if it was not."""
         if node.replica is None:
-            return "it does not run"
+            return "it is not running"
         while ((request := self._requests.draw())[0] in READS) == write:
             pass
         operation = self._invoke(next(self._callers), request)
         return await self._call_within(node, operation, seconds, size=size)
 
     async def demand_by_client(self, seconds: float) -> str:
-        """The same for a write by a new client, which knows all members."""
+        """One more write by a new client, which knows all members. Returns why it failed, if so."""
 
         async def write() -> str:
             while (request := self._requests.draw())[0] in READS:

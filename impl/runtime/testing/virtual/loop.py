@@ -15,7 +15,7 @@ T = TypeVar("T")
 _Function: TypeAlias = Callable[..., object]
 
 _MOST_AT_ONCE = 200_000
-"""Callbacks without the passing of time. Real time would hide such a busy loop."""
+"""The limit on callbacks at one instant. Real time would hide such a busy loop."""
 
 
 class Stuck(Exception):
@@ -59,7 +59,7 @@ class VirtualLoop:
 
     def run(self, main: Coroutine[object, None, T]) -> T:
         """Run a coroutine to its end. An error in any callback ends the run."""
-        if asyncio._get_running_loop() is not None:  # a thread has room for one loop
+        if asyncio._get_running_loop() is not None:  # a thread can run only one loop
             with ThreadPoolExecutor(1) as pool:
                 return pool.submit(copy_context().run, self.run, main).result()
         asyncio._set_running_loop(self._as_loop)
@@ -99,7 +99,7 @@ class VirtualLoop:
         gate.held = gate.held or []
 
     def open(self, gate: Gate) -> None:
-        """Let it go on."""
+        """Resume a process."""
         self._ready.extend(gate.held or ())
         gate.held = None
 
@@ -140,7 +140,7 @@ class VirtualLoop:
         return asyncio.Task(coro, loop=self._as_loop, **options)
 
     def call_exception_handler(self, context: dict[str, Any]) -> None:
-        """An error that nobody has looked at is a mistake of the runtime."""
+        """Report an unhandled error, which is a bug in the runtime."""
         if "exception" in context:
             self._errors.append(context["exception"])
 

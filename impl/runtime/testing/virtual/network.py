@@ -14,7 +14,7 @@ from ionian.impl.runtime.testing.virtual.loop import VirtualLoop
 FAST = 1e8
 _PACKET = 8 << 10
 _AHEAD = 0.005
-"""Seconds. A connection puts further packets on its link while its last one leaves so soon."""
+"""A connection queues further packets while its last one leaves within this many seconds."""
 _HIGH_WATER = 64 << 10
 
 
@@ -24,7 +24,7 @@ class Network:
     def __init__(self, loop: VirtualLoop) -> None:
         self.loop = loop
         self.rate = FAST
-        """Bytes a second."""
+        """Bytes per second."""
         self.delay = 0.001
         self.cut: set[frozenset[str]] = set()
         self._held: set[tuple[str, str]] = set()
@@ -33,7 +33,7 @@ class Network:
         self.ends: dict[_End, None] = {}
         self.free_at: defaultdict[tuple[str, str], float] = defaultdict(float)
         self.kernel = Context()
-        """The network goes on while a process is paused."""
+        """The network continues while a process is paused."""
 
     def is_cut(self, one: str, other: str) -> bool:
         """Whether bytes from one computer to another are held up."""
@@ -53,19 +53,19 @@ class Network:
             end.pump()
 
     def hold_up(self, computer: str, seconds: float) -> None:
-        """What a computer sends on its present connections arrives late, even if it closes them."""
+        """What a computer sends on its current connections arrives late, even if it closes them."""
         for end in self.ends:
             if end.sockets.computer == computer:
                 end._arrives_at = max(end._arrives_at, self.loop.now + seconds)
 
     def silence(self) -> None:
-        """All present connections stay open, and never carry anything again."""
+        """All current connections stay open, and never carry anything again."""
         for end in self.ends:
             end.is_silent = True
 
 
 class VirtualSockets(Sockets):
-    """Those of one process. Its protocols are called in `context`."""
+    """The sockets of one process. Its protocols are called in `context`."""
 
     def __init__(self, network: Network, computer: str, context: Context) -> None:
         self.network = network
@@ -74,7 +74,7 @@ class VirtualSockets(Sockets):
         self.is_dead = False
 
     async def listen(self, host: str, port: int) -> list[Server]:
-        """Take a port."""
+        """Bind a port."""
         if self.is_dead or (host, port) in self.network.servers:
             raise OSError("address already in use")
         server = self.network.servers[host, port] = _Server(self, (host, port))

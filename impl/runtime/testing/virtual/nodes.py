@@ -21,7 +21,7 @@ CLIENT_PORT = 8000
 
 @dataclass(eq=False)
 class Node:
-    """A member, with its present process."""
+    """A member, with its current process."""
 
     id: int
     computer: Computer
@@ -129,7 +129,7 @@ class Nodes:
             node.life.die(power=power)
 
     async def close(self, node: Node) -> None:
-        """End its process in good order."""
+        """Shut its process down gracefully."""
         if node.replica is not None:
             closing = node.call(Replica.close)
             node.replica = None

@@ -1,4 +1,4 @@
-"""An episode in which all but a quorum stays broken. The judge of progress is its client."""
+"""An episode in which everything but a quorum stays broken, checked by the liveness oracle."""
 
 from __future__ import annotations
 

@@ -35,11 +35,11 @@ class World:
         self.findings: list[str] = []
 
     def tell(self, text: str) -> None:
-        """Add a line to the story."""
+        """Add a line to the run's log."""
         self.story.append(f"{self.loop.now:8.3f} s  {text}")
 
     def find(self, text: str) -> None:
-        """Something has happened that must not."""
+        """Report a violation."""
         self.tell(f"FOUND: {text}")
         self.findings.append(text)
 
@@ -76,7 +76,7 @@ class VirtualProcess(System):
         self.monotonic = world.loop.time
 
     def uptime(self) -> float:
-        """By the computer's own clock."""
+        """The time on the computer's own clock."""
         return self.world.loop.now * self.computer.clock_rate
 
     def microseconds(self) -> int:
@@ -84,7 +84,7 @@ class VirtualProcess(System):
         return int(self.world.loop.now * 1e6)
 
     def worker(self, name: str, *, is_steady: bool = False) -> Worker:
-        """It does each piece of work at one instant, after a random time."""
+        """A worker that runs each job instantaneously, after a random delay."""
         return _Worker(self)
 
     def spawn(self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:

@@ -1,7 +1,7 @@
 """A simulated run: some episodes of faults under load, in each of which an operator may act.
 
-The faults of an episode strike a minority of the nodes, or leave a majority able to talk. They
-last until the judge of progress is content with every other node, and with the operator's call.
+The faults of an episode affect a minority of the nodes, or leave a majority connected. They last
+until every other node, and the operator's call, has passed the liveness checks.
 """
 
 from __future__ import annotations
@@ -52,7 +52,7 @@ class Plan:
 
 
 class _Found(Exception):
-    """The run cannot go on."""
+    """The run cannot continue."""
 
 
 def run(plan: Plan) -> Outcome:
@@ -122,7 +122,7 @@ class _Scenario:
 
     async def _counts_at(self, node: Node) -> dict[int, int]:
         if node.replica is None:
-            raise _Found(f"node {node.id} does not run at the end")
+            raise _Found(f"node {node.id} is not running at the end")
         return await node.call(lambda replica: replica.read(lambda s: dict(s.store.counts)))
 
     # --- Episodes
@@ -163,7 +163,7 @@ class _Scenario:
         acting = asyncio.create_task(self._act(deed, self._random.choice(healthy), target))
         await asyncio.sleep(self._random.uniform(0, 0.5))
         serving = [node for node in healthy if deed != "members" or node is not target]
-        # A hand-over needs its target. A removal must leave a majority that is well.
+        # A transfer needs its target. A removal must leave a healthy majority.
         left = len(self._nodes.members) - 1
         is_promised = {"hand-over": target in healthy, "members": 2 * len(serving) > left}
         with self._judging(during) as service:
@@ -187,7 +187,7 @@ class _Scenario:
         self.outcome.faults.update(["lasting"])
         nodes, spare = self._nodes, self._nodes.new()
         self._outsiders += [*nodes.members, spare]
-        with self._judging("during lasting faults"):
+        with self._judging("during permanent faults"):
             await permanent_faults.demand_progress(
                 self._world, nodes, spare, self._load, self._random
             )
@@ -196,7 +196,10 @@ class _Scenario:
         return max(node.replica.status().term for node in self._nodes.members if node.replica)
 
     async def _act(self, deed: str, caller: Node, target: Node) -> str:
-        """The operator does not know which nodes are well. Returns why the call failed, if so."""
+        """The operator does not know which nodes are healthy.
+
+        Returns why the call failed, if so.
+        """
         calls: dict[str, Callable[[Replica[VirtualStore]], Awaitable[object]]] = {
             "hand-over": lambda replica: replica.transfer_leadership(target.id, timeout=_LONGEST),
             "members": lambda replica: replica.remove_member(target.id, timeout=_LONGEST),
@@ -222,11 +225,11 @@ class _Scenario:
         nodes.members = [*(node for node in nodes.members if node is not old), new]
         await nodes.close(old)
 
-    # --- Progress
+    # --- Liveness
 
     @contextmanager
     def _judging(self, when: str) -> Iterator[AvailabilityChecks]:
-        """Ends the run with what the judge finds."""
+        """End the run if the liveness oracle finds a violation."""
         try:
             yield AvailabilityChecks(
                 self._world, self._nodes, self._load, self._random, self._ballast

@@ -19,13 +19,13 @@ class AttachedObject(Protocol):
         """Its state, as a plain value."""
 
     def restore(self, state: Any, /) -> None:
-        """Take a state."""
+        """Restore a state."""
 
 
 class VirtualStore:
     """A `Store` whose commands have a size and a version, and whose `apply` can be made to fail.
 
-    `ballast` bytes make its snapshots large. `find` is told what must not happen.
+    `ballast` bytes make its snapshots large. Violations are reported to `find`.
     """
 
     def __init__(
@@ -63,7 +63,7 @@ class VirtualStore:
         return self.store.snapshot(), carried, self._ballast
 
     def restore(self, state: tuple[Any, object, bytes]) -> None:
-        """Take the whole state."""
+        """Restore the whole state."""
         stored, carried, _ = state
         self.store.restore(stored)
         if self._passenger is not None:

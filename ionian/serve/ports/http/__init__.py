@@ -1,8 +1,8 @@
 """Turns the bytes of a connection into calls of an ASGI application.
 
-Libraries keep the protocols, but Ionian keeps the connection and decides each limit. A web server
-has a policy for browsers, and that refuses clients of etcd: they send a URL as their authority,
-probe by HTTP/1.0, and cancel thousands of calls at once.
+Libraries implement the protocols, but Ionian manages the connection and sets each limit. A web
+server's policies are meant for browsers, and would reject etcd's clients: they send a URL as their
+authority, probe by HTTP/1.0, and cancel thousands of calls at once.
 
 - `connection.py`: what both versions share. The first bytes choose the version.
 - `http1.py`: HTTP/1.0 and 1.1, by h11.

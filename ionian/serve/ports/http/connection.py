@@ -12,14 +12,14 @@ from ionian.serve.ports.http.site import Site
 
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 WRITE_BYTES = 128 << 10
-"""The most for one write. So a slow reader shows its progress, and holds little memory."""
+"""The largest single write. Small writes reveal a slow reader's progress, and bound its memory."""
 
 
 class Session(Protocol):
     """One version of HTTP on a connection."""
 
     def receive(self, data: bytes) -> None:
-        """Take the next bytes."""
+        """Handle the next bytes."""
 
     def receive_end(self) -> None:
         """No more bytes will come. The client may still read, unless the connection is closed."""
@@ -28,23 +28,23 @@ class Session(Protocol):
         """The connection is no longer blocked."""
 
     def check(self, now: float) -> None:
-        """End what has taken too long."""
+        """Enforce the timeouts."""
 
     def stop(self) -> None:
-        """Close the connection after the present calls."""
+        """Close the connection after the current calls."""
 
 
 class Connection(asyncio.Protocol):
-    """It sets no timers, which would cost each call its time. The port calls `check` instead."""
+    """One connection. Timers would slow down each call, so the port calls `check` periodically."""
 
     transport: asyncio.Transport
 
     def __init__(self, site: Site, choose: Callable[[Connection, bytes], Session]) -> None:
         self.site = site
         self.deadline = math.inf
-        """For the bytes that the client owes."""
+        """The deadline for the bytes that the client must still send."""
         self.blocked_since: float | None = None
-        """Set while the client takes no bytes."""
+        """Set while the client is not reading."""
         self.is_closed = False
         self.is_lost = asyncio.Event()
         self._choose = choose
@@ -89,7 +89,7 @@ class Connection(asyncio.Protocol):
         self.blocked_since = monotonic()
 
     def resume_writing(self) -> None:
-        """The transport's buffer has room again."""
+        """The transport's buffer has drained."""
         self.blocked_since = None
         if self._session is not None:
             self._session.resume()
@@ -104,7 +104,7 @@ class Connection(asyncio.Protocol):
         self.deadline = monotonic() + self.site.limits.patience
 
     def check(self, now: float) -> None:
-        """End what has taken too long."""
+        """Enforce the timeouts."""
         blocked_seconds = now - (self.blocked_since or now)
         if now > self.deadline or blocked_seconds > self.site.limits.patience:
             self.abort()
@@ -112,7 +112,7 @@ class Connection(asyncio.Protocol):
             self._session.check(now)
 
     def stop(self) -> None:
-        """Close after the present calls."""
+        """Close after the current calls."""
         if self._session is None:
             self.close()
         elif self.is_open:

@@ -1,7 +1,7 @@
 """Takes the headers of requests out of a client's bytes, before libnghttp2 sees them.
 
-That library refuses a request whose `:authority` is no host, and ngh2 has no option against it.
-But etcd's clients send URLs and lists there. So the library gets the same stand-in for each
+That library refuses a request whose `:authority` is not a host, and ngh2 has no option to allow
+that. But etcd's clients send URLs and lists there. So the library gets the same stand-in for each
 request, and the application gets the real headers. All other frames pass unchanged.
 
 The formats are those of RFC 9113, sections 4.1 and 6.2, and of RFC 7541, section 6.
@@ -33,7 +33,7 @@ _decode_short = lru_cache(256)(decode_huffman)
 
 
 class Malformed(Exception):
-    """The connection cannot go on."""
+    """A protocol error that ends the connection."""
 
 
 class HeaderBlocks:

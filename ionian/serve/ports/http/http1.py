@@ -1,4 +1,4 @@
-"""HTTP/1.0 and 1.1 on one connection. h11 keeps the protocol."""
+"""HTTP/1.0 and 1.1 on one connection. h11 implements the protocol."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ionian.serve.ports.http.site import ENDLESS_PATHS, HEADER_BYTES
 from ionian.serve.services.member import logger
 
 _UNREAD_BYTES = 64 << 10
-"""With more, the client is not read until the application asks for them."""
+"""With more buffered bytes, reading pauses until the application consumes them."""
 
 
 class Http1:
@@ -41,7 +41,7 @@ class Http1:
         task.add_done_callback(self._site.tasks.remove)
 
     def receive(self, data: bytes) -> None:
-        """Take the next bytes."""
+        """Handle the next bytes."""
         self._unread += data
         self._arrived.set()
         if len(self._unread) > _UNREAD_BYTES:
@@ -63,7 +63,7 @@ class Http1:
             self.stop()
 
     def stop(self) -> None:
-        """Close the connection after the present request."""
+        """Close the connection after the current request."""
         self._is_stopping = True
         if self._idle_since is not None and not self._unread:
             self._connection.close()
@@ -72,7 +72,7 @@ class Http1:
         try:
             while await self._answer_next() and not self._is_stopping:
                 self._unread[:0], _ = self._h11.trailing_data
-                if self._unread:  # one read may bring thousands, and heartbeats must go on
+                if self._unread:  # one read may bring thousands, and heartbeats must continue
                     await asyncio.sleep(0)
         except ConnectionError:
             pass
@@ -114,7 +114,7 @@ class Http1:
 
     async def _read_head(self) -> h11.Request:
         self._idle_since = monotonic()
-        while not self._unread or self._unread[0] in b"\r\n":  # some clients end a body so
+        while not self._unread or self._unread[0] in b"\r\n":  # some clients send a trailing CRLF
             await self._until_bytes()
             self._unread = self._unread.lstrip(b"\r\n")
         self._idle_since = None

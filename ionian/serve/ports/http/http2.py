@@ -1,4 +1,4 @@
-"""HTTP/2 on one connection. libnghttp2 keeps the frames, the states and the windows."""
+"""HTTP/2 on one connection. libnghttp2 handles frames, stream states and flow control."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ionian.serve.ports.http.stream import Stream
 _WINDOW_BYTES = 4 << 20
 """What a client may send before the application has read it."""
 _TURN_BYTES = 128 << 10
-"""After so many bytes, a client is not read until its responses could be written."""
+"""After this many bytes, a client is not read until its responses could be written."""
 _NO_LIMIT = (1 << 60, 1 << 30)
 _CONFIGURATION = ngh2.Configuration(
     auto_window_update=False,
@@ -47,7 +47,7 @@ class Http2:
         self._is_stopping = False
         self._lingers = False
         settings = {
-            # At this limit a client would wait in silence. `Room` refuses it earlier.
+            # At this limit a client would wait in silence. `Quotas` refuses it earlier.
             ngh2.Setting.MAX_CONCURRENT_STREAMS: 2 * self.site.limits.calls,
             # A stalled stream must not stop the others.
             ngh2.Setting.INITIAL_WINDOW_SIZE: _WINDOW_BYTES // 4,
@@ -60,7 +60,7 @@ class Http2:
     # --- From the client
 
     def receive(self, data: bytes) -> None:
-        """Take the next bytes."""
+        """Handle the next bytes."""
         connection = self._connection
         if not self._has_preface:
             self._has_preface = True

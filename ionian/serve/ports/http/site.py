@@ -23,7 +23,7 @@ WHOLE_RESPONSE = "ionian.response"
 
 HEADER_BYTES = 64 << 10
 ENDLESS_PATHS = ("/Watch", "/LeaseKeepAlive", "/watch")
-"""By their ends. Their clients may be silent, or leave responses unread, for any time."""
+"""Path suffixes of the long-lived streams, whose clients may idle or not read for any time."""
 _ORIGIN = re.compile(rb"^https?://[^/?]*", re.IGNORECASE)
 
 
@@ -36,7 +36,7 @@ class Site:
     scheme: str
     shortcut: Shortcut | None = None
     tasks: set[asyncio.Task[None]] = field(default_factory=set)
-    """They may outlive their connections."""
+    """The running calls. They may outlive their connections."""
 
     def scope(self, version: str, method: bytes, target: bytes, headers: Sequence[Header]) -> Scope:
         """A request as ASGI describes it. A proxy may send a whole URL as the target."""

@@ -19,7 +19,7 @@ _QUEUED_BYTES = 64 << 10
 
 
 class Owner(Protocol):
-    """What a stream needs of its connection."""
+    """The interface from a stream to its connection."""
 
     site: Site
     h2: ngh2.Connection
@@ -60,7 +60,7 @@ class Stream:
         self._stuck_since = 0.0
 
     async def run(self, headers: list[Header] | None, loop: asyncio.AbstractEventLoop) -> None:
-        """Answer the request. None stands for headers that are too large."""
+        """Answer the request. None means that the headers are too large."""
         if self._is_closed:
             return
         site = self._owner.site
@@ -127,7 +127,7 @@ class Stream:
         return {"type": "http.request", "body": self._consume(), "more_body": not self._has_request}
 
     def _consume(self) -> bytes:
-        """Each byte must pass here, also an unwanted one. Else the connection's window shrinks."""
+        """Acknowledge bytes, even unwanted ones. Otherwise the connection's window shrinks."""
         data = bytes(self._unread or b"")
         self._unread = None
         if data:
@@ -228,12 +228,12 @@ class Stream:
         self.close()
 
     def cancel(self) -> None:
-        """The client has given the call up."""
+        """The client has cancelled the call."""
         if self._task is not None:
             self._task.cancel()
 
     def close(self) -> None:
-        """Part the application from the client."""
+        """Disconnect the application from the client."""
         self._is_closed = True
         if self._unread:
             self._consume()

@@ -37,7 +37,7 @@ _OF_UPGRADES = ("defaults", "canary")
 OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "crowd", *_OF_UPGRADES)
 _NEED_THREE = ("lag", "canary")
 _SECONDS = 3.0
-"""Of a claim."""
+"""The duration of a claim."""
 _LONGEST = 200.0
 _BACKUP = "/backups/backup"
 
@@ -69,7 +69,7 @@ class _Episode:
         self._random = random
         self._options = Options(snapshot_bytes=random.choice((1000, 50_000)), timeout=20)
         self._nodes = self._new_nodes(size)
-        # Where no claim may need its expiry, none gets it.
+        # In episodes that must not rely on expiry, claims are too long to expire.
         self._judge = ClaimOracle(world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS)
         self._workers = Workers(self._judge, random, self._places)
         self._client, self._other_client = map(self._new_client, ("client-1", "client-2"))
@@ -125,7 +125,7 @@ class _Episode:
         await asyncio.sleep(3)
 
     async def _cut_off(self) -> None:
-        """A holder loses its network, and may stand in lines, too."""
+        """A holder is partitioned, perhaps while it also waits for other claims."""
         self._workers.start(pause=1)
         holder = await self._workers.hold_long(self._client, periods=2)
         await asyncio.sleep(self._random.random())
@@ -135,7 +135,7 @@ class _Episode:
         await holder
 
     async def _late(self) -> None:
-        """A client gives commands up, which arrive when it has gone on at another member."""
+        """A client abandons commands, which arrive after it has failed over to another member."""
         seconds = self._random.uniform(2, 6)
         self._world.network.hold_up(self._client.life.computer.name, seconds)
         arrival = asyncio.create_task(asyncio.sleep(seconds + 0.5))
@@ -162,7 +162,7 @@ class _Episode:
         shop.is_slow, slow.computer.disk_seconds = False, 0.002
 
     async def _restore(self) -> None:
-        """The cluster goes back to a backup, while its clients run on."""
+        """The cluster is restored from a backup while its clients keep running."""
         await self._client.run(self._workers.put)
         first = self._nodes.members[0]
         await first.call(lambda replica: replica.backup(_BACKUP))
@@ -204,7 +204,7 @@ class _Episode:
             await asyncio.gather(*map(self._workers.order, self._places()))
 
     async def _crowd(self) -> None:
-        """Many wait for a few items."""
+        """Many workers wait for a few items."""
         taken = asyncio.Queue[int]()
 
         async def wait(home: Home) -> None:
@@ -232,5 +232,5 @@ class _Episode:
 
 def _place(node: Node) -> Place:
     if node.life is None or node.replica is None:
-        raise NotApplied(f"node {node.id} does not run")
+        raise NotApplied(f"node {node.id} is not running")
     return Place(node.life, cast("Home", node.replica), node.version)

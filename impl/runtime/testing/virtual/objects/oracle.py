@@ -1,6 +1,6 @@
-"""Judges what the users of locks and queues see.
+"""Checks what the users of locks and queues see.
 
-The shop itself finds late commands, and `Nodes` finds a healthy node that stops.
+`SampleApplication` itself finds late commands, and `Nodes` finds a healthy node that stops.
 """
 
 from __future__ import annotations
@@ -14,13 +14,13 @@ from ionian.impl.runtime.objects.handles import Lock, Queue
 from ionian.impl.runtime.testing.virtual.process import World
 
 NAME = "work"
-"""That of the workers' lock, and of their queue."""
+"""The name of the workers' lock and of their queue."""
 _MOST_COMMANDS = 4
-"""For one item: to put it, to stand in line, to take it and to end the claim."""
+"""The commands per item: put it, join the wait queue, take it, and end the claim."""
 
 
 class ClaimOracle:
-    """Claims last `seconds`."""
+    """The oracle for claims that last `seconds`."""
 
     def __init__(self, world: World, seconds: float) -> None:
         self.seconds = seconds
@@ -32,7 +32,7 @@ class ClaimOracle:
 
     @contextmanager
     def holding(self, what: str) -> Iterator[None]:
-        """Around the block of a claim."""
+        """Wrap the block of a claim, and check that it has only one holder."""
         if what in self._holders:
             self._world.find(f"{what} has two holders")
         self._holders.append(what)
@@ -42,12 +42,15 @@ class ClaimOracle:
             self._holders.remove(what)
 
     def count(self, commands: int, items: int, waiters: int) -> None:
-        """So many commands have served so many items."""
+        """Check how many commands were needed for these items."""
         if commands > _MOST_COMMANDS * items:
             self._world.find(f"{items} items cost {commands} commands, with {waiters} waiters")
 
     async def close(self, home: Home, patience: float) -> None:
-        """All workers have ended. Those that could not withdraw need `patience` seconds."""
+        """Check the final state.
+
+        Claims that were not withdrawn get `patience` seconds to expire.
+        """
         try:
             await Lock(home, NAME).acquire(timeout=patience)
         except NotApplied:

@@ -1,4 +1,4 @@
-"""The ready objects, and a typed command whose classes change from generation to generation."""
+"""The built-in objects, and a typed command whose classes change from generation to generation."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ionian.impl.runtime.objects.store import Objects
 
 @cache
 def order_class(generation: int) -> Any:
-    """Each has another field and another member of its `Flag`, other defaults and a new order."""
+    """Each generation adds a field and a `Flag` member, and changes defaults and order."""
     random = Random(generation)
     names = [f"RIGHT_{number}" for number in range(generation + 1)]
     rights = Flag("Rights", names[::-1])  # type: ignore[misc]  # made at run time
@@ -28,12 +28,12 @@ def order_class(generation: int) -> Any:
 
 @cache
 def _receipt_class(generation: int) -> Any:
-    """It is not declared, and each generation has another default."""
+    """An undeclared class, whose default differs in each generation."""
     return make_dataclass("Receipt", [("order", object), ("copies", int, generation)])
 
 
 def draw_order(generation: int, writer: str, number: int, random: Random) -> object:
-    """Some use what earlier generations lack."""
+    """A random order. Some use fields that earlier generations lack."""
     kind = order_class(generation)
     right = random.choice(list(kind.rights))
     extra = {f"extra_{generation - 1}": int(random.random() < 0.3)}
@@ -41,14 +41,14 @@ def draw_order(generation: int, writer: str, number: int, random: Random) -> obj
 
 
 class SampleApplication(Objects):
-    """It keeps the last order of each writer. `find` is told what must not happen."""
+    """Keeps the last order of each writer, and reports violations to `find`."""
 
     def __init__(self, find: Callable[[str], None], has_receipts: bool, generation: int) -> None:
         super().__init__()
         self.replicated_types = [order_class(generation)]
         self.orders: dict[str, Any] = {}
         self.commands = 0
-        """Those of this life."""
+        """The commands applied in this incarnation."""
         self.is_slow = False
         self._has_receipts = has_receipts
         self._find = find
@@ -76,6 +76,6 @@ class SampleApplication(Objects):
         return Copy([super().snapshot().state, dict(self.orders)])
 
     def restore(self, state: list[Any]) -> None:
-        """Take the whole state."""
+        """Restore the whole state."""
         objects, self.orders = state
         super().restore(objects)

@@ -194,5 +194,5 @@ class Rollout:
 
 async def _call(node: Node, work: Callable[[Any], Any]) -> Any:
     if node.replica is None:
-        raise NotApplied(f"node {node.id} does not run")
+        raise NotApplied(f"node {node.id} is not running")
     return await node.call(work)

@@ -1,4 +1,4 @@
-"""The users of the objects. They time out, are cancelled, fail, and overlook cancellations."""
+"""The users of the objects. They time out, are cancelled, fail, and ignore cancellations."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class Place:
 
 
 class Workers:
-    """Each does one job after another, each time at one of the present `places`."""
+    """Workers that run one job after another, each at one of the current `places`."""
 
     def __init__(
         self, judge: ClaimOracle, random: Random, places: Callable[[], list[Place]]
