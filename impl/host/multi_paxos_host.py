@@ -78,8 +78,7 @@ class MultiPaxosHost(LogHost):
             super()._handle_other(event)
 
     def resume(self) -> None:
-        """Requirement 8: start again from the disk, with a state machine that has survived the
-        crash.
+        """Requirement 8: restart from the disk, with a state machine that survived the crash.
 
         One that has raised an error has not survived. An empty one then applies the whole log.
         """

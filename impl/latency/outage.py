@@ -73,15 +73,15 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
         seed=seed,
     )
     while len(_answers(run)) < _ANSWERS or not _leaders(run):
-        _go_on(run, tick, timeout)
+        _run_until(run, tick, timeout)
     crashed_at, leaders = run.now, _leaders(run)
     run.crash(max(leaders, key=leaders.__getitem__))
     while (longest := _longest_pause(run, crashed_at)) < timeout // 2:
-        _go_on(run, tick, timeout)
+        _run_until(run, tick, timeout)
     return longest
 
 
-def _go_on(run: Simulation, time: int, timeout: int) -> None:
+def _run_until(run: Simulation, time: int, timeout: int) -> None:
     if run.now > _MOST_TIMEOUTS * timeout:
         raise LatencyError(
             f"no leader is stable with {timeout / MICROSECONDS:g} ms as election timeout; "

@@ -8,7 +8,7 @@ links may be cut in one or both directions, and a membership change may stay unf
 |---|---|
 | a command or a read | at each *served* member, that is, one that can talk to the leader |
 | a leadership transfer | to each voter of the connected quorum |
-| a membership change | if the connected quorum has the new voters and a majority of the final ones |
+| a membership change | if the connected quorum has all new voters and most of the final ones |
 | a member learns of its removal | if it can talk to a served member that it knows |
 
 No other transfer or membership change may block commands. During a membership change, the connected

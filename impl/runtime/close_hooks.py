@@ -22,5 +22,5 @@ class CloseHooks:
         """Run all hooks, and wait briefly for them to finish."""
         self.have_begun = True
         due, self.due = self.due, {}
-        if awaited := [future for farewell in due if (future := farewell()) is not None]:
+        if awaited := [future for hook in due if (future := hook()) is not None]:
             await asyncio.wait(awaited, timeout=_SECONDS)

@@ -121,9 +121,9 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         Incarnations are spaced for two later values of `Reader.since`.
         """
         # With the time in it, even an old copy of the folder does not repeat a life.
-        life = max(self.life + _FAILED + 1, now)
-        readers = {self.node: Reader(life, shapes, is_binding=False)} | self.readers
-        return replace(self, life=life, shapes=shapes, readers=readers)
+        incarnation = max(self.life + _FAILED + 1, now)
+        readers = {self.node: Reader(incarnation, shapes, is_binding=False)} | self.readers
+        return replace(self, life=incarnation, shapes=shapes, readers=readers)
 
     def confirmed(self) -> Roster:
         """This roster, once the node has read the whole log with its current classes."""
@@ -164,9 +164,9 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         if self.lease != other.lease:
             differ = f"{nodes} have different leases, {self.lease} and {other.lease}"
             return f"{differ}; stop all nodes before you change lease="
-        for judge, judged in ((other, self), (self, other)):
-            if judge.disowns(judged):
-                known = f"node {judge.node} knows node {judged.node} with another folder"
+        for knower, peer in ((other, self), (self, other)):
+            if knower.disowns(peer):
+                known = f"node {knower.node} knows node {peer.node} with another folder"
                 return f"{known}: a folder was wiped, or is from another cluster"
         acquainted = other.node in self.folders and self.node in other.folders
         for node in () if acquainted else self.folders.keys() & other.folders.keys():

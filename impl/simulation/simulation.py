@@ -94,7 +94,7 @@ class Simulation:
         self._heap: list[tuple[int, int, Handler, int, Any]] = []
         self._scheduled = 0
         self._network, self._disks = Random(f"network of {seed}"), Random(f"disks of {seed}")
-        self._lives = dict.fromkeys(cluster.ids, 0)
+        self._incarnations = dict.fromkeys(cluster.ids, 0)
         """How often each host has crashed. Events that were scheduled before the last crash do not
         concern it.
         """
@@ -241,8 +241,8 @@ class Simulation:
             self.schedule(0, self._report, message.sender, (target, True))
         self.work(host)
 
-    def _written(self, target: int, life: int) -> None:
-        if self._lives[target] == life:
+    def _written(self, target: int, incarnation: int) -> None:
+        if self._incarnations[target] == incarnation:
             host = self.hosts[target]
             self._finish(host)
             self.work(host)
@@ -281,7 +281,7 @@ class Simulation:
                     int(self._disk_factors[host.id] * usual),
                     max(0, self._slow_until[host.id] - self.now) + usual,
                 )
-                self.schedule(time, self._written, host.id, self._lives[host.id])
+                self.schedule(time, self._written, host.id, self._incarnations[host.id])
                 return
 
     def _finish(self, host: Host) -> None:
@@ -398,6 +398,6 @@ class Simulation:
         Of the writes that are not synced, only the first `surviving` parts reach its disk.
         """
         if self.hosts[host].node is not None:
-            self._lives[host] += 1
+            self._incarnations[host] += 1
             self.clients.disconnect(host)
             self.enter(self.hosts[host], Crash(host, surviving))

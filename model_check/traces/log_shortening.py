@@ -63,8 +63,8 @@ class Shortening:
         reason = TraceMismatch(own.action, conjunct, why, own.place, own.rule)
         return replace(line, reason=reason, state=state)
 
-    def _text(self, text: str, twin: str) -> str:
-        parts, others = _NUMBER.split(text), _NUMBER.split(twin)
+    def _text(self, text: str, variant: str) -> str:
+        parts, others = _NUMBER.split(text), _NUMBER.split(variant)
         if parts[::2] != others[::2]:
             return f"{text} (counted without {self.left_out:,} entries that no line shows)"
         for place in range(1, len(parts), 2):

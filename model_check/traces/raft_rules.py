@@ -13,7 +13,7 @@ from ionian.spec.rules import deployed_raft, etcd_raft
 _RECORDS = (*deployed_raft.RULES, *etcd_raft.RULES)
 
 NAMED: Final = {rule.name: rule.cited for rule in _RECORDS}
-"""By the name that the specs give to a rule."""
+"""The citation of each rule, by its name in the specs."""
 
 TERM_RISES = (
     "A node's term never falls, and it adopts a later term that it hears of (Raft, section 5.1)."

@@ -77,7 +77,7 @@ def commits_otherwise(
     name: str, found: int, right: int, message: str, leader_commit: int, covered: int
 ) -> Reason:
     """A follower set a commit index other than the one that the AppendEntries allows."""
-    deed = (
+    action_text = (
         f"must not set commit_index to {found}"
         if found > right
         else f"must set commit_index to {right}, not {found}"
@@ -85,7 +85,7 @@ def commits_otherwise(
     because = (
         f"{message} has leader_commit {leader_commit} and covers the log up to entry {covered}"
     )
-    return Reason(f"{name} {deed}: {because}", NAMED["clamp the leader's commit index"])
+    return Reason(f"{name} {action_text}: {because}", NAMED["clamp the leader's commit index"])
 
 
 def guard_text(conjunct: str) -> str:

@@ -153,11 +153,13 @@ def _with_real_indexes(
     result = replace(result, left_out=short.left_out)
     if not short.left_out or result.invalid_line is None:
         return result
-    twin = validate(Shortening(spans, STRETCH + 1))
-    if twin.invalid_line is None:
-        return replace(twin, behaviour=result.behaviour)  # a search has ended just within its limit
-    pairs = zip(result.invalid_lines, twin.invalid_lines, strict=False)
-    first = short.restored(result.invalid_line, twin.invalid_line)
+    variant = validate(Shortening(spans, STRETCH + 1))
+    if variant.invalid_line is None:
+        return replace(
+            variant, behaviour=result.behaviour
+        )  # a search has ended just within its limit
+    pairs = zip(result.invalid_lines, variant.invalid_lines, strict=False)
+    first = short.restored(result.invalid_line, variant.invalid_line)
     return replace(
         result, invalid_line=first, invalid_lines=tuple(short.restored(*pair) for pair in pairs)
     )
@@ -208,7 +210,7 @@ FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {
 
 @contextmanager
 def _rare_collections() -> Iterator[None]:
-    """Pause the garbage collector. A check keeps nearly all objects that it creates."""
+    """Collect garbage rarely. A check keeps nearly all objects that it creates."""
     before = gc.get_threshold()
     gc.set_threshold(1_000_000)
     try:

@@ -88,10 +88,10 @@ def by_kind(lines: Iterable[InvalidLine], nodes: Sequence[str]) -> list[list[Inv
     )
     kinds: dict[tuple[str, str], list[InvalidLine]] = {}
     for line in lines:
-        deed = varies.sub("#", line.reason.why.partition(":")[0]).replace(
+        action_text = varies.sub("#", line.reason.why.partition(":")[0]).replace(
             "entries # to #", "entry #"
         )
-        kinds.setdefault((line.reason.rule, deed), []).append(line)
+        kinds.setdefault((line.reason.rule, action_text), []).append(line)
     return list(kinds.values())
 
 
@@ -108,7 +108,7 @@ class Result(BaseResult, Shown):
         behaviour: The last steps of the spec for the valid lines, if requested.
         nodes: The names of the nodes in the trace, in the spec's order.
         invalid_lines: All invalid lines, if the check continued after the first one.
-        strings: The first invalid line and the lines of `behaviour`, as the file has them, by
+        texts: The first invalid line and the lines of `behaviour`, as the file has them, by
             number.
         monitor: What the safety monitor saw, found and could not see.
         skipped: The lines and fields that do not belong to the trace.

@@ -165,7 +165,7 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
     ]
     command += [
         "--deselect",
-        f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_mistake",
+        f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_bug",
     ]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout

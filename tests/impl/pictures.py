@@ -8,7 +8,7 @@ _NOT_STATE = ("config", "_config", "random", "_random", "tracer", "_tally", "_st
 
 
 def picture(value: Any) -> Any:
-    """A copy of all that can change, made of dictionaries, lists and texts."""
+    """A copy of all that can change, made of dictionaries, lists and strings."""
     if isinstance(value, dict):
         return {repr(key): picture(v) for key, v in value.items()}
     if isinstance(value, list | tuple):

@@ -103,7 +103,7 @@ class Client:
         self._connecting: asyncio.Task[None] | None = None
         self._process = 0
         self._is_closed = False
-        self._farewells = CloseHooks()
+        self._close_hooks = CloseHooks()
         self._calls: dict[_Call, None] = {}
         self._session: _Session | None = None
         self._registering = asyncio.Lock()
@@ -124,7 +124,7 @@ class Client:
     async def close(self) -> None:
         """Abort the pending calls, and close the connection."""
         try:
-            await self._farewells.say()
+            await self._close_hooks.say()
         finally:
             await self._disconnect()
 

@@ -86,7 +86,7 @@ class Link:
 
     async def _use(self, address: str) -> None:
         with closing(await self._endpoints.dial(address, _SILENCE)) as connection:
-            await self._greet(connection)
+            await self._handshake(connection)
             self.problems[address] = "connected"
             self._connection = connection
             self._is_up.set()
@@ -99,7 +99,7 @@ class Link:
                 testing.cancel()
                 self._disconnect()
 
-    async def _greet(self, connection: Connection) -> None:
+    async def _handshake(self, connection: Connection) -> None:
         connection.send(Hello(self._cluster))
         try:
             hello = await connection.receive(Hello, _SILENCE)
@@ -143,7 +143,7 @@ class Link:
 
     async def _reads_quickly(self, address: str) -> bool:
         with suppress(OSError), closing(await self._endpoints.dial(address, _LAG)) as connection:
-            await self._greet(connection)
+            await self._handshake(connection)
             connection.send(self._empty_read())
             return (await connection.receive(Answer, _LAG)).outcome == "ok"
         return False

@@ -84,7 +84,9 @@ def is_torn(data: bytes, salt: int, offset: int) -> bool:
         return True
     size = size_of(data[offset : offset + HEADER_SIZE], salt, offset)
     if not size:
-        return _has_hole(data, offset, offset + HEADER_SIZE) and not _goes_on(data, salt, offset)
+        return _has_hole(data, offset, offset + HEADER_SIZE) and not _has_later_record(
+            data, salt, offset
+        )
     if end == offset + size:
         return _has_hole(data, offset, end)
     return end < offset + size
@@ -95,7 +97,7 @@ def _has_hole(data: bytes, start: int, end: int) -> bool:
     return any(not any(data[max(sector, start) : sector + _SECTOR]) for sector in sectors)
 
 
-def _goes_on(data: bytes, salt: int, offset: int) -> bool:
+def _has_later_record(data: bytes, salt: int, offset: int) -> bool:
     """Whether a later record begins anywhere. Then the one at the offset had been synced."""
     while (offset := data.find(_MARK, offset + 1)) >= 0:
         if size_of(data[offset : offset + HEADER_SIZE], salt, offset):

@@ -49,7 +49,9 @@ def announce(declared: Declared) -> bytes:
     data = zlib.compress(msgpack.encode(shapes_of(declared), order="deterministic"))
     if len(data) > MAX_ANNOUNCED:
         size = f"the names in replicated_types take {len(data)} bytes"
-        raise TypeError(f"{size}, and the limit is {MAX_ANNOUNCED}; use strings for the largest enum")
+        raise TypeError(
+            f"{size}, and the limit is {MAX_ANNOUNCED}; use strings for the largest enum"
+        )
     return data
 
 

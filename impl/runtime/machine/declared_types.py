@@ -143,4 +143,6 @@ class Declared:
         try:
             return self.forms[self._by_name[name]].make(plain)
         except Exception as error:  # it must not be mistaken for an exception from `apply`
-            raise Unreadable(f"a {name} that cannot be constructed here ({error!s:.200})") from error
+            raise Unreadable(
+                f"a {name} that cannot be constructed here ({error!s:.200})"
+            ) from error

@@ -27,7 +27,7 @@ from ionian.impl.runtime.machine.values import Codec
 
 MAX_DEFAULT = 1 << 20
 _SUFFIX = "="
-"""It distinguishes a recorded default from the other keys of the baseline."""
+"""Distinguishes a recorded default from the other keys of the baseline."""
 
 Encoded: TypeAlias = dict[str, bytes]
 """Encoded defaults, by `key_of`."""

@@ -32,9 +32,9 @@ class Digests:
         self.first_index = first_index
         self._digests = array("I", digests)
         self.last = Mark(origin, first_index + len(self._digests) - 1, self._digests[-1])
-        """It is replaced as a whole, so the thread that writes a snapshot may read it."""
+        """The latest digest. It is replaced as a whole, so the snapshot thread may read it."""
         self.lineage = object()
-        """It is replaced when earlier states can no longer be confirmed."""
+        """A token that is replaced when earlier states can no longer be confirmed."""
 
     def __len__(self) -> int:
         return len(self._digests)

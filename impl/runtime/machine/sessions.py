@@ -98,11 +98,11 @@ class _Done:
     """What the commands of one batch did."""
 
     results: list[object]
-    """For the callers."""
+    """The results that the callers get."""
     kept: list[object]
-    """For the session."""
+    """The results that the session caches."""
     forms: list[object]
-    """For the digest."""
+    """The canonical forms that enter the digest."""
 
     def add(self, result: object, kept: object, form: object) -> None:
         self.results.append(result)
@@ -146,7 +146,7 @@ class Sessions:
         self.reading = LogFormat(machine)
         self.codec = self.reading.codec
         self.digests = Digests(0, 0, [0])
-        """Its last index is that of the last applied entry."""
+        """The running digests, up to the last applied entry."""
         self.failures: deque[Raised] = deque(maxlen=1024)
         """The latest exceptions."""
         self.applied_commands = 0
@@ -157,7 +157,7 @@ class Sessions:
         self.differs_again = False
         """Whether this incarnation's digest also differs from the verdict."""
         self._node = node
-        self._life = life
+        self._incarnation = life
         self._answer = answer
         self._skip = skip
         self._entry = b""
@@ -187,7 +187,7 @@ class Sessions:
             self._record(0)
             return
         index = self.digests.last.index + 1
-        is_own = (batch.node, batch.life) == (self._node, self._life)
+        is_own = (batch.node, batch.life) == (self._node, self._incarnation)
         is_skipped = bool(self._skip) and entries.name(index, self._entry) in self._skip
         defaults = self.reading.defaults
         if defaults.needs_records and batch.commands:
@@ -408,7 +408,7 @@ class Sessions:
     def answer_restored(self) -> None:
         """Answer the batches that were applied within the restored snapshot."""
         session = self._sessions.get(self._node)
-        if session is not None and session.life == self._life:
+        if session is not None and session.life == self._incarnation:
             for number, kept in session.kept.items():
                 self._answer(number, [self._result(item) for item in kept])
 

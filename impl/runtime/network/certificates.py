@@ -28,7 +28,7 @@ class TLS:
     """
 
     certificate: str | PathLike[str]
-    """It must name the host in this node's address."""
+    """The certificate must name the host in this node's address."""
     key: str | PathLike[str]
     authority: str | PathLike[str]
 

@@ -11,7 +11,7 @@ from ionian.impl.runtime.network.endpoints import Endpoints
 from ionian.impl.runtime.network.frames import Description, Handshake
 from ionian.impl.runtime.roster import LEVEL, Roster
 
-_STRANGER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
+_NON_MEMBER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
 """A node answers a roster without founders, and keeps nothing of it."""
 
 
@@ -42,7 +42,7 @@ async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
     endpoints.parse(address)
     try:
         with closing(await endpoints.dial(address, timeout)) as connection:
-            connection.send(Handshake(_STRANGER, _STRANGER.node, has_log=False))
+            connection.send(Handshake(_NON_MEMBER, _NON_MEMBER.node, has_log=False))
             roster = (await connection.receive(Handshake, timeout)).roster
             if roster.is_earlier_release:
                 return Visit(roster, None)

@@ -23,7 +23,7 @@ class Listener:
     ) -> None:
         self._tasks = tasks
         self._serve = serve
-        self._strangers: dict[Accepted, asyncio.Task[None]] = {}
+        self._unidentified: dict[Accepted, asyncio.Task[None]] = {}
         self._accepting: list[asyncio.Task[None]] = []
 
     async def start(self, host: str, port: int) -> None:
@@ -42,7 +42,7 @@ class Listener:
 
     def trust(self, accepted: Accepted) -> None:
         """Stop counting this connection as unidentified."""
-        self._strangers.pop(accepted, None)
+        self._unidentified.pop(accepted, None)
 
     def close(self) -> None:
         """Stop accepting."""
@@ -62,10 +62,10 @@ class Listener:
             self.trust(accepted)
             accepted.close()
 
-        self._strangers[accepted] = self._tasks.spawn(self._serve(accepted))
-        self._strangers[accepted].add_done_callback(end)
-        if len(self._strangers) > MAX_UNIDENTIFIED:
-            self._strangers.pop(next(iter(self._strangers))).cancel()
+        self._unidentified[accepted] = self._tasks.spawn(self._serve(accepted))
+        self._unidentified[accepted].add_done_callback(end)
+        if len(self._unidentified) > MAX_UNIDENTIFIED:
+            self._unidentified.pop(next(iter(self._unidentified))).cancel()
 
 
 def _close(server: Server, _: object) -> None:

@@ -23,7 +23,7 @@ _SILENT = 10
 """After this many unanswered pings, a peer counts as unreachable."""
 _DEAD = 15
 """After this many, its connection is replaced, if it is at least `_MIN_AGE` seconds old."""
-_LEAST_LIFE = 2.0
+_MIN_AGE = 2.0
 
 
 @dataclass(frozen=True)
@@ -44,7 +44,7 @@ class Handlers:
     """The node's callbacks. The first two may raise BadPeer."""
 
     receive: Callable[[int, Frame, bool], None]
-    """It is also told whether more has arrived already."""
+    """Handles a frame. The last argument says whether more data has already arrived."""
     receive_snapshot: Callable[[int, Connection], Awaitable[None]]
     connected: Callable[[int], None]
     trouble: Callable[[], str]
@@ -58,7 +58,7 @@ class _Link:
     connection: Connection | None = None
     address: str = ""
     roster: Roster | None = None
-    """The peer's incarnation when it answered on this connection."""
+    """The peer's roster when it answered on this connection."""
     problem: str = "no answer yet"
     answered_at: float | None = None
     """On an earlier connection."""
@@ -224,7 +224,7 @@ class Peers:
                 if link.connection is None or self.is_earlier_release(peer):
                     continue
                 link.connection.ping()
-                if link.connection.silence > max(_DEAD, _LEAST_LIFE / pause):
+                if link.connection.silence > max(_DEAD, _MIN_AGE / pause):
                     self._replace(link, "it does not answer pings")
 
     def _replace(self, link: _Link, reason: str) -> None:
@@ -251,17 +251,17 @@ class Peers:
 
     async def _serve(self, connection: Connection, accepted: Accepted) -> None:
         try:
-            greeting = await connection.receive(Handshake, self._dialing.patience)
-            peer = greeting.roster.node
+            handshake = await connection.receive(Handshake, self._dialing.patience)
+            peer = handshake.roster.node
             connection.send(self._admission.greeting(peer))
-            if not greeting.roster.founders:  # a non-member or a new node, which only asks
-                if not greeting.roster.is_earlier_release:
+            if not handshake.roster.founders:  # a non-member or a new node, which only asks
+                if not handshake.roster.is_earlier_release:
                     connection.send(Description(self._handlers.describe()))
                 return
-            self._admission.admit(greeting)
+            self._admission.admit(handshake)
             self._listener.trust(accepted)
-            self._welcome(connection, greeting)
-            if greeting.for_snapshot:
+            self._welcome(connection, handshake)
+            if handshake.for_snapshot:
                 await self._handlers.receive_snapshot(peer, connection)
             else:
                 await connection.serve(partial(self._handle, peer, connection))
@@ -272,13 +272,13 @@ class Peers:
                 text = "node %d: closed a connection from %s: %s"
                 logger.warning(text, self._id, connection.remote, error)
 
-    def _welcome(self, connection: Connection, greeting: Handshake) -> None:
-        roster = greeting.roster
+    def _welcome(self, connection: Connection, handshake: Handshake) -> None:
+        roster = handshake.roster
         connection.trust(None if roster.is_earlier_release else self._handlers.trouble)
-        earlier = self._accepted.get((roster.node, greeting.for_snapshot))
+        earlier = self._accepted.get((roster.node, handshake.for_snapshot))
         if earlier is not None:
             earlier.close()
-        self._accepted[roster.node, greeting.for_snapshot] = connection
+        self._accepted[roster.node, handshake.for_snapshot] = connection
         link = self._link(roster.node)
         if link.roster is not None and link.roster.life < roster.life:
             self._replace(link, "it has restarted")

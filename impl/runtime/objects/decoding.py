@@ -29,7 +29,7 @@ _attempt = ContextVar[_Attempt]("ionian.decoding")
 
 
 class Decoder:
-    """For the values of one type."""
+    """Decodes the values of one type."""
 
     def __init__(self, kind: object) -> None:
         self.complete = Codec([kind])

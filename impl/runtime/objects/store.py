@@ -229,7 +229,7 @@ class Objects:
     # --- Claims of release 0.3.0
 
     def _ask_chance(self, kind: str, name: str) -> list[object]:
-        """The fields of a `Availability`."""
+        """The fields of an `Availability`."""
         line = self._line(kind, name)
         token = line.first_to_end()
         first = [line.seconds_left(token), token, line.claims[token].renewals if token else 0]

@@ -77,7 +77,7 @@ class Replica(Generic[M]):
         self._driver: Driver | None = None
         self._thread: int | None = None
         self._is_closing = False
-        self._farewells = CloseHooks()
+        self._close_hooks = CloseHooks()
 
     async def __aenter__(self) -> Self:
         await self.start()
@@ -150,7 +150,7 @@ class Replica(Generic[M]):
             self._is_closing = True
             return
         try:
-            await self._farewells.say()
+            await self._close_hooks.say()
             self._is_closing = True
             await membership.leave(driver)
         finally:

@@ -186,7 +186,7 @@ def _restore(machine: StateMachine, snapshot: list[bytes]) -> None:
         raise _Finding(f"restore() fails: {error!r}") from error
 
 
-class _Passenger:
+class _ScriptedObject:
     """The object of one incarnation of a simulated node.
 
     It follows the script, one command at a time.
@@ -235,7 +235,7 @@ def _simulate(reference: _Reference, seed: int) -> None:
     plan = run.Plan(
         seed,
         faults=_FAULTS,
-        passenger=lambda: _Passenger(reference, findings),
+        passenger=lambda: _ScriptedObject(reference, findings),
         least_commands=len(reference.script),
     )
     outcome = run.run(plan)

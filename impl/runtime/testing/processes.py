@@ -34,7 +34,7 @@ class RunFailed(Exception):
 
 
 @dataclass
-class _Life:
+class _Incarnation:
     process: Process
     calls: dict[int, asyncio.Future[Answer]] = field(default_factory=dict)
     killed: bool = False
@@ -46,11 +46,11 @@ class Processes:
     def __init__(self, root: Path, founders: int, fail: Callable[[BaseException], None]) -> None:
         self.members = list(range(1, founders + 1))
         self.addresses: dict[int, str] = {}
-        self.up: dict[int, _Life] = {}
+        self.up: dict[int, _Incarnation] = {}
         self._root = root
         self._founders = founders
         self._behind_relay: dict[int, str] = {}
-        self._lives: list[_Life] = []
+        self._incarnations: list[_Incarnation] = []
         self._opened = ExitStack()
         self._tasks = Tasks(fail)
         self._side: Sequence[int] = ()
@@ -92,31 +92,31 @@ class Processes:
                 process_group=0,  # Ctrl-C is for the parent
             )
         started = asyncio.get_running_loop().create_future()
-        life = _Life(process, {0: started})
-        self._lives.append(life)
-        self._tasks.spawn(self._listen(node, life, log))
+        incarnation = _Incarnation(process, {0: started})
+        self._incarnations.append(incarnation)
+        self._tasks.spawn(self._listen(node, incarnation, log))
         await started
-        self.up[node] = life
+        self.up[node] = incarnation
 
-    async def _listen(self, node: int, life: _Life, log: Path) -> None:
-        assert life.process.stdout is not None, "it is a pipe"
-        async for line in life.process.stdout:
+    async def _listen(self, node: int, incarnation: _Incarnation, log: Path) -> None:
+        assert incarnation.process.stdout is not None, "it is a pipe"
+        async for line in incarnation.process.stdout:
             if line.endswith(b"\n"):
-                _end_call(life, json.decode(line, type=Answer))
-        status = await life.process.wait()
-        if not life.killed:
+                _end_call(incarnation, json.decode(line, type=Answer))
+        status = await incarnation.process.wait()
+        if not incarnation.killed:
             last = log.read_text(errors="replace").strip().rpartition("\n")[2]
             raise RunFailed(f"node {node} ended by itself with status {status}: {last}")
-        for number in list(life.calls):
-            _end_call(life, Answer(number, "unknown"))
+        for number in list(incarnation.calls):
+            _end_call(incarnation, Answer(number, "unknown"))
 
     async def call(self, node: int, call: Call) -> Answer:
         """Ask a node that is up."""
-        life = self.up[node]
-        assert life.process.stdin is not None, "it is a pipe"
+        incarnation = self.up[node]
+        assert incarnation.process.stdin is not None, "it is a pipe"
         answer: asyncio.Future[Answer] = asyncio.get_running_loop().create_future()
-        life.calls[call.number] = answer
-        life.process.stdin.write(json.encode(call) + b"\n")
+        incarnation.calls[call.number] = answer
+        incarnation.process.stdin.write(json.encode(call) + b"\n")
         return await answer
 
     async def kill(self, nodes: Sequence[int]) -> None:
@@ -141,7 +141,7 @@ class Processes:
 
     async def close(self) -> None:
         """End all processes and relays."""
-        await _kill(self._lives)
+        await _kill(self._incarnations)
         self._opened.close()
         await self._tasks.close()
 
@@ -152,11 +152,11 @@ class Processes:
     async def _relay(self, node: int, reader: StreamReader, writer: StreamWriter) -> None:
         with suppress(OSError, EOFError, DecodeError):
             head = await reader.readexactly(16)  # the preamble, the length and the checksum
-            greeting = await reader.readexactly(int.from_bytes(head[8:12], "little"))
-            ends = (msgpack.decode(greeting, type=frames.Handshake).roster.node, node)
+            handshake = await reader.readexactly(int.from_bytes(head[8:12], "little"))
+            ends = (msgpack.decode(handshake, type=frames.Handshake).roster.node, node)
             back, onward = await asyncio.open_connection(*self._behind_relay[node].split(":"))
             self._tasks.spawn(self._copy(ends, back, writer, b""))
-            await self._copy(ends, reader, onward, head + greeting)
+            await self._copy(ends, reader, onward, head + handshake)
 
     async def _copy(
         self, ends: tuple[int, int], source: StreamReader, sink: StreamWriter, data: bytes
@@ -172,17 +172,17 @@ class Processes:
                 data = b""
 
 
-def _end_call(life: _Life, answer: Answer) -> None:
-    waiting = life.calls.pop(answer.number)
+def _end_call(incarnation: _Incarnation, answer: Answer) -> None:
+    waiting = incarnation.calls.pop(answer.number)
     if not waiting.done():
         waiting.set_result(answer)
 
 
-async def _kill(lives: Sequence[_Life]) -> None:
-    for life in lives:
-        if not life.killed:
-            life.killed = True
+async def _kill(lives: Sequence[_Incarnation]) -> None:
+    for incarnation in lives:
+        if not incarnation.killed:
+            incarnation.killed = True
             with suppress(ProcessLookupError):
-                life.process.kill()
-    for life in lives:
-        await life.process.wait()
+                incarnation.process.kill()
+    for incarnation in lives:
+        await incarnation.process.wait()

@@ -357,7 +357,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "proofs.code.paxos.obligations": {
         "proofs.code.paxos.pre_state": "OF_REPLIES Scene=PreState on_disk",
-        "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
+        "model_check.symbolic.shapes.ids": "STRANGER=_NON_MEMBER",
         "": "subject=proof_target",
     },
     "proofs.code.paxos.pre_state": {"": "Scene=PreState"},
@@ -365,7 +365,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "proofs.code.raft.membership.pre_state": {"": "SceneWithMembers=MembershipPreState"},
     "proofs.code.raft.membership.refinement": {"": "JudgeOfMembers=MembershipRefinement"},
     "proofs.code.raft.obligations": {
-        "model_check.symbolic.shapes.ids": "STRANGER=_STRANGER",
+        "model_check.symbolic.shapes.ids": "STRANGER=_NON_MEMBER",
         "": "subject=proof_target",
     },
     "proofs.code.raft.pre_state": {"": "Scene=PreState"},

@@ -18,6 +18,6 @@ class DeadlineExceeded(CallError):
 
 
 def seconds_of(header: bytes) -> float | None:
-    """None if the header is malformed."""
+    """The timeout in seconds; None if the header is malformed."""
     found = _TIMEOUT.fullmatch(header)
     return None if found is None else int(found[1]) * _UNITS[found[2]]

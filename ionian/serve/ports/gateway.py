@@ -189,7 +189,7 @@ class _Stream(Response):
         needs_leader: bool,
     ) -> None:
         self._serve = partial(methods.stream, member, method, needs_leader=needs_leader)
-        self._room = room
+        self._quotas = room
         self._method = method
         self._meter = meter
         self._requests = requests
@@ -213,7 +213,7 @@ class _Stream(Response):
                 raise client_left() from None
 
         try:
-            with self._room:
+            with self._quotas:
                 serving = self._serve(self._each_request(), write_result)
                 async with _deadline(scope):
                     await race(serving, until_client_leaves(receive))

@@ -39,12 +39,12 @@ class Quotas:
 class Body:
     """The bytes that a client sends within one call."""
 
-    __slots__ = ("_receive", "_room", "data", "has_ended")
+    __slots__ = ("_quotas", "_receive", "data", "has_ended")
 
     def __init__(self, room: Quotas, receive: Receive) -> None:
         self.data = bytearray()
         self.has_ended = False
-        self._room = room
+        self._quotas = room
         self._receive = receive
 
     async def read(self) -> None:
@@ -57,7 +57,7 @@ class Body:
 
     async def fill(self, size: int) -> None:
         """Keep reading within a message, until `data` has a size or the body ends."""
-        room = self._room
+        room = self._quotas
         seconds = room.limits.patience
         counted = 0
         try:

@@ -21,7 +21,7 @@ from ionian.serve.store import commands
 
 _HOUR = 3600
 _SAMPLES = 10
-"""The longest interval between two compactions."""
+"""The number of revision samples between two compactions."""
 
 
 class _Sample(NamedTuple):

@@ -42,7 +42,7 @@ class Watcher:
     request: pb.WatchCreateRequest
     receiver: Receiver
     start: int
-    """It wants no event before this revision, or has got those."""
+    """The first revision whose events the watcher still needs."""
     is_idle: bool = True
     """Whether it has had no event since the last round of progress notifications."""
 

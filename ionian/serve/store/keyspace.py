@@ -97,7 +97,7 @@ class _Past:
     start: bytes
     end: bytes
     position: int
-    """It knows the history before this position."""
+    """The position in the history up to which the changes are processed."""
     records: dict[bytes, bytes] = field(default_factory=dict)
     """What the keys that have changed had at the revision."""
     deleted: SortedList[bytes] = field(default_factory=SortedList)

@@ -18,7 +18,7 @@ class Assignments(NamedTuple):
     annotation: str
     """Empty if there is none."""
     module: str
-    """The scope in which the annotation is resolved."""
+    """The module that contains the annotation."""
     is_set_once: bool
     only_counts: bool
     """Whether each sets the field to a natural number, or adds one."""

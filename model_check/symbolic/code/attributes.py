@@ -25,9 +25,12 @@ from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View
 from ionian.model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
 _MODELS = (Choice, Counts, Deque, Outbox, Range, Ratio, Stream, Keys, OpenDict, Set, View)
-_CROWDS = (PerNodeDict, PerNodeKeys, PerNodeList, PerNodeSet, Union)
+_PER_NODE_CONTAINERS = (PerNodeDict, PerNodeKeys, PerNodeList, PerNodeSet, Union)
 _OTHERS = (Bool, Bytes, Int, Text, logging.getLogger())
-GUARDED = {"args", *[name for each in (*_MODELS, *_CROWDS, *_OTHERS) for name in dir(each)]}
+GUARDED = {
+    "args",
+    *[name for each in (*_MODELS, *_PER_NODE_CONTAINERS, *_OTHERS) for name in dir(each)],
+}
 GUARDED -= LOGGING.keys()
 """Rewritten code asks `attribute` for these names. No model has any other."""
 

@@ -37,7 +37,7 @@ class Filling:
 
     @property
     def target(self) -> Target | None:
-        """None if the loop has another form."""
+        """The container that the loop fills; None if the loop has another form."""
         if len(self._targets) != 1 or has(ast.Continue, *self.body):
             return None
         (found,) = self._targets

@@ -89,7 +89,7 @@ def _shown_in(value: Any) -> Iterable[object]:
 
 
 def _only_terms(items: list[object]) -> list[object]:
-    """It is unknown how often these items are shown. So that must have no effect, and no error."""
+    """These items are formatted any number of times, so that must have no effect or error."""
     for item in items:
         if is_plain(item) or isinstance(item, Term):
             continue

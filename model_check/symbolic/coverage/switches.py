@@ -86,7 +86,7 @@ class Switch:
         self.namesakes: set[ast.arg] = set()
         """The parameters that have the name of a switch, but may get another value."""
         self.other_fields = {name for name in off if _has_other_sources(name, holders, names)}
-        """The same for fields, by their names."""
+        """The fields that have the name of a switch, but may get another value."""
         self._propagate(off)
         while off:
             parameters, fields = set(self._passed_other_values()), set(self._set_to_other_values())

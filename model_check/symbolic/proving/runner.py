@@ -30,14 +30,14 @@ def prove_all(
 ) -> CodeProof:
     """Prove a package. Ctrl-C ends the proof early, with the outcomes so far."""
     began = time.perf_counter()
-    subject = load()
-    program = Program(subject.package)
-    proof = CodeProof(subject, settings=settings, began=began)
+    target = load()
+    program = Program(target.package)
+    proof = CodeProof(target, settings=settings, began=began)
     names = _names_in(program)  # now, because the user may edit the files while the proof runs
-    cache = Cache(program, subject, settings.seed, names.functions if names else ())
+    cache = Cache(program, target, settings.seed, names.functions if names else ())
     may_reuse = names is not None and program.is_transparent and not settings.fresh
     due = []
-    for number, obligation in enumerate(subject.obligations):
+    for number, obligation in enumerate(target.obligations):
         kept = cache.find(obligation) if may_reuse else None
         if kept is None:
             due.append(number)
@@ -79,10 +79,10 @@ def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
 
 
 def _prover(
-    program: Program, subject: ProofTarget, settings: Settings, reached: set[Block]
+    program: Program, target: ProofTarget, settings: Settings, reached: set[Block]
 ) -> Callable[[int], Outcome]:
     def prove_one(number: int) -> Outcome:
-        outcome = prove(program, subject, subject.obligations[number], settings, reached)
+        outcome = prove(program, target, target.obligations[number], settings, reached)
         reached.update(outcome.reached if outcome.is_proved else ())
         return outcome
 
@@ -92,22 +92,22 @@ def _prover(
 def _outcomes(
     load: Load, program: Program, proof: CodeProof, due: list[int]
 ) -> Generator[Outcome, None, None]:
-    subject, settings, reached = proof.subject, proof.settings, _reached_by(proof)
+    target, settings, reached = proof.subject, proof.settings, _reached_by(proof)
     if not settings.jobs:
-        prove_one = _prover(program, subject, settings, reached)
+        prove_one = _prover(program, target, settings, reached)
         return (prove_one(number) for number in due)
 
     def lost(number: int, reason: str, seconds: float) -> Outcome:
-        obligation = subject.obligations[number]
+        obligation = target.obligations[number]
         doubt = Doubt(reason, "start again with more free memory", is_open_claim=True)
         return Outcome(obligation.name, obligation.node, seconds=seconds, doubts=[doubt])
 
-    begin = partial(_begin, load, settings, _identity(program, subject), reached)
+    begin = partial(_begin, load, settings, _identity(program, target), reached)
     return share(due, partial(Worker, begin, lost), settings.jobs)
 
 
-def _identity(program: Program, subject: ProofTarget) -> object:
-    return program.outline, program.digests, digest_of_sources(subject.sources)
+def _identity(program: Program, target: ProofTarget) -> object:
+    return program.outline, program.digests, digest_of_sources(target.sources)
 
 
 def _begin(
@@ -115,11 +115,11 @@ def _begin(
 ) -> Callable[[int], Outcome]:
     """A worker reads the files afresh. Its outcomes count only if it finds the same code."""
     gc.set_threshold(100_000)  # most objects are terms, which stay; a higher one costs memory
-    subject = load()
-    program = Program(subject.package)
-    if _identity(program, subject) != expected:
-        raise IonianError(f"{subject.package} or its proof has changed meanwhile; start again")
-    return _prover(program, subject, settings, reached)
+    target = load()
+    program = Program(target.package)
+    if _identity(program, target) != expected:
+        raise IonianError(f"{target.package} or its proof has changed meanwhile; start again")
+    return _prover(program, target, settings, reached)
 
 
 def _names_in(program: Program) -> Names | None:

@@ -40,7 +40,7 @@ def constant(name: str, make: Callable[[], T]) -> T:
 
 
 def _without_fork(make: Callable[[], object]) -> object:
-    """It leaves no trace on the path, because later paths do not run it."""
+    """Call `make` without changing the path, because later paths do not run it."""
     path, trial = now.path, Script([], [])
     sizes, before = path.sizes(), (path.script, path.search.joins, path.uses.copy())
     path.script, path.search.joins = trial, False

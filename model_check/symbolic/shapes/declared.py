@@ -15,7 +15,7 @@ from ionian.model_check.symbolic.values.terms import all_of, implies, is_symboli
 
 
 def claim_declared(value: object, type_: object) -> None:
-    """For a message or a Ready, and the records in it."""
+    """Claim that a message or a Ready, and the records in it, have their declared classes."""
     now.run.claim("Messages and Readys have their declared classes.", _is_a(value, type_))
 
 

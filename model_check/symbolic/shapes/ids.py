@@ -12,7 +12,7 @@ from ionian.model_check.symbolic.values.terms import all_of, flag, implies, ite,
 
 WATCHED = 3
 """The number of watched nodes in a cluster of any size. A replay has only these."""
-_STRANGER = 99
+_NON_MEMBER = 99
 
 
 def any_ids(role: str, count: int, lowest: int | None, at_least: int = WATCHED) -> tuple[int, ...]:
@@ -72,7 +72,7 @@ def any_sender(cluster: Sequence[int], ids: Sequence[int], name: str) -> int | N
 
 def any_non_member(ids: Sequence[int]) -> int:
     """An arbitrary id of a non-member."""
-    found = now.run.new("stranger", int, _STRANGER)
+    found = now.run.new("stranger", int, _NON_MEMBER)
     now.run.define(not_(is_member(ids, found)))
     return found
 

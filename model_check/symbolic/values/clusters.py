@@ -158,7 +158,7 @@ def is_member(ids: Sequence[int], node: int) -> bool:
 
 
 def any_member(ids: Sequence[int], name: str) -> int:
-    """Its input is its place among the ids, from 1 on."""
+    """An arbitrary member. Its input is its position among the ids, starting at 1."""
     options = [*ids, now.run.new(f"unseen {name}", int)] if isinstance(ids, Cluster) else [*ids]
     place = number(name, 1, len(options))
     if isinstance(ids, Cluster):

@@ -61,11 +61,11 @@ class OfAllNodes(Mutable):
         self._lacks("`in`")
 
     def watched_items(self) -> list[Case[object]]:
-        """For a claim about each item."""
+        """The watched nodes' items, for a claim about each item."""
         self._lacks("an item")
 
     def watched_entries(self) -> list[tuple[int, Case[object]]]:
-        """For a claim about each entry of a dict."""
+        """The watched nodes' entries, for a claim about each entry of a dict."""
         self._lacks("an entry")
 
     def unseen_items(self) -> int:

@@ -65,7 +65,7 @@ class PerNodeContainer(OfAllNodes):
         return self.rows
 
     def watched_items(self) -> list[Case[object]]:
-        """For a claim about each item."""
+        """The watched nodes' items, for a claim about each item."""
         return self.yielded().cases()
 
     def unseen_items(self) -> int:
@@ -89,7 +89,9 @@ class PerNodeContainer(OfAllNodes):
 
     def _present_items(self) -> list[object]:
         if self.rows.repeats > 0:
-            raise Undecided("this use of a sequence that may repeat an id many times is not modelled")
+            raise Undecided(
+                "this use of a sequence that may repeat an id many times is not modelled"
+            )
         return [item for present, item in self.watched_items() if present]
 
     def __iter__(self) -> Iterator[object]:
@@ -194,7 +196,7 @@ class PerNodeList(PerNodeTuple):
     def __init__(self, rows: Rows) -> None:
         super().__init__(rows)
         self.falls: bool | None = None
-        """None unless it is sorted."""
+        """Whether the list is sorted in descending order; None if it is not sorted."""
 
     def __iadd__(self, other: object) -> Self:
         self._become((self + other).rows)
@@ -402,7 +404,7 @@ class PerNodeDict(PerNodeContainer):
         return self.rows
 
     def watched_entries(self) -> list[tuple[int, Case[object]]]:
-        """For a claim about each entry."""
+        """The watched nodes' entries, for a claim about each entry."""
         entries = zip(self.rows.cluster, self.with_values().watched, strict=True)
         return [(node, case) for node, case in entries if case[0] is not False]
 

@@ -161,7 +161,7 @@ class Rows:
         return self
 
     def has_id(self, given: object) -> bool:
-        """For rows whose items are ids."""
+        """Whether the rows contain an id. Their items must be ids."""
         node = resolve(given)
         if node is None:
             return any_of(*[all_of(present, same(item, None)) for present, item in self.extra])

@@ -163,7 +163,7 @@ class TraceChecker:
         self.concerns_members = False
         self.farthest_steps: list[tuple[Step, int]] = []
         self._phases = dict(self.replay.phases)
-        """The choices before the current line."""
+        """The nodes' phases before the current line."""
         self._before = self.replay.run.state, self._phases
         """The state before the farthest invalid line."""
         self._forget_choices()

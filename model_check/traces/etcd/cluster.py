@@ -181,11 +181,11 @@ class TracedCluster:
         The node may be a follower again by then.
         """
         found: dict[int, int] = {}
-        standing: set[int] = set()
+        pre_candidates: set[int] = set()
         for position, event in enumerate(self.events):
             if event.role == "StatePreCandidate":
-                standing.add(event.node)
-            if event.name == "Ready" and event.node in standing:
+                pre_candidates.add(event.node)
+            if event.name == "Ready" and event.node in pre_candidates:
                 found.setdefault(event.node, position)
         return found
 

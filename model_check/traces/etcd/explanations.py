@@ -42,7 +42,7 @@ def ways(replay: Replay, event: Event, n: Node) -> list[Way]:
         return [partial(starts.found, replay, event, n)]
     found = _of_running(replay, event, n)
     if event.role == "StatePreCandidate" and replay.run.peek("role", n) != Role.PRE_CANDIDATE:
-        return [partial(_after_standing, replay, n, way.func, *way.args) for way in found]
+        return [partial(_as_pre_candidate, replay, n, way.func, *way.args) for way in found]
     return found
 
 
@@ -58,7 +58,9 @@ def _of_running(replay: Replay, event: Event, n: Node) -> list[Way]:
     return [partial(_ONE_WAY[event.name], replay, event, n)]
 
 
-def _after_standing(replay: Replay, n: Node, explain: Callable[..., None], *arguments: Any) -> None:
+def _as_pre_candidate(
+    replay: Replay, n: Node, explain: Callable[..., None], *arguments: Any
+) -> None:
     """Explain a line after the node has become pre-candidate, which has no line of its own."""
     elections.become_pre_candidate(replay, n)
     explain(*arguments)

@@ -92,14 +92,22 @@ def _preset(cluster: TracedCluster, node: int) -> Preset:
 
     This includes a commit index, and the configuration with its voters.
     """
-    life = list(
+    incarnation = list(
         islice(dropwhile(lambda event: event.name != "InitState", cluster.lines_of(node, -1)), 3)
     )
-    if not life:
+    if not incarnation:
         return _EMPTY
-    start = life[0]
-    restored = life[1] if len(life) > 1 and life[1].name == "ApplyConfChange" else None
-    begun = life[2] if restored and len(life) > 2 and life[2].name == "BecomeFollower" else None
+    start = incarnation[0]
+    restored = (
+        incarnation[1]
+        if len(incarnation) > 1 and incarnation[1].name == "ApplyConfChange"
+        else None
+    )
+    begun = (
+        incarnation[2]
+        if restored and len(incarnation) > 2 and incarnation[2].name == "BecomeFollower"
+        else None
+    )
     incoming, outgoing = restored.new_conf if restored else (), begun.conf[1] if begun else ()
     if not incoming and start.log == 0 and (begun is None or begun.term == 0):
         return _EMPTY

@@ -34,7 +34,7 @@ _OF_MESSAGES = {
     "MsgApp": ENTRIES_FROM_LOG,
     "MsgAppResp": ACKNOWLEDGES_ITS_LOG,
 }
-_DEEDS = {
+_ACTIONS = {
     "abdicate": "step down",
     "acknowledge": "acknowledge its own entries",
     "advance_commit": "commit entries",
@@ -68,15 +68,15 @@ def step_mismatch(
 ) -> TraceMismatch:
     """The reason why a node must not take a step of the spec now."""
     refusal = run.refusal(action, *arguments)
-    name, deed, rule = (
+    name, action_text, rule = (
         cluster.name(arguments[0]),
-        _DEEDS.get(action, f"take the step `{action}`"),
+        _ACTIONS.get(action, f"take the step `{action}`"),
         rule_of(refusal),
     )
     because = _because(run, arguments[0], action, refusal.conjunct) if not rule else ""
     why, cited = _against_rule(cluster, run, action, arguments, rule)
     if because:
-        why = f"{name} must not {deed} here: {because}"
+        why = f"{name} must not {action_text} here: {because}"
     if action == "drop" and (m := run.peek("handling", arguments[0])) is not None:
         why = (
             f"{name} must first handle the {cluster.wire(m).type} that it received from "
@@ -85,7 +85,7 @@ def step_mismatch(
     return (
         TraceMismatch(action, refusal.conjunct, why, refusal.place, cited)
         if why
-        else refused_by_guard(refusal, name, deed, cluster.words)
+        else refused_by_guard(refusal, name, action_text, cluster.words)
     )
 
 
@@ -119,9 +119,15 @@ def _against_rule(
     """The reason for a step that a named rule forbids; empty if there is no sentence for it."""
     n, name, why = arguments[0], cluster.name(arguments[0]), ""
     if action == "become_leader" and rule:
-        deed = f"{name} must not become leader of term {run.peek('term', n)}"
+        action_text = f"{name} must not become leader of term {run.peek('term', n)}"
         return _no_majority(
-            cluster, run, n, rule, deed, frozenset(run.peek("granted", n)), "has the votes of"
+            cluster,
+            run,
+            n,
+            rule,
+            action_text,
+            frozenset(run.peek("granted", n)),
+            "has the votes of",
         )
     if action == "advance_commit" and rule == "commit only entries of the current term":
         i, log, term = arguments[1], run.peek("log", n), run.peek("term", n)
@@ -158,7 +164,7 @@ def _no_majority(
     run: Run,
     n: Node,
     rule: str,
-    deed: str,
+    action_text: str,
     members: frozenset[Node],
     has: str,
 ) -> Reason:
@@ -170,7 +176,7 @@ def _no_majority(
     supporters, voters, old_voters = (
         [*map(str, cluster.shown(group))] for group in (members, config.incoming, config.outgoing)
     )
-    return without_majority(rule, deed, has, supporters, voters, old_voters)
+    return without_majority(rule, action_text, has, supporters, voters, old_voters)
 
 
 def field_mismatch(event: Event, action: str, field: str, wanted: Any, seen: Any) -> TraceMismatch:

@@ -41,20 +41,20 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
 
     If there is none, one with another length, which gives the reason for the mismatch.
     """
-    life = _life(cluster, position)
+    incarnation = _incarnation(cluster, position)
     found: list[tuple[tuple[int, ...], Restart]] = []
-    for done, vouched, known, disk in _disks(cluster, run, life, n):
-        for c in _configs(cluster, run, life[0].commit):
-            shown = _shown(cluster, life, disk, known.commit, c)
-            later = _fits_later(cluster, life, disk, known.commit, c)
-            for action, arguments in _steps(cluster, run, life[0], n, done, disk, known):
+    for done, vouched, known, disk in _disks(cluster, run, incarnation, n):
+        for c in _configs(cluster, run, incarnation[0].commit):
+            shown = _shown(cluster, incarnation, disk, known.commit, c)
+            later = _fits_later(cluster, incarnation, disk, known.commit, c)
+            for action, arguments in _steps(cluster, run, incarnation[0], n, done, disk, known):
                 rank = (
                     shown,
                     later,
                     action == "restart",
                     done,
                     int(known.commit),
-                    -abs(int(c.index) - life[0].commit),
+                    -abs(int(c.index) - incarnation[0].commit),
                 )
                 found.append((rank, Restart(done, vouched, action, (*arguments, c), shown)))
     if not found:
@@ -64,7 +64,7 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
                 0,
                 None,
                 "restart",
-                (KnownCommit(n, Slot(0), Index(0)), Index(life[0].commit), any_config),
+                (KnownCommit(n, Slot(0), Index(0)), Index(incarnation[0].commit), any_config),
                 0,
             )
         ]
@@ -73,7 +73,7 @@ def restarts(cluster: TracedCluster, run: Run, position: int, n: Node) -> list[R
 
 
 def _disks(
-    cluster: TracedCluster, run: Run, life: list[Event], n: Node
+    cluster: TracedCluster, run: Run, incarnation: list[Event], n: Node
 ) -> Iterator[tuple[int, Index | None, KnownCommit, Disk]]:
     """The possible contents of the disk.
 
@@ -84,8 +84,8 @@ def _disks(
     known = [k for k in run.peek("known_commits") if k.node == n]
     for k in known:
         yield int(k.slot), None, KnownCommit(n, Slot(0), k.commit), disks[int(k.slot)]
-    if len(life) > 2 and life[2].commit <= run.peek("handed_out", n):
-        vouched = Index(life[2].commit)
+    if len(incarnation) > 2 and incarnation[2].commit <= run.peek("handed_out", n):
+        vouched = Index(incarnation[2].commit)
         for done, disk in enumerate(disks):
             if KnownCommit(n, Slot(done), vouched) not in known:
                 yield done, vouched, KnownCommit(n, Slot(0), vouched), disk
@@ -127,41 +127,45 @@ def _steps(
         )
 
 
-def _life(cluster: TracedCluster, position: int) -> list[Event]:
+def _incarnation(cluster: TracedCluster, position: int) -> list[Event]:
     """The node's lines after a start that show what its disk held.
 
     They run from the start to its next change of configuration, or to its next start.
     """
-    life = [cluster.events[position]]
+    incarnation = [cluster.events[position]]
     for following in cluster.later(position, "InitState"):
-        life.append(following)
-        if len(life) > 3 and following.name in ("ApplyConfChange", "BecomeCandidate"):
+        incarnation.append(following)
+        if len(incarnation) > 3 and following.name in ("ApplyConfChange", "BecomeCandidate"):
             break
-    return life
+    return incarnation
 
 
 def _shown(
-    cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
+    cluster: TracedCluster, incarnation: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> int:
     """How many of a node's first lines fit a disk and a configuration.
 
     The configuration is one that the application may have stored.
     """
     incoming, outgoing = cluster.shown(c.config.incoming), cluster.shown(c.config.outgoing)
-    if len(life) < 2 or life[1].name != "ApplyConfChange" or life[1].new_conf != incoming:
+    if (
+        len(incarnation) < 2
+        or incarnation[1].name != "ApplyConfChange"
+        or incarnation[1].new_conf != incoming
+    ):
         return 1
-    if len(life) < 3 or life[2].name != "BecomeFollower":
+    if len(incarnation) < 3 or incarnation[2].name != "BecomeFollower":
         return 2
     vote = 0 if disk.vote is None else cluster.ids[disk.vote]
-    seen = life[2].term, life[2].vote, life[2].commit, life[2].conf
+    seen = incarnation[2].term, incarnation[2].vote, incarnation[2].commit, incarnation[2].conf
     return 3 if seen == (int(disk.term), vote, int(commit), (incoming, outgoing)) else 2
 
 
 def _fits_later(
-    cluster: TracedCluster, life: list[Event], disk: Disk, commit: Index, c: ConfigAt
+    cluster: TracedCluster, incarnation: list[Event], disk: Disk, commit: Index, c: ConfigAt
 ) -> bool:
     """Whether the configuration fits the node's first applied change, or an election before it."""
-    if len(life) < 4 or life[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
+    if len(incarnation) < 4 or incarnation[-1].name not in ("ApplyConfChange", "BecomeCandidate"):
         return True
     changes = (
         (i, e.change)
@@ -169,10 +173,10 @@ def _fits_later(
         if e.change is not None
     )
     first = next(changes, None)
-    if life[-1].name == "BecomeCandidate":
+    if incarnation[-1].name == "BecomeCandidate":
         # A node that starts an election has applied all changes that it knows to be committed.
         return first is None or first[0] > commit
     if first is None:
         return True
     following = (c.config.incoming | first[1].voters) - first[1].removed - first[1].learners
-    return life[-1].new_conf == cluster.shown(following)
+    return incarnation[-1].new_conf == cluster.shown(following)

@@ -57,7 +57,7 @@ def concerns_members(replay: Replay, position: int, mismatch: TraceMismatch) -> 
     cluster = replay.cluster
     if cluster.contradicts_change(position):
         return False
-    if "is_member" in mismatch.conjunct and _sends_to_stranger(replay, position):
+    if "is_member" in mismatch.conjunct and _sends_to_non_member(replay, position):
         return False
     if mismatch.conjunct.startswith("conf == "):
         # Only the line after a change shows the voters that it has led to.
@@ -70,7 +70,7 @@ def concerns_members(replay: Replay, position: int, mismatch: TraceMismatch) -> 
     return mismatch.action in _STEPS_OF_MEMBERS or _OF_MEMBERS.search(mismatch.conjunct) is not None
 
 
-def _sends_to_stranger(replay: Replay, position: int) -> bool:
+def _sends_to_non_member(replay: Replay, position: int) -> bool:
     """Whether a leader sends to a node that is not a voter and cannot be a learner."""
     cluster, event = replay.cluster, replay.cluster.events[position]
     if event.name != "SendAppendEntriesRequest":

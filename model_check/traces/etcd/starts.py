@@ -79,8 +79,8 @@ def _start_shows(replay: Replay, event: Event, n: Node, action: str) -> None:
 
 def boot(replay: Replay, event: Event, n: Node) -> None:
     """A node that starts reads its configuration, then the rest of its disk."""
-    stands_at = replay.phases[n].boot
-    if stands_at == "restore" and event.name == "ApplyConfChange":
+    boot_phase = replay.phases[n].boot
+    if boot_phase == "restore" and event.name == "ApplyConfChange":
         _start_shows(replay, event, n, "restart")
         incoming = replay.cluster.shown(replay.run.peek("config", n).incoming)
         if event.new_conf != incoming:
@@ -90,17 +90,17 @@ def boot(replay: Replay, event: Event, n: Node) -> None:
             )
             raise TraceMismatch("restart", f"newconf == {text(incoming)}", why)
         replay.phases[n] = Phase(boot="begin")
-    elif stands_at == "begin" and event.name == "BecomeFollower":
+    elif boot_phase == "begin" and event.name == "BecomeFollower":
         replay.shows(event, n, "restart")
         replay.phases[n] = Phase(
             boot="found" if _can_found(replay, n) else "", began=int(replay.run.peek("applied", n))
         )
     else:
         wanted = {"off": "InitState", "restore": "ApplyConfChange", "begin": "BecomeFollower"}[
-            stands_at
+            boot_phase
         ]
         why = (
-            f"node {event.node} is {'not running' if stands_at == 'off' else 'starting'}: "
+            f"node {event.node} is {'not running' if boot_phase == 'off' else 'starting'}: "
             f"{wanted} must come before {event.name}"
         )
         raise TraceMismatch("restart", f"name == {wanted}", why)
@@ -118,11 +118,11 @@ def _can_found(replay: Replay, n: Node) -> bool:
 
 def founds(replay: Replay, event: Event, n: Node) -> bool:
     """Whether a line belongs to the setup of a founding member."""
-    stands_at = replay.phases[n].boot
-    if stands_at == "founded":
+    boot_phase = replay.phases[n].boot
+    if boot_phase == "founded":
         return event.name in ("BecomeFollower", "ApplyConfChange")
     return (
-        stands_at == "found"
+        boot_phase == "found"
         and event.name == "BecomeFollower"
         and event.term == 1
         and _can_found(replay, n)

@@ -19,8 +19,7 @@ NAME, VERSION = "ionian", 1
 MOST_NODES = 15
 """The spec enumerates majorities, and their number doubles with each node."""
 MOST_JOINT_VOTERS = 9
-"""The same for a joint configuration,
-where each majority of the one side goes with each of the other.
+"""The limit for a joint configuration, whose quorums combine a majority of each side.
 """
 LONGEST_NAME = 300
 """Enough for any host name, with a scheme and a port."""

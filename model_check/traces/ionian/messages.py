@@ -85,10 +85,10 @@ def never_made(steps: Steps, m: Message, said: Any) -> TraceMismatch:
         for made in steps.run.peek(variable)
         if getattr(made, sender) == steps.nodes[m.source]
     ]
-    stood = m.kind != "request_vote" or m.term <= steps.run.peek(
+    was_candidate = m.kind != "request_vote" or m.term <= steps.run.peek(
         "current_term", steps.nodes[m.source]
     )
-    if own and stood and m.kind != "vote_reply":
+    if own and was_candidate and m.kind != "vote_reply":
         return wrong_values(
             steps,
             m,
@@ -155,8 +155,8 @@ def never_in_log(
     if (torn := _torn(steps, m, said, led, now)) is not None:
         return torn
     if max(prev, last) > len(led):
-        deed = f"send prev_log_index {prev}" if prev > len(led) else f"send entry {last}"
-        why = f"{name} must not {deed}: its log ends at entry {len(led)}"
+        action_text = f"send prev_log_index {prev}" if prev > len(led) else f"send entry {last}"
+        why = f"{name} must not {action_text}: its log ends at entry {len(led)}"
         return TraceMismatch(
             "append_entries", "last <= self.log[n].last", why, rule=ENTRIES_FROM_LOG
         )

@@ -466,7 +466,7 @@ class Steps:
         if shown.term < run.peek("current_term", n):  # no step leads back
             raise self._state_mismatch(line, "term", action, said)
         if shown.role != "follower":
-            self._stand_in_two_steps(line, shown)
+            self._start_election_in_two_steps(line, shown)
         if shown.role == "leader" and run.peek("role", n) is Role.CANDIDATE:
             self._hear_of_commit(line)  # the deciding vote may bring it, and no leader learns one
         for step in steps_to_role(
@@ -507,7 +507,7 @@ class Steps:
         if is_news and self.news.has_reached(self.run, line, self.sent.values()):
             self.news.learn(self.run, n, goal)
 
-    def _stand_in_two_steps(self, line: Line, shown: Shown) -> None:
+    def _start_election_in_two_steps(self, line: Line, shown: Shown) -> None:
         """Take the steps of a candidate that does not vote for itself at once.
 
         Unless the header allows it, a voter that does so has lost its vote.

@@ -106,7 +106,7 @@ class Monitor:
         self._open: dict[tuple[int, int], _Comparison] = {}
         self._commands: dict[int, dict[int, tuple[Hashable, int]]] = {}
         """By term and index: an entry's command, and the line that first showed it."""
-        self._twins: dict[Prefix, Finding] = {}
+        self._conflicting_commands: dict[Prefix, Finding] = {}
         """Entries with two commands. This breaks a rule if the entry is committed."""
 
     def is_elected(self, claim: Claim) -> None:
@@ -161,7 +161,9 @@ class Monitor:
             why = f"the committed entry {entry.length} of term {entry.term} has two commands"
             if self._names_lines:
                 why += f": one in line {first_line}, another in line {line}"
-            self._twins.setdefault(entry, Finding(line, node, why, ONE_COMMITTED_ENTRY))
+            self._conflicting_commands.setdefault(
+                entry, Finding(line, node, why, ONE_COMMITTED_ENTRY)
+            )
 
     def loses_term(self, node: str, term: int) -> None:
         """A node restarts before a term. A single voter may then lead it again, with a new log."""
@@ -172,7 +174,7 @@ class Monitor:
 
     def check_commands(self) -> None:
         """Note a violation if an entry with two commands is committed by now."""
-        for entry, finding in self._twins.items():
+        for entry, finding in self._conflicting_commands.items():
             for commit in self._longest:
                 if commit.log_term is None or commit.length < entry.length:
                     continue
@@ -258,11 +260,11 @@ class Monitor:
             return False
         own = _terms(self.logs.terms_at(index, pair.term))
         right = _terms(self.logs.terms_at(index, pair.committed_term))
-        deed = (
+        action_text = (
             f"leads term {pair.claim.term} with" if pair.rule == LEADER_IS_COMPLETE else "commits"
         )
         why = (
-            f"{self._who(pair.claim)} {deed} an entry {index} of {own}: "
+            f"{self._who(pair.claim)} {action_text} an entry {index} of {own}: "
             f"{self._who(pair.commit)} has committed one of {right}"
         )
         self._found(pair.rule, why, pair.claim, pair.commit)

@@ -101,7 +101,7 @@ def test_a_crash_loses_all_that_is_volatile():
     assert (host.node.current_term, host.node.voted_for, host.node.log.last_index) == (1, 1, 2)
 
 
-def test_a_snapshot_stands_for_the_log_before_it():
+def test_a_snapshot_replaces_the_log_before_it():
     cluster = hosts()
     elect(cluster, lost={3})
     cluster[1].propose(b"x")

@@ -1,5 +1,6 @@
-"""What is measured: without jitter exactly the closed form, with it never less, and the same for
-the same seed. Mistakes show.
+"""Measured latencies equal the formulas without jitter, and are never lower with it.
+
+A seed reproduces them, and injected bugs change them.
 """
 
 from __future__ import annotations
@@ -111,7 +112,7 @@ def test_the_closed_form_holds_for_any_topology(
 
 @pytest.mark.parametrize("method", METHODS, ids=lambda m: m.name)
 def test_heartbeats_do_not_enter(method: Method) -> None:
-    """So many operations that the leader's clock ticks between them and during them."""
+    """Enough operations that the leader's clock ticks between them and during them."""
     deployment = Deployment.of(find_topology("three-continents").without_jitter(), 3)
     assert set(measure(deployment, method, 1, 2, 0, 100, seed=0)) == {
         method.minimum(deployment, 1, 2, 0)
@@ -162,9 +163,9 @@ def test_percentiles_are_times_that_were_measured() -> None:
 def test_an_outage_lasts_one_to_two_election_timeouts_and_the_election(
     name: str, timeout: int
 ) -> None:
-    """A follower counts whole ticks of a tenth of the timeout, so it may stand a tick early.
+    """A follower counts whole ticks of a tenth of the timeout, so it may time out a tick early.
 
-    Two that stand at once need a second election.
+    Two that time out together need a second election.
     """
     deployment = Deployment.of(find_topology(name), 3)
     outages = sorted(outage(deployment, MS, timeout * MS, seed) for seed in range(15))
@@ -188,7 +189,7 @@ def test_the_election_timeout_leaves_time_for_ten_round_trips() -> None:
         election_timeout(continents, MS, wanted=401 * MS)
 
 
-# --- Mistakes
+# --- Bugs
 
 
 def send_after_the_write(patch: pytest.MonkeyPatch) -> None:
@@ -219,13 +220,11 @@ def sync_what_need_not_be(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(RaftHost, "must_sync", lambda self: True)
 
 
-@pytest.mark.parametrize(
-    "mistake", [send_after_the_write, wait_for_one_more, sync_what_need_not_be]
-)
-def test_a_mistake_is_measured(mistake: Any, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("bug", [send_after_the_write, wait_for_one_more, sync_what_need_not_be])
+def test_a_bug_is_measured(bug: Any, monkeypatch: pytest.MonkeyPatch) -> None:
     deployment, method = Deployment.of(WORLD, 3), BY_NAME["raft"]
     assert measure(deployment, method, 0, 0, 9, 1, seed=0) == [79]
-    mistake(monkeypatch)
+    bug(monkeypatch)
     assert measure(deployment, method, 0, 0, 9, 1, seed=0) > [79]
 
 

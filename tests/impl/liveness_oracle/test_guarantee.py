@@ -1,4 +1,4 @@
-"""Under which faults service is promised."""
+"""The faults under which liveness is guaranteed."""
 
 from functools import partial
 from random import Random

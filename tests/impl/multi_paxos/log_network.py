@@ -1,7 +1,7 @@
 """Multi-Paxos on a hostile network with failing disks: one seed, one run.
 
 Messages are lost, duplicated and reordered; a node is cut off for a while; nodes crash between any
-two of their duties, and of the writes under way a beginning survives. What is chosen is counted
+two steps of their caller, and a prefix of the pending writes survives. What is chosen is counted
 here from the votes on the disks, not by the nodes under test.
 """
 
@@ -28,7 +28,7 @@ class Unsafe(AssertionError):
 
 
 def pieces(ready: Ready) -> list[Ready]:
-    """A Ready's writes one by one, in the order of duty 1."""
+    """A Ready's writes one by one, in the order of requirement 1."""
     nothing = {"messages": [], "messages_after_write": [], "committed": None}
     found = [Ready(max_bal=ready.max_bal, votes=[], commit_index=None, **nothing)]
     found += [Ready(max_bal=None, votes=[run], commit_index=None, **nothing) for run in ready.votes]
@@ -73,7 +73,7 @@ class Network:
         self.answered = 0
 
     def run(self, events: int) -> None:
-        """So many events, each safe."""
+        """Run this many events, and check safety after each."""
         for _ in range(events):
             self.event()
 
@@ -119,15 +119,15 @@ class Network:
     def deliver(self) -> None:
         """Any message; it may be lost, or stay in flight to arrive again."""
         place = self.chance.randrange(len(self.flying))
-        fate = self.chance.random() if self.trouble else 1
-        message = self.flying[place] if 0.1 < fate < 0.2 else self.flying.pop(place)
-        if fate > 0.1 and (
+        draw = self.chance.random() if self.trouble else 1
+        message = self.flying[place] if 0.1 < draw < 0.2 else self.flying.pop(place)
+        if draw > 0.1 and (
             not self.trouble or self.cut_off not in (message.sender, message.receiver)
         ):
             self.hosts[message.receiver].node.step(message)
 
     def work(self, host: Host) -> None:
-        """The duties, in which a crash may strike."""
+        """Process a Ready. The host may crash at any point."""
         if not host.node.has_ready():
             return
         ready = host.node.ready()
@@ -230,7 +230,7 @@ def well(size: int = 3, **settings: int) -> Network:
 def settle(network: Network, without: tuple[int, ...] = ()) -> list[Message]:
     """Do all work and deliver all messages, in order; messages from and to some nodes are lost.
 
-    Answers with what was delivered.
+    Returns what was delivered.
     """
     delivered: list[Message] = []
     while True:

@@ -28,7 +28,7 @@ def node(
 
 
 def done(n: Node) -> Ready:
-    """A Ready whose duties are done."""
+    """Take a Ready and confirm it."""
     ready = n.ready()
     n.advance()
     return ready
@@ -45,7 +45,7 @@ def kinds(messages: list[Message]) -> list[str]:
 
 
 def candidate(n: Node) -> Ballot:
-    """Let it stand for election; its ballot."""
+    """Let the node start an election. Returns its ballot."""
     while n.role is not Role.CANDIDATE:
         n.tick()
     ready = done(n)

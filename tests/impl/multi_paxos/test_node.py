@@ -1,6 +1,4 @@
-"""A node by itself and in a well-behaved cluster: what Multi-Paxos promises, the caller's duties,
-and what is refused.
-"""
+"""Multi-Paxos without faults: its guarantees, the caller's contract, and invalid input."""
 
 from __future__ import annotations
 
@@ -140,7 +138,7 @@ def test_a_follower_that_missed_much_catches_up_by_voting() -> None:
     for _ in range(2):
         network.hosts[1].node.tick()
     seen = settle(network)
-    assert kinds(seen).count("Behind") == 1, "it asks once, and the leader goes on"
+    assert kinds(seen).count("Behind") == 1, "it asks once, and the leader continues"
     assert network.hosts[3].applied == [b"%d" % i for i in range(50)]
 
 
@@ -221,10 +219,10 @@ def test_a_leader_refuses_more_open_slots_than_it_may_have() -> None:
     assert n.propose(b"c") == 3
 
 
-# --- The caller's duties, by number
+# --- The caller's contract, by number
 
 
-def test_duty_1_any_beginning_of_the_writes_is_a_state_to_restart_from() -> None:
+def test_requirement_1_any_beginning_of_the_writes_is_a_state_to_restart_from() -> None:
     n = node(3)
     n.step(Accept(FIRST, 1, 3, 1, [b"a", b"b"], 1))
     n.step(Accept(SECOND, 2, 3, 2, [b"c"], 2))
@@ -249,7 +247,7 @@ def test_duty_1_any_beginning_of_the_writes_is_a_state_to_restart_from() -> None
         (stored(FIRST, Run(FIRST, 1, [b"a"]), commit_index=1), 2, r"applied: 2 is not in 0..1"),
     ],
 )
-def test_duty_1_other_orders_leave_states_that_are_refused(
+def test_requirement_1_other_orders_leave_states_that_are_refused(
     disk: MemoryStorage, applied: int, message: str
 ) -> None:
     with pytest.raises(ConfigError, match=message):
@@ -268,7 +266,7 @@ def test_a_storage_that_counts_as_empty_keeps_its_promise() -> None:
     assert done(n).messages == [Nack(FIRST, 3, 1, SECOND)]
 
 
-def test_duty_2_a_state_machine_may_be_ahead_of_a_commit_index_that_was_not_synced() -> None:
+def test_requirement_2_a_state_machine_may_be_ahead_of_a_commit_index_that_was_not_synced() -> None:
     n = node(3, stored(FIRST, Run(FIRST, 1, [b"a", b"b", b"c"])), applied=2)
     n.step(Commit(FIRST, 1, 3, 1))
     assert done(n).committed is None
@@ -276,7 +274,7 @@ def test_duty_2_a_state_machine_may_be_ahead_of_a_commit_index_that_was_not_sync
     assert done(n).committed == (3, [b"c"])
 
 
-def test_duty_2_promises_votes_and_requests_for_promises_wait_for_the_write() -> None:
+def test_requirement_2_promises_votes_and_requests_for_promises_wait_for_the_write() -> None:
     n = node(3)
     n.step(Prepare(FIRST, 1, 3, 1))
     ready = done(n)
@@ -302,7 +300,9 @@ def test_duty_2_promises_votes_and_requests_for_promises_wait_for_the_write() ->
     )
 
 
-def test_duty_3_a_leaders_proposals_may_overtake_its_write_but_its_own_vote_may_not() -> None:
+def test_requirement_3_a_leaders_proposals_may_overtake_its_write_but_its_own_vote_may_not() -> (
+    None
+):
     n = node(1, quorums=weighted({1: 3, 2: 1, 3: 1}))
     candidate(n)
     assert n.role is Role.LEADER, "its own promise is written, and alone a quorum"
@@ -316,7 +316,7 @@ def test_duty_3_a_leaders_proposals_may_overtake_its_write_but_its_own_vote_may_
     assert done(n).committed == Commands(1, [b"a"])
 
 
-def test_duty_3_its_own_promise_counts_from_advance_on() -> None:
+def test_requirement_3_its_own_promise_counts_from_advance_on() -> None:
     n = node(1, quorums=weighted({1: 3, 2: 1, 3: 1}))
     while n.role is Role.FOLLOWER:
         n.tick()
@@ -326,7 +326,7 @@ def test_duty_3_its_own_promise_counts_from_advance_on() -> None:
     assert n.role is Role.LEADER
 
 
-def test_duty_4_each_slot_is_handed_out_once_in_pieces_of_bounded_size() -> None:
+def test_requirement_4_each_slot_is_handed_out_once_in_pieces_of_bounded_size() -> None:
     disk = stored(FIRST, Run(FIRST, 1, [b"x"] * 10_000), commit_index=10_000)
     n, slots = node(3, disk, applied=100), []
     while n.has_ready():
@@ -336,7 +336,7 @@ def test_duty_4_each_slot_is_handed_out_once_in_pieces_of_bounded_size() -> None
     assert slots == list(range(101, 10_001))
 
 
-def test_duty_5_one_ready_at_a_time() -> None:
+def test_requirement_5_one_ready_at_a_time() -> None:
     n = node()
     with pytest.raises(UsageError, match="no Ready to confirm"):
         n.advance()
@@ -349,7 +349,7 @@ def test_duty_5_one_ready_at_a_time() -> None:
     assert done(n).max_bal == FIRST
 
 
-def test_duty_6_a_repeated_promise_is_the_same_and_ends_with_phase_2() -> None:
+def test_requirement_6_a_repeated_promise_is_the_same_and_ends_with_phase_2() -> None:
     n = node(3, stored(FIRST, Run(FIRST, 1, [b"a"])))
     for _ in range(2):
         n.step(Prepare(SECOND, 2, 3, 1))
@@ -360,7 +360,7 @@ def test_duty_6_a_repeated_promise_is_the_same_and_ends_with_phase_2() -> None:
     assert not n.has_ready()
 
 
-def test_duty_8_a_restarted_node_keeps_promise_votes_and_commit_index() -> None:
+def test_requirement_8_a_restarted_node_keeps_promise_votes_and_commit_index() -> None:
     n = node(3, stored(SECOND, Run(FIRST, 1, [b"a", b"b"]), commit_index=1), applied=1)
     n.step(Accept(FIRST, 1, 3, 3, [b"c"], 0))
     assert done(n).messages == [Nack(FIRST, 3, 1, SECOND)]
@@ -483,10 +483,10 @@ messages = st.one_of(
 
 @given(st.lists(messages, max_size=15), st.booleans())
 def test_whatever_arrives_is_taken_or_refused_with_a_message_error(
-    arriving: list[Any], stands: bool
+    arriving: list[Any], is_candidate: bool
 ) -> None:
     n = node(3)
-    if stands:
+    if is_candidate:
         candidate(n)
     n.read(b"read")
     done(n)

@@ -1,6 +1,4 @@
-"""Agreement and progress on hostile networks with torn writes; and mistakes in the nodes, each of
-which such runs find.
-"""
+"""Agreement and liveness on hostile networks with torn writes. The same runs find each mutant."""
 
 from __future__ import annotations
 
@@ -69,11 +67,11 @@ def test_small_windows_and_batches_are_as_safe(seed: int, open_slots: int, batch
 @given(seed=st.integers(0, 1 << 32))
 @settings(max_examples=20)
 def test_a_seed_is_a_run(seed: int) -> None:
-    twins = Network(seed), Network(seed)
-    for network in twins:
+    copies = Network(seed), Network(seed)
+    for network in copies:
         network.run(300)
-    assert twins[0].flying == twins[1].flying
-    assert twins[0].chosen == twins[1].chosen
+    assert copies[0].flying == copies[1].flying
+    assert copies[0].chosen == copies[1].chosen
 
 
 Patch = pytest.MonkeyPatch
@@ -131,7 +129,7 @@ def adopt_the_last_vote_reported(patch: Patch) -> None:
 
 
 def fill_every_slot_with_noops(patch: Patch) -> None:
-    """A new leader takes open slots for gaps."""
+    """A new leader treats open slots as gaps."""
     real = Candidacy.open_commands
     patch.setattr(Candidacy, "open_commands", lambda self: [b""] * len(real(self)))
 
@@ -151,7 +149,7 @@ def one_vote_suffices(patch: Patch) -> None:
 
 
 def commit_votes_of_any_ballot(patch: Patch) -> None:
-    """A follower takes what it voted for in an older ballot for what the leader says is chosen."""
+    """A follower treats its vote from an older ballot as the chosen command."""
 
     def commit(self: Log, ballot: Ballot, limit: int) -> None:
         while (
@@ -176,7 +174,7 @@ def acknowledge_at_once(patch: Patch) -> None:
 
 
 def commit_over_gaps(patch: Patch) -> None:
-    """A leader takes all slots up to one that is chosen for chosen."""
+    """A leader treats all slots before a chosen one as chosen."""
 
     def count(self: Leadership, acceptor: int, first_slot: int, last_slot: int) -> bool:
         pending = self._pending.get(first_slot)
@@ -226,7 +224,7 @@ def read_what_is_known_to_be_chosen(patch: Patch) -> None:
 
 
 def take_the_last_answer(patch: Patch) -> None:
-    """Of the slots that a quorum tells of, a reader takes the last one told."""
+    """A reader uses the slot that was reported last, instead of the highest one."""
 
     def count(self: QuorumReads, member: int, context: bytes, last_slot: int, out: Any) -> None:
         self._pending[context].read_index = 0
@@ -262,7 +260,7 @@ def many_runs() -> None:
 
 
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda m: m.__name__)
-def test_a_mistake_is_found(mutant: Callable[[Patch], None], monkeypatch: Patch) -> None:
+def test_a_bug_is_found(mutant: Callable[[Patch], None], monkeypatch: Patch) -> None:
     mutant(monkeypatch)
     with pytest.raises((Unsafe, MessageError, ConfigError)):
         many_runs()

@@ -47,14 +47,14 @@ class Host:
         self.learner = Learner(self.config)
 
     def step(self, message: Message) -> None:
-        """Duty 5: to each machine that takes the kind."""
+        """Requirement 5: to each machine that takes the kind."""
         if isinstance(message, Accepted):
             self.learner.step(message)
         acceptors = type(message).__name__ in ("Prepare", "Accept")
         (self.acceptor if acceptors else self.proposer).step(message)
 
     def work(self) -> list[Message]:
-        """Duties 1 and 2; answers with what is sent."""
+        """Requirements 1 and 2; returns what is sent."""
         sent: list[Message] = []
         if self.acceptor.has_ready():
             ready = self.acceptor.ready()
@@ -89,7 +89,7 @@ class Network:
         self.chosen: set[bytes] = set()
 
     def run(self, events: int) -> None:
-        """So many events, each safe."""
+        """Run this many events, and check safety after each."""
         for _ in range(events):
             self.event()
             self.assert_safe()
@@ -117,13 +117,13 @@ class Network:
     def deliver(self) -> None:
         """Any message; it may be lost, or stay in flight to arrive again."""
         place = self.random.randrange(len(self.flying))
-        fate = self.random.random() if self.trouble else 1
-        message = self.flying[place] if 0.1 < fate < 0.25 else self.flying.pop(place)
-        if fate > 0.1:
+        draw = self.random.random() if self.trouble else 1
+        message = self.flying[place] if 0.1 < draw < 0.25 else self.flying.pop(place)
+        if draw > 0.1:
             self.hosts[message.receiver].step(message)
 
     def send(self, messages: list[Message]) -> None:
-        """Into the air; votes are counted."""
+        """Send messages, and count the votes among them."""
         for m in messages:
             if isinstance(m, Accepted):
                 voters = self.votes.setdefault((m.ballot, m.value), set())

@@ -1,6 +1,4 @@
-"""The machines one by one: what the paper asks of each, the caller's duties, and what
-each refuses.
-"""
+"""Each role by itself: the paper's rules, the caller's contract, and invalid input."""
 
 from __future__ import annotations
 
@@ -54,7 +52,7 @@ def proposer(node: int = 1, **more: Any) -> Proposer:
 
 
 def taken(machine: Any) -> tuple[Any, list[Message]]:
-    """State and messages of a Ready whose duties are done."""
+    """Take a Ready and confirm it. Returns its state and messages."""
     ready = machine.ready()
     machine.advance()
     return ready.state, ready.messages
@@ -212,10 +210,10 @@ def test_two_values_in_one_ballot_are_nothing_that_a_correct_node_sends() -> Non
     assert learner.chosen == Proposal(LOW, b"x")
 
 
-# --- The caller's duties, by number
+# --- The caller's contract, by number
 
 
-def test_duty_1_the_state_stands_beside_the_messages_that_depend_on_it() -> None:
+def test_requirement_1_the_state_comes_with_the_messages_that_depend_on_it() -> None:
     acceptor = Acceptor(config(3))
     acceptor.step(prepare(1, 2, 3))
     ready = acceptor.ready()
@@ -228,7 +226,7 @@ def test_duty_1_the_state_stands_beside_the_messages_that_depend_on_it() -> None
     assert acceptor.ready().state == AcceptorState(LOW, Proposal(LOW, b"x"))
 
 
-def test_duty_2_one_ready_at_a_time() -> None:
+def test_requirement_2_one_ready_at_a_time() -> None:
     acceptor = Acceptor(config(3))
     with pytest.raises(UsageError, match="no Ready to confirm"):
         acceptor.advance()
@@ -238,7 +236,7 @@ def test_duty_2_one_ready_at_a_time() -> None:
         acceptor.ready()
 
 
-def test_duty_3_a_restarted_proposer_uses_no_ballot_twice() -> None:
+def test_requirement_3_a_restarted_proposer_uses_no_ballot_twice() -> None:
     p = proposer()
     p.propose(b"mine")
     state, _ = taken(p)
@@ -247,7 +245,7 @@ def test_duty_3_a_restarted_proposer_uses_no_ballot_twice() -> None:
     assert {m.ballot for m in taken(again)[1]} == {Ballot(2, 1)}
 
 
-def test_duty_3_a_restarted_acceptor_keeps_its_promise() -> None:
+def test_requirement_3_a_restarted_acceptor_keeps_its_promise() -> None:
     acceptor = Acceptor(config(3))
     acceptor.step(prepare(2, 1, 3))
     state, _ = taken(acceptor)

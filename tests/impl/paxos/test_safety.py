@@ -1,6 +1,4 @@
-"""Agreement, validity and stability on hostile networks; and mistakes in the machines, each of
-which such runs find.
-"""
+"""Agreement, validity and stability on hostile networks. The same runs find each mutant."""
 
 from __future__ import annotations
 
@@ -51,11 +49,11 @@ def test_once_the_network_is_well_everybody_learns_one_value() -> None:
 @given(seed=st.integers(0, 1 << 32), size=st.integers(1, 5))
 @settings(max_examples=50)
 def test_a_seed_is_a_run(seed: int, size: int) -> None:
-    twins = Network(seed, size), Network(seed, size)
-    for network in twins:
+    copies = Network(seed, size), Network(seed, size)
+    for network in copies:
         network.run(100)
-    assert twins[0].flying == twins[1].flying
-    assert twins[0].votes == twins[1].votes
+    assert copies[0].flying == copies[1].flying
+    assert copies[0].votes == copies[1].votes
 
 
 Patch = pytest.MonkeyPatch
@@ -181,7 +179,7 @@ def many_runs() -> None:
 
 
 @pytest.mark.parametrize("mutant", MUTANTS, ids=lambda m: m.__name__)
-def test_a_mistake_is_found(mutant: Callable[[Patch], None], monkeypatch: Patch) -> None:
+def test_a_bug_is_found(mutant: Callable[[Patch], None], monkeypatch: Patch) -> None:
     mutant(monkeypatch)
     with pytest.raises((Unsafe, MessageError)):
         many_runs()

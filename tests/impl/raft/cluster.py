@@ -1,5 +1,6 @@
-"""A cluster in memory whose network and crashes a test controls; it does the caller's duties to the
-letter.
+"""An in-memory cluster whose network and crashes a test controls.
+
+It follows the caller's contract exactly.
 """
 
 from __future__ import annotations
@@ -73,7 +74,7 @@ class Cluster:
         self.reads[n] += ready.read_states
 
     def deliver(self, wanted: Callable[[Message], bool] = lambda m: True) -> int:
-        """Deliver the waiting messages that are wanted, in order; the others go on waiting.
+        """Deliver the waiting messages that are wanted, in order; the others keep waiting.
 
         How many there were.
         """
@@ -105,7 +106,7 @@ class Cluster:
             self.settle()
 
     def elect(self, n: int) -> Raft:
-        """Let one node's patience end before the others'; it leads afterwards."""
+        """Let one node time out before the others, so that it becomes leader."""
         node = self.win(n)
         self.settle()
         assert node.role is Role.LEADER
@@ -114,7 +115,7 @@ class Cluster:
     def win(self, n: int) -> Raft:
         """The node wins an election, and has sent nothing as leader yet."""
         node = self.nodes[n]
-        for other in self.ids:  # who hears from a leader would not vote
+        for other in self.ids:  # a node that hears from a leader would not vote
             if other != n:
                 self.nodes[other].election_elapsed = self.nodes[other].config.election_ticks
         node.election_elapsed = node.timeout
@@ -172,7 +173,7 @@ def finish(node: Raft, storage: MemoryStorage) -> Ready:
 
 
 def persist(storage: MemoryStorage, ready: Ready) -> None:
-    """Write what a Ready holds (duty 1)."""
+    """Write what a Ready holds (requirement 1)."""
     if ready.hard_state is not None:
         storage.set_hard_state(ready.hard_state)
     if ready.snapshot is not None:

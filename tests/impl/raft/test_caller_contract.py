@@ -1,6 +1,4 @@
-"""The caller's duties, one by one, as the package's docstring numbers them: what each rests on, and
-what breaking it leads to.
-"""
+"""Each numbered requirement of the caller's contract, and what happens if it is violated."""
 
 from __future__ import annotations
 
@@ -38,17 +36,19 @@ def append(term, prev, prev_term, terms, commit=0, sender=2, receiver=1):
     return AppendEntries(term, sender, receiver, prev, prev_term, entries, commit, 0)
 
 
-def test_every_duty_has_a_test_here():
-    duties = set(re.findall(r"^(\d+)\. ", ionian.impl.raft.__doc__, re.MULTILINE))
+def test_every_requirement_has_a_test_here():
+    requirements = set(re.findall(r"^(\d+)\. ", ionian.impl.raft.__doc__, re.MULTILINE))
     tested = set(
         re.findall(
-            r"^def test_duty_(\d+)_", Path(__file__).read_text(encoding="utf-8"), re.MULTILINE
+            r"^def test_requirement_(\d+)_",
+            Path(__file__).read_text(encoding="utf-8"),
+            re.MULTILINE,
         )
     )
-    assert duties == tested
+    assert requirements == tested
 
 
-def test_duty_1_a_ready_holds_all_that_must_be_persisted():
+def test_requirement_1_a_ready_holds_all_that_must_be_persisted():
     node, _ = node_with_log([1, 1])
     node.step(append(3, 2, 1, [2, 3]))
     ready = node.ready()
@@ -56,7 +56,7 @@ def test_duty_1_a_ready_holds_all_that_must_be_persisted():
     assert ready.entries == Entries(3, [2, 3], [b"x", b"x"])
 
 
-def test_duty_1_entries_replace_what_is_there_from_their_first_index_on():
+def test_requirement_1_entries_replace_what_is_there_from_their_first_index_on():
     node, storage = node_with_log([1, 1, 1])
     node.step(append(2, 1, 1, [2]))
     assert finish(node, storage).entries == Entries(2, [2], [b"x"])
@@ -64,7 +64,7 @@ def test_duty_1_entries_replace_what_is_there_from_their_first_index_on():
 
 
 @pytest.mark.parametrize("written", [0, 1, 2])
-def test_duty_1_a_crash_between_the_writes_leaves_a_state_to_restart_from(written):
+def test_requirement_1_a_crash_between_the_writes_leaves_a_state_to_restart_from(written):
     c = Cluster()
     c.isolate(2)
     c.elect(1).propose(b"a")
@@ -86,7 +86,7 @@ def test_duty_1_a_crash_between_the_writes_leaves_a_state_to_restart_from(writte
     assert c.log(2) == c.log(1)
 
 
-def test_duty_1_a_log_ahead_of_its_hard_state_is_refused():
+def test_requirement_1_a_log_ahead_of_its_hard_state_is_refused():
     with pytest.raises(
         StorageError,
         match="the log ends in term 3, after current_term 2; write the hard state first",
@@ -94,7 +94,7 @@ def test_duty_1_a_log_ahead_of_its_hard_state_is_refused():
         node_with_log([1, 3], current_term=2)
 
 
-def test_duty_2_votes_and_acknowledgements_wait_for_the_write():
+def test_requirement_2_votes_and_acknowledgements_wait_for_the_write():
     node, _ = node_with_log([])
     node.step(RequestVote(1, 2, 1, 0, 0, False, False))
     node.step(append(1, 0, 0, [1]))
@@ -103,7 +103,7 @@ def test_duty_2_votes_and_acknowledgements_wait_for_the_write():
     assert [type(m) for m in ready.messages_after_write] == [VoteReply, AppendReply]
 
 
-def test_duty_2_a_candidate_asks_for_votes_only_once_its_own_is_written():
+def test_requirement_2_a_candidate_asks_for_votes_only_once_its_own_is_written():
     node, _ = node_with_log([], pre_vote=False)
     for _ in range(node.timeout):
         node.tick()
@@ -113,7 +113,7 @@ def test_duty_2_a_candidate_asks_for_votes_only_once_its_own_is_written():
     assert [m.receiver for m in ready.messages_after_write] == [2, 3]
 
 
-def test_duty_2_a_leader_sends_entries_in_parallel_with_its_own_write():
+def test_requirement_2_a_leader_sends_entries_in_parallel_with_its_own_write():
     c = Cluster()
     c.elect(1).propose(b"a")
     ready = c[1].ready()
@@ -122,7 +122,7 @@ def test_duty_2_a_leader_sends_entries_in_parallel_with_its_own_write():
     assert ready.messages_after_write == []
 
 
-def test_duty_2_the_only_voter_wins_and_commits_only_by_advance():
+def test_requirement_2_the_only_voter_wins_and_commits_only_by_advance():
     node, storage = node_with_log([], size=1)
     for _ in range(node.timeout):
         node.tick()
@@ -136,7 +136,7 @@ def test_duty_2_the_only_voter_wins_and_commits_only_by_advance():
     assert node.commit_index == index
 
 
-def test_duty_2_a_vote_for_itself_counts_in_its_own_term_only():
+def test_requirement_2_a_vote_for_itself_counts_in_its_own_term_only():
     node, _ = node_with_log([], size=1)
     for term in (1, 2):
         for _ in range(node.timeout):
@@ -148,7 +148,7 @@ def test_duty_2_a_vote_for_itself_counts_in_its_own_term_only():
     assert node.role is Role.CANDIDATE, "term 2 is not written yet"
 
 
-def test_duty_3_committed_entries_come_in_order_each_once_after_those_to_persist():
+def test_requirement_3_committed_entries_come_in_order_each_once_after_those_to_persist():
     c = Cluster()
     leader = c.elect(1)
     for i in range(20):
@@ -159,7 +159,7 @@ def test_duty_3_committed_entries_come_in_order_each_once_after_those_to_persist
     assert c.applied == {n: [b"%d" % i for i in range(20)] for n in c.ids}
 
 
-def test_duty_3_what_is_handed_out_is_on_stable_storage_or_in_the_same_ready():
+def test_requirement_3_what_is_handed_out_is_on_stable_storage_or_in_the_same_ready():
     node, storage = node_with_log([])
     node.step(append(1, 0, 0, [1, 1, 1], commit=2))
     ready = finish(node, storage)
@@ -167,7 +167,7 @@ def test_duty_3_what_is_handed_out_is_on_stable_storage_or_in_the_same_ready():
     assert ready.entries.last_index == 3
 
 
-def test_duty_3_committed_entries_come_in_batches_of_limited_size():
+def test_requirement_3_committed_entries_come_in_batches_of_limited_size():
     node, storage = node_with_log([], max_batch_bytes=2)
     node.step(append(1, 0, 0, [1] * 5, commit=5))
     assert [list(r.committed.commands) for r in (finish(node, storage) for _ in range(3))] == [
@@ -178,7 +178,7 @@ def test_duty_3_committed_entries_come_in_batches_of_limited_size():
     assert not node.has_ready()
 
 
-def test_duty_4_one_ready_at_a_time():
+def test_requirement_4_one_ready_at_a_time():
     node, _ = node_with_log([])
     with pytest.raises(UsageError, match="there is no Ready to end"):
         node.advance()
@@ -188,7 +188,7 @@ def test_duty_4_one_ready_at_a_time():
         node.ready()
 
 
-def test_duty_4_messages_may_come_in_while_a_ready_is_written():
+def test_requirement_4_messages_may_come_in_while_a_ready_is_written():
     node, storage = node_with_log([])
     node.step(append(1, 0, 0, [1, 1]))
     ready = node.ready()
@@ -200,7 +200,7 @@ def test_duty_4_messages_may_come_in_while_a_ready_is_written():
     assert finish(node, storage).entries == Entries(3, [1], [b"x"])
 
 
-def test_duty_4_entries_replaced_while_they_are_written_are_not_taken_for_persisted():
+def test_requirement_4_entries_replaced_while_they_are_written_are_not_taken_for_persisted():
     node, storage = node_with_log([])
     node.step(append(1, 0, 0, [1, 1]))
     ready = node.ready()
@@ -211,7 +211,7 @@ def test_duty_4_entries_replaced_while_they_are_written_are_not_taken_for_persis
     assert storage.entries(1, 2).terms == [1, 2]
 
 
-def test_duty_5_duplicates_and_old_calls_take_nothing_back():
+def test_requirement_5_duplicates_and_old_calls_take_nothing_back():
     node, storage = node_with_log([])
     old = append(1, 0, 0, [1], commit=0)
     for m in (old, append(1, 1, 1, [1, 1], commit=2), old, old):
@@ -220,7 +220,7 @@ def test_duty_5_duplicates_and_old_calls_take_nothing_back():
     assert (node.log.last_index, node.commit_index) == (3, 2)
 
 
-def test_duty_5_a_message_is_a_value_and_no_node_changes_it():
+def test_requirement_5_a_message_is_a_value_and_no_node_changes_it():
     c = Cluster()
     leader = c.elect(1)
     leader.propose(b"a")
@@ -231,7 +231,7 @@ def test_duty_5_a_message_is_a_value_and_no_node_changes_it():
     assert [repr(m) for m in ready.messages] == before
 
 
-def test_duty_6_a_read_names_the_index_to_wait_for():
+def test_requirement_6_a_read_names_the_index_to_wait_for():
     c = Cluster()
     leader = c.elect(1)
     index = leader.propose(b"a")
@@ -241,7 +241,7 @@ def test_duty_6_a_read_names_the_index_to_wait_for():
     assert [(r.context, r.read_index) for r in c.reads[1]] == [(b"r", index)]
 
 
-def test_duty_7_a_log_compacted_in_storage_serves_on():
+def test_requirement_7_a_log_compacted_in_storage_serves_on():
     c = Cluster()
     leader = c.elect(1)
     for i in range(10):
@@ -276,7 +276,7 @@ def behind_a_snapshot():
     return c, leader
 
 
-def test_duty_8_no_second_snapshot_before_the_first_is_reported():
+def test_requirement_8_no_second_snapshot_before_the_first_is_reported():
     c, leader = behind_a_snapshot()
     c.network = []
     c.tick(1, 5)
@@ -286,7 +286,7 @@ def test_duty_8_no_second_snapshot_before_the_first_is_reported():
     assert c.applied[3] == c.applied[1]
 
 
-def test_duty_8_a_delivered_snapshot_that_was_lost_after_all_is_sent_again():
+def test_requirement_8_a_delivered_snapshot_that_was_lost_after_all_is_sent_again():
     c, leader = behind_a_snapshot()
     c.network = []
     leader.report_snapshot(3, delivered=True)
@@ -294,7 +294,7 @@ def test_duty_8_a_delivered_snapshot_that_was_lost_after_all_is_sent_again():
     assert c.applied[3] == c.applied[1]
 
 
-def test_duty_9_an_election_takes_one_to_two_timeouts():
+def test_requirement_9_an_election_takes_one_to_two_timeouts():
     timeouts = {node_with_log([], n=1, size=3)[0].timeout for _ in range(5)}
     assert len(timeouts) == 1, "the same source of chance, the same timeout"
     node, _ = node_with_log([], election_ticks=10)
@@ -305,7 +305,7 @@ def test_duty_9_an_election_takes_one_to_two_timeouts():
     assert drawn == set(range(10, 20))
 
 
-def test_duty_10_a_node_comes_back_with_what_it_persisted_and_nothing_else():
+def test_requirement_10_a_node_comes_back_with_what_it_persisted_and_nothing_else():
     c = Cluster()
     leader = c.elect(1)
     leader.propose(b"a")
@@ -318,7 +318,7 @@ def test_duty_10_a_node_comes_back_with_what_it_persisted_and_nothing_else():
     assert [command for _, command in c.log(1)] == [b"", b"a"]
 
 
-def test_duty_10_a_restarted_node_begins_with_its_snapshot():
+def test_requirement_10_a_restarted_node_begins_with_its_snapshot():
     c = Cluster()
     c.elect(1).propose(b"a")
     c.settle()
@@ -327,7 +327,7 @@ def test_duty_10_a_restarted_node_begins_with_its_snapshot():
     assert (c[2].commit_index, c[2].log.last_index, c[2].log.last_term) == (2, 2, 1)
 
 
-def test_duty_11_a_snapshot_without_the_members_is_refused():
+def test_requirement_11_a_snapshot_without_the_members_is_refused():
     c = Hosts()
     c.change(1, (1, 2))
     storage = c.hosts[1].disk.storage
@@ -339,7 +339,7 @@ def test_duty_11_a_snapshot_without_the_members_is_refused():
         c.do(Tick, 1)
 
 
-def test_duty_12_no_lease_works_without_the_present_time():
+def test_requirement_12_no_lease_works_without_the_present_time():
     c = Hosts(lease_ticks=6)
     with pytest.raises(ConfigError, match="need a clock"):
         Raft(c[1].config, MemoryStorage(), lambda _: 0)

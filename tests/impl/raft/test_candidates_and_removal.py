@@ -1,4 +1,4 @@
-"""Who stands while the members change, and how a member learns of its removal."""
+"""Who may start an election during a membership change, and how members learn of their removal."""
 
 import pytest
 

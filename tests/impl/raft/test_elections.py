@@ -1,6 +1,4 @@
-"""Who stands for election, who votes, who wins; section numbers are the paper's, those of the
-dissertation have a D.
-"""
+"""Leader election. Section numbers are the paper's; those with a D are the dissertation's."""
 
 from __future__ import annotations
 
@@ -24,7 +22,7 @@ def answer(node, storage):
     return reply
 
 
-def test_a_follower_without_a_leader_stands_for_election_5_2():
+def test_a_follower_without_a_leader_starts_an_election_5_2():
     node, storage = node_with_log([1, 2], pre_vote=False)
     for _ in range(node.timeout - 1):
         node.tick()
@@ -229,7 +227,7 @@ class TestPreVote:
 
 
 class TestLeaderStickiness:
-    """Dissertation, section 4.2.3: who hears from a leader takes no part in another's election."""
+    """Dissertation, section 4.2.3: a node that hears from a leader ignores candidates."""
 
     @pytest.mark.parametrize("pre_vote", [True, False])
     def test_a_request_is_ignored_while_the_leader_is_heard_from(self, pre_vote):

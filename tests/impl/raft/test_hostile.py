@@ -103,9 +103,7 @@ MALFORMED += [
 
 
 def some_node(role):
-    """Node 1 in a cluster that has committed three entries of term 1, and perhaps stands or leads
-    in term 2 or 1.
-    """
+    """Node 1 in a given role, in a cluster that has committed three entries of term 1."""
     c = Cluster(pre_vote=False)
     c.elect(1 if role is Role.LEADER else 2).propose_batch([b"a", b"b"])
     c.tick(1 if role is Role.LEADER else 2, 2)

@@ -1,4 +1,4 @@
-"""Changes of members (section 6; dissertation, chapter 4)."""
+"""Membership changes (section 6; dissertation, chapter 4)."""
 
 from itertools import product
 
@@ -154,7 +154,7 @@ def test_a_learner_that_catches_up_by_a_snapshot_alone_is_promoted():
     assert c.hosts[4].machine.commands == [b"x"]
 
 
-def test_a_removed_leader_stands_until_its_removal_is_committed():
+def test_a_removed_leader_may_campaign_until_its_removal_is_committed():
     """Dissertation, figure 4.6."""
     c = Hosts(2)
     c.do(ChangeMembers, 1, (2,))
@@ -187,7 +187,7 @@ def test_a_node_that_missed_its_removal_deposes_nobody():
     assert c[3].current_term > c[1].current_term == 1
 
 
-def test_a_node_that_missed_a_change_votes_for_a_stranger():
+def test_a_node_that_missed_a_change_votes_for_a_non_member():
     c = Hosts()
     c.away = {3}
     c.change(1, (1, 3, 4))

@@ -156,7 +156,7 @@ def test_a_read_is_lost_with_its_leader():
     assert leader.reads == []
 
 
-def test_a_context_that_is_not_bytes_is_the_callers_mistake():
+def test_a_context_that_is_not_bytes_is_the_callers_bug():
     """Passed on, it would look like a fault of the node that passed it on."""
     c = Cluster()
     c.elect(1)

@@ -67,7 +67,7 @@ def test_a_lost_acknowledgement_of_a_snapshot_is_made_up_for_by_the_next_heartbe
     assert leader.progress[3].flow.name == "REPLICATE"
 
 
-def test_while_storage_has_no_snapshot_the_heartbeats_go_on_trying(monkeypatch):
+def test_while_storage_has_no_snapshot_the_heartbeats_continue_trying(monkeypatch):
     c, _ = compacted_leader()
     monkeypatch.setattr(type(c.storages[1]), "snapshot", lambda _: None)
     c.heal()

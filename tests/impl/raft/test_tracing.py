@@ -56,7 +56,7 @@ def test_a_message_is_received_before_anything_is_done_about_it():
     node.step(AppendReply(7, 2, 1, False, 0, 0, 1, 0, 0))
     assert seen == [(Event.RECEIVE, 0), (Event.DONE, 7)]
     node.step(AppendReply(8, 9, 1, False, 0, 0, 1, 0, 0))
-    assert len(seen) == 2, "strangers are not heard"
+    assert len(seen) == 2, "non-members are ignored"
 
 
 def test_a_call_that_is_over_is_told_once_and_last():

@@ -80,7 +80,7 @@ class Cluster(dict):
         return str(stopped.value)
 
     def index_of(self, n, command):
-        """Where a text first stands in the log of node n."""
+        """The offset at which some bytes first occur in the log of node n."""
         storage = self[n]._driver.log.storage
         entries = storage.entries(storage.first_index(), storage.last_index())
         numbered = enumerate(entries.commands, entries.first_index)

@@ -1,4 +1,4 @@
-"""Stands for `os` in the runtime's file layer.
+"""Replaces `os` in the runtime's file layer.
 
 It knows what a power loss could leave, and it can fail.
 

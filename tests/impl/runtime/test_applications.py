@@ -30,7 +30,7 @@ class Slow(Journal):
 
 
 @with_cluster
-async def test_long_work_keeps_its_turn_while_the_log_goes_on(cluster):
+async def test_long_work_keeps_its_turn_while_the_log_continues(cluster):
     machine = Slow()
     await cluster.start(1, machine=lambda: machine)
     await cluster.start(2, 3, machine=Slow)

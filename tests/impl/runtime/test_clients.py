@@ -1,4 +1,4 @@
-"""A process that is no member gets each command applied once."""
+"""Each command of a client outside the cluster is applied exactly once."""
 
 import asyncio
 from concurrent.futures import ThreadPoolExecutor
@@ -40,7 +40,7 @@ class Asked(Journal):
 
 def lose_answers(patch, how_many=1):
     """The member applies the next commands, but its connection ends before their answers."""
-    left, send = [how_many], client_port._Guest._send
+    left, send = [how_many], client_port._ClientConnection._send
 
     def losing(guest, answer):
         if left[0]:
@@ -48,7 +48,7 @@ def lose_answers(patch, how_many=1):
             guest._connection.close()
         send(guest, answer)
 
-    patch.setattr(client_port._Guest, "_send", losing)
+    patch.setattr(client_port._ClientConnection, "_send", losing)
 
 
 @in_virtual_time
@@ -155,7 +155,7 @@ async def test_sessions_outlive_a_restart_from_snapshots(virtual, monkeypatch):
     await virtual.found(1, machine=Asked)
     client = virtual.client()
     await client.submit("first")
-    monkeypatch.setattr(client_port._Guest, "_send", lambda *_: None)
+    monkeypatch.setattr(client_port._ClientConnection, "_send", lambda *_: None)
     call = client.submit("once")
     await asyncio.sleep(0.1)
     await virtual[1].snapshot()
@@ -174,10 +174,10 @@ async def test_a_forgotten_session_doubles_no_command(virtual, monkeypatch):
     lose_answers(monkeypatch)
     call = first.submit("in doubt")
     await virtual[1].wait_for(lambda journal: "in doubt" in journal.items)
-    virtual.world.loop.shut(first._life.gate)
+    virtual.world.loop.shut(first._process.gate)
     await asyncio.sleep(0.1)
     await second.submit("evicts it")
-    virtual.world.loop.open(first._life.gate)
+    virtual.world.loop.open(first._process.gate)
     with pytest.raises(OutcomeUnknown, match="forgotten"):
         await call
     assert await first.read(3) == ["in doubt", "evicts it"]
@@ -238,7 +238,7 @@ async def test_a_client_needs_a_certificate_that_makes_no_member(cluster):
     await cluster.start(1, client_tls=guest, **options)
     async with Client([port], tls=guest, timeout=PATIENCE) as client:
         assert await client.submit("a") == 1
-    for wrong in (None, certified(cluster.folder("stranger"), trustme.CA(), of_clients)):
+    for wrong in (None, certified(cluster.folder("untrusted"), trustme.CA(), of_clients)):
         async with Client([port], tls=wrong) as client:
             with pytest.raises(NotApplied):
                 await client.submit("b", timeout=0.3)
@@ -288,7 +288,7 @@ async def test_clients_and_their_calls_are_limited_and_dead_ones_are_dropped(vir
         await first.read(0, timeout=1.01)
     with pytest.raises(NotApplied, match="it has 1 clients"):
         await second.read(0, timeout=1)
-    virtual.world.loop.shut(first._life.gate)
+    virtual.world.loop.shut(first._process.gate)
     assert 25 < await virtual.timed(second.read(0)) < 45
     assert virtual.status(1).pending == 0
     for wait in waits:

@@ -1,6 +1,6 @@
 """Version 1 of the folder, the backup and the frames.
 
-Never write these samples anew: add others.
+Never regenerate these samples: add new ones.
 """
 
 import json

@@ -1,4 +1,4 @@
-"""Slips of a program or an operator cost neither data nor the cluster."""
+"""Errors by a program or an operator cost neither data nor the cluster."""
 
 import asyncio
 import decimal

@@ -14,7 +14,7 @@ class Handle:
     """A replica or a client, whose calls run within its process."""
 
     def __init__(self, life, target):
-        self._life, self.target = life, target
+        self._process, self.target = life, target
 
     def __getattr__(self, name):
         method = getattr(self.target, name)
@@ -24,7 +24,7 @@ class Handle:
         async def call():
             return await work(self.target)
 
-        return self._life.spawn(call())
+        return self._process.spawn(call())
 
 
 class Virtual:
@@ -70,12 +70,12 @@ class Virtual:
         }
 
     def client(self, *ids, **options):
-        life = VirtualProcess(self.world, Computer(f"client-{len(self._clients)}"))
+        incarnation = VirtualProcess(self.world, Computer(f"client-{len(self._clients)}"))
         addresses = [
             f"node-{n}:{CLIENT_PORT}" for n in ids or range(1, len(self.nodes.members) + 1)
         ]
         self._clients.append(
-            Handle(life, Client(addresses, insecure=True, **{"timeout": 100} | options))
+            Handle(incarnation, Client(addresses, insecure=True, **{"timeout": 100} | options))
         )
         return self._clients[-1]
 
@@ -86,7 +86,7 @@ class Virtual:
 
     async def end(self):
         for client in self._clients:
-            self.world.loop.open(client._life.gate)
+            self.world.loop.open(client._process.gate)
             await client.close()
         await self.nodes.end()
 

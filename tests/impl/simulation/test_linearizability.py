@@ -1,6 +1,4 @@
-"""The loop is closed: histories of correct clusters under faults are linearizable, those of
-clusters with a planted bug are not.
-"""
+"""Correct clusters give linearizable histories under faults, and mutants do not."""
 
 from __future__ import annotations
 
@@ -76,7 +74,7 @@ def test_many_correct_clusters_are_linearizable(protocol, model, seeds, tmp_path
         assert verdict(run, model, tmp_path) == "linearizable"
 
 
-# --- Planted bugs: each replaces one function
+# --- Injected bugs: each replaces one function
 
 
 def unconfirmed_read(node, requester, context):
@@ -181,7 +179,7 @@ TRIES = 12
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_planted_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
+def test_an_injected_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     place, name, replacement, protocol, model = BUGS[bug]
     monkeypatch.setattr(place, name, replacement)
     assert any(
@@ -190,13 +188,11 @@ def test_a_planted_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     )
 
 
-# --- Planted bugs that take a scenario
+# --- Injected bugs that take a scenario
 
 
 def elections_after_outages(seed: int) -> Simulation:
-    """All hosts come back at once and stand for election at about the same time, while one of them
-    crashes again and again.
-    """
+    """All hosts restart and start elections together, while one of them keeps crashing."""
     outages = range(200_000, 6 * SECOND, 200_000)
     faults = [Crash(at, at + 500, (1, 2, 3)) for at in outages]
     faults += [

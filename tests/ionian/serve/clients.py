@@ -1,6 +1,6 @@
 """Clients for the tests.
 
-Their messages are those of the package aetcd, so they judge Ionian's own.
+Their messages are those of the package aetcd, so they cross-check Ionian's own.
 """
 
 import os

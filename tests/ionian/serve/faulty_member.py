@@ -1,8 +1,8 @@
 """A member for `ionian run raft --real`: a whole server, with a gRPC client beside it that takes
 the run's calls.
 
-The client also watches all keys, and appends each event to a file. After a kill, it goes on at the
-next revision. Further clients take locks by lease; see `leased_locks.py`.
+The client also watches all keys, and appends each event to a file. After a kill, it continues at
+the next revision. Further clients take locks by lease; see `leased_locks.py`.
 """
 
 import asyncio

@@ -1,4 +1,4 @@
-"""Clients that take locks by lease while members fail, and the judge of what they saw.
+"""Clients that take locks by lease while members fail, and an oracle that checks what they saw.
 
 An answered grant or renewal is a promise: the lease lives for its TTL from the moment at which the
 request was sent. Nobody revokes a lease here, so any sign of its end before that breaks the
@@ -100,8 +100,8 @@ class Contender:
 
 
 @dataclass
-class Judged:
-    """How much the judge has seen."""
+class Checked:
+    """How much the oracle has seen."""
 
     leases: int
     renewals: int
@@ -111,7 +111,7 @@ class Judged:
     """The least seconds from the end of a promise to a sign. A smaller error would be missed."""
 
 
-def judge(root):
+def check_leases(root):
     """Fail if a lease has ended early, or a lock had a second holder within a promise."""
     facts = defaultdict(list)
     for file in root.glob("*.locks"):
@@ -135,7 +135,7 @@ def judge(root):
         assert early <= 0, f"lease {end.lease:x} has ended at least {early:.3f} s early"
     margins = [end.time - until[end.lease] for end in ends]
     renewals = sum(promise.is_renewal for promise in promises)
-    return Judged(
+    return Checked(
         len(until),
         renewals,
         len({end.lease for end in ends}),

@@ -28,7 +28,7 @@ leases = st.sampled_from(LEASES)
 
 
 class Ago(int):
-    """A revision, counted back from the present one."""
+    """A revision, counted back from the current one."""
 
 
 revisions = mostly(st.integers(-1, 6).map(Ago), st.sampled_from([-2, -1, 1, 2**62]))

@@ -479,7 +479,7 @@ def life_of_a_second_member(program, root):
     return responses
 
 
-def test_changes_of_members(tmp_path):
+def test_membership_changes(tmp_path):
     theirs = life_of_a_second_member(ETCD, tmp_path / "etcd")
     assert life_of_a_second_member(IONIAN, tmp_path / "ionian") == theirs
 

@@ -125,7 +125,7 @@ def test_a_put_keeps_a_value_that_its_transaction_has_deleted(client):
 
 
 def test_many_keys_at_once(client):
-    """So many that each call is long work."""
+    """This many that each call is long work."""
     lease = client.LeaseGrant(TTL=1000).ID
     keys = [b"%04d" % number for number in range(2560)]
     for start in range(0, len(keys), 128):

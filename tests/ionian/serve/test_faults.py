@@ -50,7 +50,7 @@ def check(plan, root, monkeypatch):
     assert (done.history.verdict, done.trace.verdict) == ("linearizable", "valid")
     assert set(done.outcome.faults) == set(plan.faults)
     check_watches(done)
-    return leased_locks.judge(done.root)
+    return leased_locks.check_leases(done.root)
 
 
 @pytest.mark.slow
@@ -61,15 +61,15 @@ def test_each_kind_of_fault(tmp_path, monkeypatch):
 @pytest.mark.long
 @pytest.mark.parametrize("seed", [1, 2])
 def test_many_faults(tmp_path, monkeypatch, seed):
-    judged = check(Plan(seed=seed, kills=25), tmp_path, monkeypatch)
-    assert judged.expiries > 10
+    checked = check(Plan(seed=seed, kills=25), tmp_path, monkeypatch)
+    assert checked.expiries > 10
 
 
 @pytest.mark.long
 def test_locks_with_paused_members_and_clients(tmp_path, monkeypatch):
-    judged = check(Plan(seconds=60, faults=("pause",)), tmp_path, monkeypatch)
-    print(judged)  # noqa: T201  # shown with -s
-    assert min(judged.expiries, judged.renewals, judged.successions) > 10
+    checked = check(Plan(seconds=60, faults=("pause",)), tmp_path, monkeypatch)
+    print(checked)  # noqa: T201  # shown with -s
+    assert min(checked.expiries, checked.renewals, checked.successions) > 10
 
 
 @pytest.mark.long
@@ -86,7 +86,7 @@ def test_locks_with_paused_members_and_clients(tmp_path, monkeypatch):
 def test_a_lease_that_ends_early_is_found(tmp_path, monkeypatch, bug):
     done = run(Plan(seconds=40, faults=("pause",)), tmp_path, monkeypatch, bug)
     with pytest.raises(AssertionError, match="early"):
-        leased_locks.judge(done.root)
+        leased_locks.check_leases(done.root)
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""Fuzzes the bytes of HTTP that Ionian parses itself. The packages hpack and hyperframe judge."""
+"""Fuzzes the HTTP bytes that Ionian parses itself, with hpack and hyperframe as oracles."""
 
 import asyncio
 import itertools

@@ -154,7 +154,7 @@ def pages_keep_their_revision(kubernetes):
 
 
 def lists_come_from_the_cache(kubernetes):
-    """After a write of another kind, only a progress notice tells the cache that it is fresh."""
+    """After an unrelated write, only a progress notification tells the cache that it is fresh."""
 
     def served_by_cache():
         labels = 'fallback="false",.*resource="configmaps",success="true"'

@@ -33,7 +33,7 @@ pytestmark = [
     ),
 ]
 
-# PostgreSQL refuses root. Python may lie in root's own folder, so the other user keeps the right to
+# PostgreSQL refuses root. Python may be in root's own folder, so the other user keeps the right to
 # read.
 IS_ROOT = os.geteuid() == 0
 NOBODY = pwd.getpwnam("nobody")

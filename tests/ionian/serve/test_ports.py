@@ -315,7 +315,7 @@ with Cluster(IONIAN, pathlib.Path(sys.argv[1]), 1, "--insecure", f"--listen-clie
 
 
 @pytest.mark.slow
-def test_a_wildcard_stands_for_both_families(tmp_path):
+def test_a_wildcard_covers_both_families(tmp_path):
     probe = [*ISOLATED, "grep", "-q", "lo", "/proc/net/if_inet6"]
     if not shutil.which("unshare") or subprocess.call(probe):
         pytest.skip("it needs a network namespace of its own, with IPv6")

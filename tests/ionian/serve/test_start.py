@@ -308,8 +308,8 @@ def test_tls_with_client_certificates(pems):
             assert b"true" in until(partial(health, port, ""))
         with Client(node.client, credentials("")) as client:
             assert client.Put(key=b"a").header.revision == 2
-        for stranger in (None, credentials(None), credentials("other-")):
-            with Client(node.client, stranger) as client:
+        for non_member in (None, credentials(None), credentials("other-")):
+            with Client(node.client, non_member) as client:
                 assert refusal(client.Range, key=b"a")[0] == "UNAVAILABLE"
         for port, prefix in product((node, shared), (None, "other-")):
             with pytest.raises(OSError):  # noqa: PT011  # an alert or a reset

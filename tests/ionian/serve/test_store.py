@@ -101,7 +101,7 @@ def test_every_old_revision_is_what_it_was():
         assert list(keyspace.records_at(revision, b"a", b"d")) == states[revision]
 
 
-def test_old_ranges_stay_right_while_writes_and_compactions_go_on():
+def test_old_ranges_stay_right_while_writes_and_compactions_continue():
     random = Random(2)
     keyspace = Keyspace()
     keys = [b"%c" % letter for letter in b"abcdefgh"]

@@ -23,7 +23,7 @@ from tests.ionian.serve.test_store import apply, lines_run, put
 
 
 class Bench:
-    """Stands for the member, and for the client."""
+    """A stub of both the member and the client."""
 
     def __init__(self, limits):
         self.limits = limits

@@ -72,7 +72,7 @@ def _varint(stream):
 
 
 def masked(fields, paths):
-    """The fields without the values at some paths. A zero or an empty text stays visible."""
+    """The fields without the values at some paths. A zero or an empty string stays visible."""
 
     def mask(field):
         if isinstance(field.value, list):

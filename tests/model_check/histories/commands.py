@@ -1,4 +1,4 @@
-"""Runs `ionian linearize` on a text, and checks that terminal, JSON and Python agree."""
+"""Runs `ionian linearize` on a string, and checks that terminal, JSON and Python agree."""
 
 import io
 import json

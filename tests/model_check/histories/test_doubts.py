@@ -1,4 +1,4 @@
-"""LINEARIZABLE never rests on a doubtful first value or clock."""
+"""LINEARIZABLE never depends on a doubtful initial value or clock."""
 
 import pytest
 
@@ -99,13 +99,13 @@ def test_equal_times_are_no_doubt_if_the_order_of_each_client_fits(tmp_path):
     assert (answer.status, answer.result["caveats"]) == (0, [])
 
 
-def test_a_client_may_go_on_after_a_timeout_or_overlap_itself_at_times(tmp_path):
+def test_a_client_may_continue_after_a_timeout_or_overlap_itself_at_times(tmp_path):
     lines = [op(1, "write", [n], n, outcome="unknown") for n in range(3)]
     lines += [op(1, "write", [3], 4, 7), op(1, "write", [4], 5, 8), op(1, "read", [], 9, result=3)]
     assert linearize(tmp_path, lines).status == 0
 
 
-def test_a_violation_stands_whatever_the_clock_allows(tmp_path):
+def test_a_violation_remains_whatever_the_clock_allows(tmp_path):
     assert linearize(tmp_path, stale([(7, 7)] * 3, seen=9), first_values="empty").status == 1
 
 

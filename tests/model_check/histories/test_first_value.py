@@ -26,7 +26,7 @@ from ionian.model_check.histories import (
 )
 
 VALUES = {"register": (None, 0, 1, 2, "another"), "kv": ("", "a", "b", "aa", "ab", "ba", "another")}
-"""All first values that the small random histories can tell apart."""
+"""All initial values that the small random histories can tell apart."""
 
 
 def checked(*operations: Operation, model: Model) -> Result:
@@ -34,7 +34,7 @@ def checked(*operations: Operation, model: Model) -> Result:
 
 
 def fits_some_first_value(operations: Sequence[Operation], model: Model) -> bool:
-    """The definition: for each key, try every first value."""
+    """The definition: for each key, try every initial value."""
     known = [
         o
         for o in operations
@@ -128,9 +128,9 @@ def test_nothing_is_assumed_without_need() -> None:
     )
 
 
-def test_a_history_may_contain_the_text_that_stands_for_an_unknown_value() -> None:
-    stands_for_it = operation(0, 1, 2, "cas", "(first value)", "x", result=False)
-    assert checked(stands_for_it, model=Register()).verdict == "linearizable"
+def test_a_history_may_contain_the_placeholder_for_an_unknown_value() -> None:
+    placeholder = operation(0, 1, 2, "cas", "(first value)", "x", result=False)
+    assert checked(placeholder, model=Register()).verdict == "linearizable"
 
 
 def test_a_long_history_takes_no_longer() -> None:

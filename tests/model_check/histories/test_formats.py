@@ -266,7 +266,7 @@ def test_edn() -> None:
     }
 
 
-def test_times_may_be_texts(tmp_path: Path) -> None:
+def test_times_may_be_strings(tmp_path: Path) -> None:
     """As logs have them: with a zone, or in UTC."""
     line = (
         '{{"client": 1, "operation": "write", "arguments": [1], "invoked": "{}", "returned": '

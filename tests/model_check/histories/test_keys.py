@@ -39,7 +39,7 @@ def events(*operations):
         lambda key, o: o | ({"key": 1} if key == "y" else {}),
     ],
 )
-def test_a_field_of_the_format_counts_wherever_it_stands(line, seen, status, tmp_path):
+def test_a_field_of_the_format_counts_wherever_it_is(line, seen, status, tmp_path):
     answer = linearize(tmp_path, [line(*pair) for pair in two_registers(seen)])
     assert answer.status == status
     assert "skipped" not in answer.result
@@ -230,7 +230,7 @@ def test_the_response_to_a_write_may_be_cut_within_its_number(tmp_path):
     assert {linearize(tmp_path, begun + end).status for end in ("3\n", "4")} == {2}
 
 
-def test_a_violation_before_a_cut_number_stands(tmp_path):
+def test_a_violation_before_a_cut_number_remains(tmp_path):
     twice = WRITTEN + "0 :ok :read 1\n0 :invoke :read nil\n0 :ok :read 1"
     assert linearize(tmp_path, twice).status == 1
 

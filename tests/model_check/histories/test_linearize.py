@@ -28,7 +28,9 @@ def line(
 
 
 WRITES = line(1, "write", [1], 1) + line(1, "write", [2], 3)
-CROWD = "".join(line(i, "write", [i], 0) for i in range(40)) + line(40, "cas", [0, 1], 0, False)
+CONCURRENT = "".join(line(i, "write", [i], 0) for i in range(40)) + line(
+    40, "cas", [0, 1], 0, False
+)
 
 
 @pytest.fixture
@@ -37,7 +39,7 @@ def files(tmp_path: Path) -> dict[str, str]:
         "good": WRITES + line(2, "read", [], 5, 2),
         "stale": WRITES + line(2, "read", [], 5, 1),
         "broken": WRITES + "{\n",
-        "hard": CROWD + line(50, "read", [], 5, -1),
+        "hard": CONCURRENT + line(50, "read", [], 5, -1),
     }
     for name, text in texts.items():
         (tmp_path / name).write_text(text)
@@ -189,8 +191,8 @@ def test_an_operation_with_another_name_is_translated(tmp_path, capsys) -> None:
 
 
 def test_what_a_long_report_leaves_out(tmp_path, capsys) -> None:
-    """Many states and pending operations: the first are shown, the rest counted; hostile texts are
-    printed as ASCII.
+    """Many states and pending operations: the first are shown, the rest counted; hostile strings
+    are printed as ASCII.
     """
     unknown = "".join(
         line(i, "write", [f"\u001b[31m{i}"], 1).replace('"ok"', '"unknown"') for i in range(20)

@@ -25,7 +25,7 @@ ETCD = {
 KEY_VALUE = {"linearizable": ("c01-ok", "c10-ok"), "not_linearizable": ("c01-bad",)}
 
 
-def judge(path: Path, format_name: str, model: str) -> tuple[str, float]:
+def verdict_of(path: Path, format_name: str, model: str) -> tuple[str, float]:
     if not path.exists():
         pytest.skip(f"{path.name} is missing; {HOW}")
     result = check_history(
@@ -39,7 +39,7 @@ def judge(path: Path, format_name: str, model: str) -> tuple[str, float]:
 )
 def test_jepsen_and_etcd(verdict: str, number: str) -> None:
     assert DATA is not None
-    found, seconds = judge(DATA / "jepsen-etcd" / f"etcd_{number}.log", "jepsen", "register")
+    found, seconds = verdict_of(DATA / "jepsen-etcd" / f"etcd_{number}.log", "jepsen", "register")
     assert found == verdict
     assert seconds < 1
 
@@ -49,6 +49,6 @@ def test_jepsen_and_etcd(verdict: str, number: str) -> None:
 )
 def test_key_value(verdict: str, name: str) -> None:
     assert DATA is not None
-    found, seconds = judge(DATA / "kv" / f"{name}.txt", "kv", "kv")
+    found, seconds = verdict_of(DATA / "kv" / f"{name}.txt", "kv", "kv")
     assert found == verdict
     assert seconds < 2

@@ -76,7 +76,7 @@ TWO_UNITS = {
 }
 
 
-def judged(lines, model, path, key_field=None):
+def verdict_of(lines, model, path, key_field=None):
     """The verdict, or "error", with the cause."""
     path.write_text(
         lines if isinstance(lines, str) else "".join(f"{json.dumps(line)}\n" for line in lines)
@@ -94,18 +94,18 @@ def check_relations(seed, path):
     draw = random.Random(seed)
     model = draw.choice([*MODELS.values()])
     lines = random_lines(draw, model)
-    verdict, _ = judged(lines, model, path)
+    verdict, _ = verdict_of(lines, model, path)
     assert verdict != "error"
-    assert judged(json.dumps(lines), model, path)[0] == verdict, "as an array"
-    assert judged(draw.sample(lines, len(lines)), model, path)[0] == verdict, "shuffled"
+    assert verdict_of(json.dumps(lines), model, path)[0] == verdict, "as an array"
+    assert verdict_of(draw.sample(lines, len(lines)), model, path)[0] == verdict, "shuffled"
     for name, change in SAME.items():
-        assert judged(map(change, lines), model, path)[0] == verdict, name
+        assert verdict_of(map(change, lines), model, path)[0] == verdict, name
     for name, change in RENAMED.items():
-        found, cause = judged(map(change, lines), model, path)
+        found, cause = verdict_of(map(change, lines), model, path)
         assert found == verdict or (found == "error" and f'"{name}" varies' in cause), name
-        assert judged(map(change, lines), model, path, name)[0] == verdict, name
+        assert verdict_of(map(change, lines), model, path, name)[0] == verdict, name
     for name, change in TWO_UNITS.items():
-        found, cause = judged(map(change, lines), model, path)
+        found, cause = verdict_of(map(change, lines), model, path)
         assert found == verdict or "1,000 times" in cause or "in one unit" in cause, name
     return verdict
 

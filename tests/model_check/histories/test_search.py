@@ -1,5 +1,6 @@
-"""The checker against the definition of linearizability, on small random histories; and altered
-checkers that this finds out.
+"""Compares the checker with the definition of linearizability, on small random histories.
+
+The same comparison finds each mutant of the checker.
 """
 
 from __future__ import annotations
@@ -112,14 +113,14 @@ def test_the_operation_shown_is_where_the_history_ceases_to_be_linearizable(mode
 
 
 class _Blind(Register):
-    """Takes values that are only expected, never read, for unobserved ones."""
+    """Treats values that are only expected, and never read, as unobserved."""
 
     def observed(self, operations):
         return {o.result for o in operations if o.function == "read"}.__contains__
 
 
 class _WritesObserve(Register):
-    """Takes a write of the value that is there for a mere observation."""
+    """Treats a write of the current value as a mere observation."""
 
     def only_observes(self, operation: Operation) -> bool:
         return True
@@ -205,9 +206,7 @@ def _all_overwrite(original):
 
 
 class _CasTellsNothing(Register):
-    """Takes a write that nobody reads for idle, although a cas that did not swap tells where it was
-    not.
-    """
+    """Treats an unread write as idle, although a failed cas constrains its position."""
 
     def rules_out(self, operation: Operation) -> bool:
         return False
@@ -215,7 +214,7 @@ class _CasTellsNothing(Register):
 
 MUTANTS = {
     "takes writes for idle that a cas tells apart": (_CasTellsNothing(), "", None),
-    "takes puts for idle whose texts are needed": (KeyValue(), "__init__", _idle_although_needed),
+    "treats puts of needed strings as idle": (KeyValue(), "__init__", _idle_although_needed),
     "puts off appends where something is idle": (KeyValue(), "__init__", _all_overwrite),
     "refuses every update that something needs": (Register(), "_is_fatal", _looking_ahead_too_far),
     "forgets that a need was met": (Register(), "_is_fatal", _never_leaving_a_chain),
@@ -260,7 +259,7 @@ MUTANTS = {
     "merges values that are expected": (_Blind(), "", None),
     "places writes at once": (_WritesObserve(), "", None),
     "lets cas swap any value": (_Forgiving(), "", None),
-    "forgets the order of real time of texts": (
+    "forgets the order of real time of strings": (
         KeyValue(),
         "__init__",
         lambda init: (
@@ -298,7 +297,7 @@ IDLE = {
         operation(2, 1, 10, "read", result=0),
         operation(3, 50, 60, "cas", 0, 5, result=False),
     ],
-    "takes puts for idle whose texts are needed": [
+    "treats puts of needed strings as idle": [
         operation(0, 0, 100, "put", "b"),
         operation(1, 0, 100, "put", "a"),
         operation(2, 1, 5, "get", result="a"),
@@ -410,7 +409,7 @@ def test_keys_are_independent() -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_long_histories_are_judged_both_ways(seed: int) -> None:
+def test_long_histories_are_checked_both_ways(seed: int) -> None:
     """2,000 operations by 50 clients on ten keys, all clients busy all the time."""
     recorded = record(
         KeyValue(),
@@ -448,20 +447,20 @@ def test_looking_ahead_changes_no_verdict(model: Model, seed: int) -> None:
 
     recorded = record(model, call, clients=5, operations=150, crashes=0.02, seed=seed)
     verdicts = set()
-    for judged in (recorded, *(with_stale_read(recorded, model, at) for at in (0.5, 0.9))):
+    for checked in (recorded, *(with_stale_read(recorded, model, at) for at in (0.5, 0.9))):
         ahead, behind = (
-            isinstance(Search(judged.operations, model, ahead=a).run(), Stuck)
+            isinstance(Search(checked.operations, model, ahead=a).run(), Stuck)
             for a in (True, False)
         )
         assert ahead == behind
         verdicts.add(ahead)
-        check_history(judged, model)
+        check_history(checked, model)
     assert verdicts == {False, True}
 
 
 @pytest.mark.parametrize("seed", range(3))
 def test_many_crashes(seed: int) -> None:
-    """Every tenth operation of a register crashes, and stays possible for ever."""
+    """Every tenth operation of a register crashes, and stays possible forever."""
     recorded = record(
         Register(), register_call, clients=10, operations=400, crashes=0.05, seed=seed
     )
@@ -488,7 +487,7 @@ def test_the_time_limit_makes_it_inconclusive() -> None:
 
 
 def test_the_order_of_what_is_never_seen_is_not_tried() -> None:
-    """30 texts that nobody sees, while a text is seen that comes back."""
+    """30 strings that nobody sees, while a string is seen that comes back."""
     unseen = [operation(i, 0, 100, "put", f"{i};") for i in range(30)]
     seen = [
         operation(40 + i, 10 * i, 10 * i + 5, "get", result=text)
@@ -512,7 +511,7 @@ def test_interruption_makes_it_inconclusive(monkeypatch: pytest.MonkeyPatch) -> 
     ("error", "stopped"),
     [(KeyboardInterrupt, "interrupted"), (Timeout, "stopped after the time limit of 5 s")],
 )
-def test_a_verdict_stands_where_its_explanation_is_cut_short(
+def test_a_verdict_remains_where_its_explanation_is_cut_short(
     monkeypatch: pytest.MonkeyPatch, error: type[BaseException], stopped: str
 ) -> None:
     def cut_short(*_: object) -> None:

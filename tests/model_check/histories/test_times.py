@@ -1,4 +1,4 @@
-"""No digit of a time is lost, and a history without a response gets no green verdict."""
+"""No digit of a time is lost, and a history without a response gets no passing verdict."""
 
 import json
 

@@ -88,7 +88,7 @@ def in_cpython(function, arguments):
 
 
 def on_paths(function, arguments, joins=False):
-    """The results of all possible paths. None if the engine has no model for the program.
+    """The results of all possible paths. None if the engine does not model the program.
 
     With joins, the arguments get their values only after the call. Otherwise nothing would fork.
     """

@@ -147,17 +147,17 @@ WAYS = """
     xs.append(7)
     s.add(3)
     {}"""
-WITH_WAYS = st.tuples(*[texts("X", 1) | st.sampled_from([*SHARING, "o = None"])] * 4).map(
+WITH_BRANCHES = st.tuples(*[texts("X", 1) | st.sampled_from([*SHARING, "o = None"])] * 4).map(
     lambda statements: PROGRAM.format(body=WAYS.format(*statements), last="0")
 )
 
 
 def compare(examples, folder, joins=False):
-    """Returns the share of programs that the engine has a model for."""
+    """Returns the share of programs that the engine models."""
     decided = []
 
     @settings(max_examples=examples, suppress_health_check=list(HealthCheck))
-    @given(WITH_WAYS if joins else programs(), ARGUMENTS)
+    @given(WITH_BRANCHES if joins else programs(), ARGUMENTS)
     def agrees(text, arguments):
         with imported(text, folder) as module:
             results = on_paths(module.run, arguments, joins)

@@ -23,7 +23,7 @@ class Loud:
 class Point:
     x: int
 """
-# In a program, the text before `---` stands outside of the function.
+# In a program, the text before `---` is placed outside the function.
 EQUAL = [
     "return [f() for f in [lambda: n for n in (a, b)]]",
     "return [list(g) for g in [(n for _ in (0,)) for n in (a, b)]]",

@@ -14,7 +14,7 @@ from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import prover, runner
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from tests.model_check.symbolic.test_verdicts import subject, tally
+from tests.model_check.symbolic.test_verdicts import tally, target
 
 EXCLUSIONS = {
     "the start": Excluded(functions="*:Tally.__init__"),
@@ -37,7 +37,7 @@ def prove(tmp_path, monkeypatch):
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
 
     def prove(add="pass", more="", clear="pass", required=("add", "clear"), fresh=False):
-        whole = replace(subject(), coverage=Coverage(frozenset(required), EXCLUSIONS, "scope.py"))
+        whole = replace(target(), coverage=Coverage(frozenset(required), EXCLUSIONS, "scope.py"))
         with tally(tmp_path, add=add, more=more, clear=clear):
             return runner.prove_all(lambda: whole, Settings(fresh=fresh))
 

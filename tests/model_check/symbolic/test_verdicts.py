@@ -75,7 +75,7 @@ def _prepare(method, assume):
     return body
 
 
-def subject(assume=lambda tally: None):
+def target(assume=lambda tally: None):
     obligations = [Obligation(m, 1, partial(_prepare, m, assume)) for m in ("add", "clear")]
     return ProofTarget(
         "tally", "tally", 1, obligations, "a spec", [], "", (), (), "add a shape", ()
@@ -97,7 +97,7 @@ def tally(folder, **parts):
 
 @pytest.fixture
 def prove(tmp_path):
-    def prove(load=subject, settings=Settings(), **parts):
+    def prove(load=target, settings=Settings(), **parts):
         with tally(tmp_path, **parts):
             return prove_all(load, settings)
 
@@ -109,7 +109,7 @@ def test_each_fact_of_a_clause_is_claimed(prove, collect):
     """As a single fact, a tuple would be true whatever it holds."""
     invariant = Invariant()
     invariant.clause()(lambda tally: collect([tally.count >= 0, tally.count < 5]))
-    assert prove(partial(subject, invariant.claim)).verdict == "refuted"
+    assert prove(partial(target, invariant.claim)).verdict == "refuted"
 
 
 @pytest.mark.parametrize("value", [0, None])
@@ -140,30 +140,30 @@ def test_a_correct_program_is_proved(prove):
         "while self.count > 3:\n    self.count -= 1\n    break",
     ],
 )
-def test_a_rare_mistake_is_refuted(prove, add):
+def test_a_rare_bug_is_refuted(prove, add):
     proof = prove(add=add)
     assert (proof.verdict, bool(proof), proof.refuted.name) == ("refuted", False, "add")
 
 
 WRONG_LATER = "if {}: self.count += 1"
-"""No single call from a new process shows these mistakes."""
+"""No single call from a new process shows these bugs."""
 LEFT_OPEN = {
-    "a global number": ("global calls\ncalls += 1", "`global calls` has no model"),
-    "a global list": ("SEEN.append(item)", "`list.append` has no model"),
+    "a global number": ("global calls\ncalls += 1", "`global calls` is not modelled"),
+    "a global list": ("SEEN.append(item)", "`list.append` is not modelled"),
     "an item of a constant": ("self.limits[0] = item", "a list changes, but counts as a constant"),
     "a constant that grows": ("self.limits += [item]", "a list changes, but counts as a constant"),
     "a constant field": ("self.limits = [item]", "Tally.limits changes, but counts as a constant"),
     "a field of the class": ("Tally.shared += 1", "Tally.shared changes, but counts as a constant"),
     "a field that appears": ("self.last = item", "Tally.last changes, but counts as a constant"),
     "setattr": ("setattr(self, 'last', item)", "Tally.last changes, but counts as a constant"),
-    "the object's dict": ("self.__dict__['last'] = item", "`.__dict__` has no model"),
-    "vars": ("vars(self).update(last=item)", "`vars` has no model"),
-    "a clock": (WRONG_LATER.format("time.time() < 0"), "`time` has no model"),
-    "a library": (WRONG_LATER.format("math.isqrt(self.count) == 99"), "`isqrt` has no model"),
-    "an address": (WRONG_LATER.format("id(item) == 5"), "`id` has no model"),
-    "a float": (WRONG_LATER.format("item > 1.5"), "arithmetic with a float has no model"),
+    "the object's dict": ("self.__dict__['last'] = item", "`.__dict__` is not modelled"),
+    "vars": ("vars(self).update(last=item)", "`vars` is not modelled"),
+    "a clock": (WRONG_LATER.format("time.time() < 0"), "`time` is not modelled"),
+    "a library": (WRONG_LATER.format("math.isqrt(self.count) == 99"), "`isqrt` is not modelled"),
+    "an address": (WRONG_LATER.format("id(item) == 5"), "`id` is not modelled"),
+    "a float": (WRONG_LATER.format("item > 1.5"), "arithmetic with a float is not modelled"),
     "a division": (WRONG_LATER.format("item / 2 == 9"), "`/` of a symbolic int"),
-    "bits": (WRONG_LATER.format("item & 64"), "`&` of a symbolic int has no model"),
+    "bits": (WRONG_LATER.format("item & 64"), "`&` of a symbolic int is not modelled"),
     "a number's text": (WRONG_LATER.format("str(item) == '77'"), "`==` of a symbolic str"),
     "a formatted number": (WRONG_LATER.format("len(f'{item}') == 9"), "of a symbolic str"),
     "identity of numbers": (WRONG_LATER.format("item is self.count"), "`is` between numbers"),
@@ -171,9 +171,9 @@ LEFT_OPEN = {
     "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
     "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`/` of a symbolic"),
     "finally": ("try: item / 2\nfinally: return", "`/` of a symbolic"),
-    "with": ("with open('x'): pass", "`with open('x')` has no model"),
-    "an import": ("import os", "`import os` has no model"),
-    "a loop with an effect": ("for x in self.items: self.count += x", "a loop without a bound"),
+    "with": ("with open('x'): pass", "`with open('x')` is not modelled"),
+    "an import": ("import os", "`import os` is not modelled"),
+    "a loop with an effect": ("for x in self.items: self.count += x", "an unbounded loop"),
     "a lazy function in a loop": (
         "for d in (item for _ in self.items): item += d",
         "a computed iterator",
@@ -214,7 +214,7 @@ EACH = (
         ("def _make():\n    n = 0\n    def tick():\n        nonlocal n\n        n += 1\n"
          "    return tick\ntick = _make()", "tick()", "`nonlocal n`"),
         ("ids = iter(range(5))", "next(ids)", "is an iterator"),
-        ("@functools.cache\ndef slow(n):\n    return n", "slow(1)", "`slow` has no model"),
+        ("@functools.cache\ndef slow(n):\n    return n", "slow(1)", "`slow` is not modelled"),
         ("class Other:\n    n = 0\nother = Other()", "other.n += 1", "Other.n changes"),
         ("def helper():\n    pass", "helper.calls = 1", "helper.calls changes"),
         (EACH, "for _ in Box(self.items): item += 1", "in a generator"),
@@ -226,7 +226,7 @@ def test_a_hidden_state_is_inconclusive(prove, more, add, reason):
     assert reason in next(iter(proof.doubts)).reason
 
 
-def test_code_that_loops_for_ever_in_a_replay_gets_a_verdict(prove):
+def test_code_that_loops_forever_in_a_replay_gets_a_verdict(prove):
     assert prove(add="while item == 0:\n    pass\nself.count += 1").verdict == "refuted"
 
 
@@ -236,7 +236,7 @@ def test_a_file_that_is_edited_during_the_proof_changes_no_verdict(tmp_path):
         def edit(proof):
             Path(module.__file__).write_text("# a new line\n" + Path(module.__file__).read_text())
 
-        assert prove_all(subject, Settings(), edit).reached
+        assert prove_all(target, Settings(), edit).reached
 
 
 def test_python_without_a_model_counts_only_where_a_path_reaches_it(prove):
@@ -287,12 +287,12 @@ def test_a_field_that_is_gone_matters_only_if_the_proof_reads_it(prove, monkeypa
     monkeypatch.setitem(FIELDS, "hits", NUMBER)
     assert prove()
     assert prove(init="self.visits = 0", add="self.visits -= 1")
-    (doubt,) = prove(partial(subject, lambda tally: tally.hits), Settings(fresh=True)).doubts
+    (doubt,) = prove(partial(target, lambda tally: tally.hits), Settings(fresh=True)).doubts
     assert "has no attribute 'hits'" in doubt.reason
 
 
 def test_assumptions_that_contradict_each_other_prove_nothing(prove):
-    proof = prove(partial(subject, lambda tally: now.run.assume(tally.count < 0)))
+    proof = prove(partial(target, lambda tally: now.run.assume(tally.count < 0)))
     assert proof.verdict == "inconclusive"
     assert "no state was found that satisfies the assumptions" in next(iter(proof.doubts)).reason
 
@@ -302,7 +302,7 @@ def test_an_assumption_hides_no_earlier_claim(prove):
         now.run.claim("It is small.", tally.count < 5)
         now.run.assume(tally.count < 5)
 
-    assert prove(partial(subject, claim_then_assume)).verdict == "refuted"
+    assert prove(partial(target, claim_then_assume)).verdict == "refuted"
 
 
 def test_an_open_query_is_inconclusive(prove):
@@ -310,7 +310,7 @@ def test_an_open_query_is_inconclusive(prove):
         x, y, z = (number(name, 1) for name in "xyz")
         now.run.claim("No cube is a sum of two.", x * x * x + y * y * y != z * z * z)
 
-    proof = prove(partial(subject, cubes))
+    proof = prove(partial(target, cubes))
     assert proof.verdict == "inconclusive"
     assert {doubt.advice for doubt in proof.doubts} == {"multiply numbers only by constants"}
 
@@ -320,7 +320,7 @@ def test_a_query_that_takes_too_long_is_inconclusive(prove):
         holes = [number(f"hole of {i}", 1, 14) for i in range(15)]
         now.run.claim("Two share a hole.", any_of(*[a == b for a, b in combinations(holes, 2)]))
 
-    proof = prove(partial(subject, pigeons), Settings(timeout=0.05))
+    proof = prove(partial(target, pigeons), Settings(timeout=0.05))
     assert {(doubt.advice, doubt.is_open_claim) for doubt in proof.doubts} == {
         ("raise --timeout", True)
     }
@@ -342,7 +342,7 @@ def test_a_model_that_differs_from_cpython_is_noticed(prove, monkeypatch):
 def test_the_functions_get_their_own_bodies_back(tmp_path):
     with tally(tmp_path, add="import os") as module:
         code = module.Tally.add.__code__
-        prove_all(subject, Settings())
+        prove_all(target, Settings())
         assert module.Tally.add.__code__ is code
 
 
@@ -350,7 +350,7 @@ def test_a_file_that_differs_from_the_running_code_is_inconclusive(tmp_path):
     with tally(tmp_path, add="self.count += 1") as module, open(module.__file__, "w") as file:
         file.write(TALLY.format(init="pass", add="pass", clear="pass", more=""))
         file.flush()
-        (doubt,) = prove_all(subject, Settings()).doubts
+        (doubt,) = prove_all(target, Settings()).doubts
     assert "is not the text of the running `add`" in doubt.reason
 
 
@@ -462,16 +462,16 @@ def test_a_damaged_or_unwritable_cache_is_left_out(prove, tmp_path, monkeypatch)
     assert prove()
 
 
-def test_an_interrupted_proof_is_inconclusive_and_goes_on_later(tmp_path):
+def test_an_interrupted_proof_is_inconclusive_and_continues_later(tmp_path):
     def interrupt(proof):
         if proof.outcomes:
             raise KeyboardInterrupt
 
     with tally(tmp_path):
-        proof = prove_all(subject, Settings(), interrupt)
+        proof = prove_all(target, Settings(), interrupt)
         assert proof.verdict == "inconclusive"
         assert proof.objection == "interrupted; 1 of 2 obligations are open"
-        assert _reused(prove_all(subject, Settings())) == ["add"]
+        assert _reused(prove_all(target, Settings())) == ["add"]
 
 
 def test_workers_refuse_other_code_than_their_parents(monkeypatch):

@@ -21,10 +21,10 @@ from ionian.model_check.traces.ionian.lines import ROLES, read_header, read_line
 from ionian.model_check.traces.monitor.etcd_lines import monitor_events
 from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
 from tests.model_check.traces.etcd import falsified_traces
-from tests.model_check.traces.ionian.careless_raft import MISTAKES, careless_trace
+from tests.model_check.traces.ionian.careless_raft import BUGS, careless_trace
 
 ETCD = Path(__file__).parents[2] / "data" / "etcd"
-KINDS = ("correct", *["mistake"] * 5, *["changed"] * 3, "etcd")
+KINDS = ("correct", *["bug"] * 5, *["changed"] * 3, "etcd")
 
 
 def _decoded(lines):
@@ -87,7 +87,7 @@ def trace_of(seed):
     draw, kind = random.Random(seed), KINDS[seed % len(KINDS)]
     if kind == "etcd":
         return next(falsified_traces.falsifications(draw.choice(_etcd_traces()), draw, 99)).lines
-    lines = careless_trace(draw, draw.choice(MISTAKES) if kind == "mistake" else None)
+    lines = careless_trace(draw, draw.choice(BUGS) if kind == "bug" else None)
     return changed(lines, draw) if kind == "changed" else lines
 
 

@@ -89,7 +89,7 @@ def test_a_message_that_nobody_could_send_is_delivered(tmp_path: Path) -> None:
 
 
 def test_lines_that_wait_for_a_write(tmp_path: Path) -> None:
-    """A restart after an invalid line shows that line's state, which is no second mistake."""
+    """A restart after an invalid line shows that line's state, which is no second bug."""
     lines = [
         *ELECTION[:3],
         step("b", term=1, voted_for="b", role="leader"),
@@ -152,7 +152,7 @@ def test_kinds_do_not_depend_on_nodes_and_numbers(tmp_path: Path) -> None:
     ] == [[10, 11], [12]]
 
 
-def test_an_absurd_index_is_one_mistake(tmp_path: Path) -> None:
+def test_an_absurd_index_is_one_bug(tmp_path: Path) -> None:
     absurd = message(
         "install_snapshot", "a", "b", 1, last_included_index=1 << 39, last_included_term=1
     )
@@ -183,18 +183,17 @@ AGAIN = {
     "snapshot-uncommitted": [1460, 1463],
     "vote-lost-at-restart": [93],
 }
-"""The library was changed to make this mistake. It makes some of them again and again: where, in
-the trace.
+"""For each bug that was injected into the library: the lines of the trace where it shows.
 """
 
 
-@pytest.mark.parametrize("mistake", AGAIN)
-def test_each_time_that_etcd_makes_the_mistake(mistake: str) -> None:
-    (path,) = ETCD.glob(f"bad-{mistake}-line*")
+@pytest.mark.parametrize("bug", AGAIN)
+def test_each_time_that_etcd_makes_the_bug(bug: str) -> None:
+    (path,) = ETCD.glob(f"bad-{bug}-line*")
     result = check_trace(path, goes_on=True)
     assert (result.verdict, [found.line for found in result.invalid_lines]) == (
         "invalid",
-        AGAIN[mistake],
+        AGAIN[bug],
     )
 
 

@@ -26,7 +26,7 @@ from tests.model_check.traces.random_traces import ETCD, changed
 def old_cluster(last):
     """b is far behind, and gets a snapshot.
 
-    The leader has restarted, and commits everything anew.
+    The leader has restarted, and commits everything afresh.
     """
     leads = {
         "term": 3,

@@ -132,16 +132,21 @@ def test_a_single_voter_may_lead_a_term_again_that_it_had_not_written(tmp_path):
 
 
 A_LEADS = state(2, 2, 2, 1, **as_("leader", "a"))
-A_STANDS, B_STANDS = (state(2, 1, 1, **as_("candidate", node)) for node in "ab")
+A_CAMPAIGNS, B_CAMPAIGNS = (state(2, 1, 1, **as_("candidate", node)) for node in "ab")
 FOLLOWS = state(2, 1, 1)
 VOTES = [send(message("vote_reply", "c", node, 2, vote_granted=True)) for node in "ab"]
 CONTRADICTIONS = {
     "two commits": [start("a", **state(2, 1, 1, 1)), start("b", **state(2, 1, 2, 1))],
     "a leader without a commit": [start("a", **A_LEADS), start("b", **state(1, 3, 1, 3))],
-    "two old votes": [start("a", **A_STANDS), start("b", **B_STANDS), start("c", term=3), *VOTES],
+    "two old votes": [
+        start("a", **A_CAMPAIGNS),
+        start("b", **B_CAMPAIGNS),
+        start("c", term=3),
+        *VOTES,
+    ],
     "a vote before the request": [start("a", term=1), start("c", term=3), VOTES[0]],
     "a request with a false log": [
-        start("a", **A_STANDS),
+        start("a", **A_CAMPAIGNS),
         send(message("request_vote", "a", "b", 2, last_log_index=1, last_log_term=2)),
     ],
     "a message of a second leader": [

@@ -48,7 +48,7 @@ BOTH_ON_B = [
     receive(SECOND, **FOLLOWS, **TWO, commit_index=1),
 ]
 """b holds two entries, one of them committed."""
-C_STANDS = [*REPLICATION, step("c", term=2, voted_for="c", role="candidate"), send(LATER)]
+C_CAMPAIGNS = [*REPLICATION, step("c", term=2, voted_for="c", role="candidate"), send(LATER)]
 
 AGREED = message("vote_reply", "b", "c", 2, vote_granted=True)
 HEARTBEAT = message(
@@ -75,7 +75,7 @@ def reason(lines: list[Line], folder: Path) -> Any:
     ("lines", "why", "section"),
     [
         (
-            [*C_STANDS, receive(LATER, term=2, voted_for="c", **X)],
+            [*C_CAMPAIGNS, receive(LATER, term=2, voted_for="c", **X)],
             "b must not vote for c: c's log (last term 0, index 0) is behind b's (last term "
 "1, index 1)",
             "5.4.1",
@@ -106,7 +106,7 @@ def reason(lines: list[Line], folder: Path) -> Any:
         ([*STARTS, step("a", voted_for="a", role="candidate")], (
 "a must start a new term to become candidate: it is in term 0 already"
 ), "5.2"),
-        ([*C_STANDS, step("c", **LEADS)], "c's term must not fall from 2 to 1", "5.1"),
+        ([*C_CAMPAIGNS, step("c", **LEADS)], "c's term must not fall from 2 to 1", "5.1"),
         ([*C_LEADS, receive(HEARTBEAT, **LEADS, commit_index=1)], (
 "a's term must be 2 in this line, not 1"
 ), "5.1"),

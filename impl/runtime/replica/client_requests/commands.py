@@ -73,7 +73,7 @@ class Commands:
         self._versions = versions
         self._readers = readers
         self._node = node
-        self._life = life
+        self._incarnation = life
         self._max_pending = max_pending
         self._patience = patience
         self._loop = asyncio.get_running_loop()
@@ -91,7 +91,9 @@ class Commands:
         """Accept an encoded command. Returns its future result."""
         pending = len(self.waiting) + self._proposed_commands
         if pending >= self._max_pending or self._waiting_bytes > MAX_PENDING_BYTES:
-            raise Overloaded(f"{pending} commands are pending at node {self._node}; submit fewer at once")
+            raise Overloaded(
+                f"{pending} commands are pending at node {self._node}; submit fewer at once"
+            )
         call = _Call(command, self._loop.create_future(), self._now() + timeout, version)
         self.waiting.append(call)
         self._waiting_bytes += len(command)
@@ -181,7 +183,7 @@ class Commands:
     def _entry(self, number: int, batch: _Proposed) -> bytes:
         oldest = next(iter(self._proposed), number)
         commands = [call.command for call in batch.calls]
-        numbered = Batch(self._node, self._life, number, oldest, commands)
+        numbered = Batch(self._node, self._incarnation, number, oldest, commands)
         return self._readers.entry(numbered, batch.version)
 
     def answer(self, number: int, results: list[object]) -> None:

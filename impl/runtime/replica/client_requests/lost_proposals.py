@@ -26,7 +26,7 @@ _READ_BYTES = 1 << 20
 
 
 @dataclass
-class _Doubt:
+class _SuspectedLoss:
     """The batches before `end` may be lost. The node's log decides once it reaches `index`."""
 
     end: int
@@ -45,11 +45,11 @@ class LostProposals:
         applier: Applier,
         ask: Callable[[Inquiry], bool],
     ) -> None:
-        self.doubt: _Doubt | None = None
+        self.doubt: _SuspectedLoss | None = None
         self.blocks = False
         """Whether new batches must wait. Behind a lost one, they would be ignored."""
         self._node = node
-        self._life = life
+        self._incarnation = life
         self._commands = commands
         self._applier = applier
         self._ask = ask
@@ -99,9 +99,9 @@ class LostProposals:
         self.doubt = None
         self.blocks = False
 
-    def _begin(self, index: int | None) -> _Doubt:
+    def _begin(self, index: int | None) -> _SuspectedLoss:
         self._number += 1
-        self.doubt = _Doubt(self._commands.next_number, index)
+        self.doubt = _SuspectedLoss(self._commands.next_number, index)
         return self.doubt
 
     def _first_missing(self) -> int:
@@ -113,7 +113,7 @@ class LostProposals:
             run = log.entries(index, log.last_index, _READ_BYTES)
             index = run.last_index + 1
             for head in map(decode_head, filter(None, map(without_members, run.commands))):
-                is_own = (head.node, head.life) == (self._node.id, self._life)
+                is_own = (head.node, head.life) == (self._node.id, self._incarnation)
                 if is_own and head.number == max(expected, head.oldest):
                     expected = head.number + 1
         return expected

@@ -40,13 +40,13 @@ class Kind(Enum):
 
 
 @dataclass(slots=True)
-class _Sighting:
+class _EarlyAnswer:
     """The last true answer before a round was confirmed."""
 
     value: object
     index: int
     ended_at: int | None = None
-    """It was true until a command of this entry."""
+    """The index of the entry at which the answer stopped being true."""
 
 
 @dataclass(slots=True, eq=False)
@@ -61,7 +61,7 @@ class _Read:
     error: Exception | None = None
     round_index: int | None = None
     is_confirmed: bool = False
-    sighting: _Sighting | None = None
+    sighting: _EarlyAnswer | None = None
 
 
 class Reads:
@@ -82,7 +82,7 @@ class Reads:
         self.held: deque[_Read] = deque()
         self._applier = applier
         self._comparison = comparison
-        self._life = roster.life
+        self._incarnation = roster.life
         self._has_lease = roster.lease is not None
         self._loop = asyncio.get_running_loop()
         self._now = system().monotonic
@@ -128,7 +128,7 @@ class Reads:
     def ask(self, ask: Callable[[bytes], object]) -> None:
         """Begin a round if one is due. A read never joins a round that began before it."""
         if self.waiting or (self.must_repeat and self._rounds):
-            ask(b"%d.%d" % (self._life, self._next))
+            ask(b"%d.%d" % (self._incarnation, self._next))
             if not self._has_lease:  # to ask for the digests in the same round trip
                 self._comparison.confirms(self._applier.applied_index)
             self._rounds[self._next] = self.waiting
@@ -150,8 +150,8 @@ class Reads:
                     read.round_index = index
 
     def _rounds_up_to(self, context: bytes) -> list[int]:
-        life, _, last = context.partition(b".")
-        if life != b"%d" % self._life or not last.isdigit():
+        incarnation, _, last = context.partition(b".")
+        if incarnation != b"%d" % self._incarnation or not last.isdigit():
             return []
         return list(takewhile(int(last).__ge__, self._rounds))
 
@@ -169,7 +169,7 @@ class Reads:
         self._ask_object(read)
         sighting = read.sighting
         if read.value is not None:
-            read.sighting = _Sighting(read.value, index)
+            read.sighting = _EarlyAnswer(read.value, index)
         elif sighting is not None and sighting.ended_at is None:
             sighting.ended_at = sighting.index if is_restored else index
 

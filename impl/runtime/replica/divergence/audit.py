@@ -6,7 +6,7 @@ A digest may differ although both nodes are right:
   node would ever repeat them.
 - A result had an undeclared class before the log had its baseline, and the nodes' defaults differ.
 
-Then the node proposes an no-op entry, and both hash their states there. If those are equal, the
+Then the node proposes a no-op entry, and both hash their states there. If those are equal, the
 node takes the peer's digest. The peer's snapshot would have given it the same.
 """
 
@@ -40,7 +40,7 @@ class Audit:
         self.problem = problem
         """Why a peer does not answer; empty if it does."""
         self.peer: int | None = None
-        """With whom this node compares its state."""
+        """The peer with which this node compares its state."""
         self.has_failed = False
         self._id = node
         self._applier = applier

@@ -73,13 +73,13 @@ class Comparison:
         self.is_busy = True
         """Whether `proceed` may have work. A stream of commands gives it none."""
         self._node = node
-        self._life = life
+        self._incarnation = life
         self._sessions = sessions
         self._send = send
         self._demand_snapshot = demand_snapshot
         self._acquit = acquit
         self._repeat_reads = repeat_reads
-        self._lives: defaultdict[int, int] = defaultdict(int)
+        self._incarnations: defaultdict[int, int] = defaultdict(int)
         self._partners: dict[int, _Partner] = {}
         self._replayed = node.log.last_index
         """Up to here, this incarnation has applied what other code may have applied first."""
@@ -136,8 +136,8 @@ class Comparison:
     def meet(self, roster: Roster) -> None:
         """A peer's handshake was accepted."""
         peer = roster.node
-        if roster.life > self._lives[peer]:
-            self._lives[peer] = roster.life
+        if roster.life > self._incarnations[peer]:
+            self._incarnations[peer] = roster.life
             self._partners.pop(peer, None)
             has_digests = roster.version > 0
             if has_digests:  # an earlier release closes the connection at a frame it does not know
@@ -153,7 +153,7 @@ class Comparison:
 
     def receive(self, peer: int, report: Report) -> None:
         """Handle a peer's report."""
-        if report.life == self._lives[peer] and peer in self._partners:
+        if report.life == self._incarnations[peer] and peer in self._partners:
             self._partners[peer].wants = report.wanted
             self.tally.hear(peer, report)
             self._count_soon()
@@ -304,7 +304,7 @@ class Comparison:
         partner.told = own.last.index
         partner.told_confirmed = tally.confirmed
         report = (Appeal if appeals else Report)(
-            life=self._life,
+            life=self._incarnation,
             start=tally.start,
             origin=own.last.origin,
             first_index=first_index,

@@ -40,7 +40,7 @@ class Difference:
 
 
 @dataclass
-class _Witness:
+class _PeerReports:
     """What a peer has reported since it last started, restored a snapshot or changed its origin."""
 
     report: Report
@@ -55,7 +55,7 @@ class Tally:
 
     def __init__(self, node: int, own: Digests) -> None:
         self._id = node
-        self._witnesses: dict[int, _Witness] = {}
+        self._witnesses: dict[int, _PeerReports] = {}
         self._without_digests: set[int] = set()
         self.begin(own)
 
@@ -98,7 +98,7 @@ class Tally:
         witness = self._witnesses.get(peer)
         run = Digests(report.origin, report.first_index, report.digests)
         if witness is None or not _continues(witness.report, report):
-            self._witnesses[peer] = _Witness(report, run)
+            self._witnesses[peer] = _PeerReports(report, run)
             return
         witness.report = report
         known = witness.digests
@@ -168,7 +168,7 @@ class Tally:
             if shared and (mark := witness.digests.at(shared[0])):
                 self.own.adopt(mark)
 
-    def _compare(self, witness: _Witness) -> None:
+    def _compare(self, witness: _PeerReports) -> None:
         theirs = witness.digests
         shared = self.own.shared_with(theirs)
         if not shared or theirs.last.origin != self.own.last.origin:

@@ -94,7 +94,7 @@ class Driver:
         self._opened = opened
         self._loop = asyncio.get_running_loop()
         self._is_awake = False
-        self._has_trouble = self._has_greeted = False
+        self._has_trouble = self._has_connected = False
         self._leader: int | None = None
         self._term = 0
         self._stored_at_start = log.storage.last_index()
@@ -192,7 +192,7 @@ class Driver:
             self.comparison, self.versions, readers, self.id, roster.life, *limits
         )
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
-        self._losses = LostProposals(
+        self._lost_proposals = LostProposals(
             node, roster.life, self.commands, self.applier, self._ask_leader
         )
         self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
@@ -200,7 +200,7 @@ class Driver:
             node=node,
             comparison=self.comparison,
             requests=self._requests,
-            losses=self._losses,
+            losses=self._lost_proposals,
             turn=self._turn,
             turns=self._turns,
             reply=self._send_new,
@@ -216,7 +216,7 @@ class Driver:
         self.check_running()
         addresses = self.settings.dialing.addresses
         if addresses:
-            self._has_greeted = True
+            self._has_connected = True
             await self.peers.start(self.settings.listen or addresses[self.id], addresses)
         self.check_running()
         if self.node.voters.nodes == (self.id,):  # there is no other leader to wait for
@@ -234,7 +234,7 @@ class Driver:
         if error is None:
             self._outbox.flush()
         else:
-            if self._has_greeted:
+            if self._has_connected:
                 self.upgrade.fail(error)
             self._outbox.stop_timer()
             unexpected = None if isinstance(error, ReplicaError) else error
@@ -300,7 +300,7 @@ class Driver:
                 if ticks % HEARTBEAT_TICKS == 0:
                     self._beat()
                 self._happen(events.Tick(self.id))
-            self._losses.tick()
+            self._lost_proposals.tick()
             self.upgrade.tick()
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
@@ -511,7 +511,9 @@ class Driver:
         log = self.log
         while host.writing is None:
             if self.admission.roster is not log.roster:
-                log.write(self.admission.roster)  # durable before anything that depends on a new peer
+                log.write(
+                    self.admission.roster
+                )  # durable before anything that depends on a new peer
             if not host.has_work() and not log.unsynced:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))
@@ -543,14 +545,14 @@ class Driver:
     def _pass_calls(self) -> None:
         commands = self.commands
         reads = self.reads
-        if self._losses.doubt is not None:
-            self._losses.proceed()
+        if self._lost_proposals.doubt is not None:
+            self._lost_proposals.proceed()
         has_commands = commands.waiting or commands.repeat_from is not None
         if not (has_commands or reads.waiting or reads.must_repeat) or not self.reaches_leader():
             return
         with suppress(ProposalRefused):  # the calls stay due
             reads.ask(lambda context: self._handle(events.Read(self.id, context)))
-            if not self._losses.blocks:
+            if not self._lost_proposals.blocks:
                 commands.propose(lambda entry: self._handle(events.Propose(self.id, entry)))
         self._write()
         if self.host.writing is None:  # a lone node has confirmed its reads already
@@ -575,7 +577,7 @@ class Driver:
         self._leader = leader
         self._term = term
         self.reads.must_repeat = True
-        self._losses.leader_changed()
+        self._lost_proposals.leader_changed()
         self._requests.leader_changed()
         logger.info("node %d: the leader of term %d is %s", self.id, term, leader or "unknown")
         if self.settings.on_leader_change is not None:

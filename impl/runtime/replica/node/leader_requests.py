@@ -2,7 +2,7 @@
 
 Both can stop the cluster if they depend on a node that is down, lags, or has a disk that hangs. An
 open connection shows none of this, and on an idle cluster not even a heartbeat does. So the leader
-first appends an no-op entry, and continues only when those nodes have stored it.
+first appends a no-op entry, and continues only when those nodes have stored it.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def would_lose_quorum(members: Members, voters: Collection[int], down: Collectio
 
 
 @dataclass
-class _Trial:
+class _PendingRequest:
     """A request that waits for the entry at `index`. It expires unless its caller asks again."""
 
     request: Change | TransferLeadership
@@ -50,7 +50,7 @@ class Requests:
         happen: Callable[[events.Event], None],
         problem: Callable[[int], str],
     ) -> None:
-        self.trials: dict[object, _Trial] = {}
+        self.trials: dict[object, _PendingRequest] = {}
         """The pending requests, by their goals."""
         self._node = node
         self._election_timeout = election_timeout
@@ -76,7 +76,9 @@ class Requests:
             return
         with suppress(ProposalRefused):
             self._happen(events.Propose(node.id, entries.without_effect(node.id)))
-            self.trials[goal] = _Trial(request, node.current_term, node.log.last_index, until)
+            self.trials[goal] = _PendingRequest(
+                request, node.current_term, node.log.last_index, until
+            )
 
     def proceed(self) -> None:
         """Grant the requests whose no-op entry the required nodes have stored."""
@@ -98,7 +100,7 @@ class Requests:
         is_free = node.transfer_target is None and not is_resting
         return is_free and request.term == node.current_term and request.target in node.progress
 
-    def _has_passed(self, trial: _Trial) -> bool:
+    def _has_passed(self, trial: _PendingRequest) -> bool:
         node = self._node
         down = {p.id for p in node.followers if p.match_index < trial.index or self._problem(p.id)}
         if node.log.stable_index < trial.index:

@@ -40,7 +40,7 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
     roster = roster.with_life(system().microseconds(), shapes)
     roster = roster.started_with(dict(settings.dialing.addresses))
     renewed = replace(roster, version=version, level=LEVEL, lease=settings.lease)
-    await in_thread(lambda: _begin_life(settings, log, renewed))
+    await in_thread(lambda: _begin_incarnation(settings, log, renewed))
     return log
 
 
@@ -128,7 +128,9 @@ async def _join(settings: Settings, own: Roster) -> Roster:
                 fix = f"; {REPLACE_IT}" if theirs.disowns(own) else ""
                 raise WrongFolder(f"{settings.folder} is refused: {objection}{fix}")
             if own.origin and own.node in own.founders:
-                raise WrongFolder(f"node {own.node} is a founding member; pass from_backup, not join")
+                raise WrongFolder(
+                    f"node {own.node} is a founding member; pass from_backup, not join"
+                )
             return replace(own.merged(theirs), restored=theirs.restored)
         await asyncio.sleep(dialing.pause)
     raise NotApplied(f"cannot join, since no member answers ({'; '.join(problems.values())})")
@@ -145,7 +147,7 @@ async def _ask(settings: Settings, own: Roster, peer: int) -> Roster:
     return theirs
 
 
-def _begin_life(settings: Settings, log: Log, roster: Roster) -> None:
+def _begin_incarnation(settings: Settings, log: Log, roster: Roster) -> None:
     log.repair()
     needed = _snapshot_name(log)
     for name in log.folder.names():

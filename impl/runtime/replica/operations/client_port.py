@@ -87,7 +87,7 @@ class ClientPort:
 
     async def _serve(self, connection: Connection) -> None:
         connection.trust(self.trouble)
-        guest = _Guest(self._driver, connection, self.trouble)
+        guest = _ClientConnection(self._driver, connection, self.trouble)
         watching = self._driver.tasks.spawn(self._drop_if_gone(connection))
         self._count += 1
         try:
@@ -103,7 +103,7 @@ class ClientPort:
         connection.close()
 
 
-class _Guest:
+class _ClientConnection:
     """The calls on one client's connection."""
 
     def __init__(self, driver: Driver, connection: Connection, trouble: Callable[[], str]) -> None:
@@ -135,7 +135,9 @@ class _Guest:
             if trouble := self._trouble():
                 raise Stopped(trouble)
             if len(self._calls) >= MAX_CALLS:
-                raise Overloaded(f"{MAX_CALLS} calls of this client are pending; start fewer at once")
+                raise Overloaded(
+                    f"{MAX_CALLS} calls of this client are pending; start fewer at once"
+                )
             self._check_backlog()
             result = self._submit(frame) if isinstance(frame, Submit) else self._query(frame)
         except Exception as error:  # from bytes of any kind

@@ -49,7 +49,7 @@ class Upgrade:
         self._applier = applier
         self._defaults = applier.sessions.reading.defaults
         self._admission = admission
-        self._hearing = hearing
+        self._peer_health = hearing
         self._readers = readers
         self._tasks = tasks
         self._propose = propose
@@ -68,7 +68,7 @@ class Upgrade:
         self._ticks += 1
         if self._ticks % ELECTION_TICKS == 0:
             self._proposed = None
-        if self._node.leader is not None and not self._hearing.problem(self._node.leader):
+        if self._node.leader is not None and not self._peer_health.problem(self._node.leader):
             self._readers.look()  # from now on, a member that has started can catch up
         self.is_busy = self.is_busy or self._has_unrecorded
 
@@ -107,7 +107,7 @@ class Upgrade:
     def _index_if_caught_up(self) -> int | None:
         node = self._node
         if self._leader_commit is None:
-            self._leader_commit = 0 if node.leader == node.id else self._hearing.leader_commit()
+            self._leader_commit = 0 if node.leader == node.id else self._peer_health.leader_commit()
         index = self._host.applied_index
         if self._leader_commit is None or index < self._leader_commit:
             return None

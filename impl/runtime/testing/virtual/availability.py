@@ -37,15 +37,15 @@ class AvailabilityChecks:
         """The size of a command that fills a slow link for longer than an election timeout."""
         self._slack = 0 if rate == FAST else 3 * (self._size + ballast) / rate
         self._bound = BOUND + self._slack
-        self._subject = Replicas(world, nodes, load, self._bound)
-        self._judge = LivenessOracle(self._subject)
+        self._adapter = Replicas(world, nodes, load, self._bound)
+        self._oracle = LivenessOracle(self._adapter)
 
     async def demand_answers(self, nodes: Sequence[Node]) -> None:
         """A write and a read at each of the nodes, a write by a new client, and a large write."""
 
         async def serve(node: Node) -> None:
-            await self._judge.demand_commands(at=node.id)
-            await self._judge.demand_read(node.id)
+            await self._oracle.demand_commands(at=node.id)
+            await self._oracle.demand_read(node.id)
 
         by_client = self._load.demand_by_client(self._bound)
         await _all([*map(serve, nodes), self.demand_end("the write of a new client", by_client)])
@@ -56,7 +56,7 @@ class AvailabilityChecks:
 
     async def demand_writes(self, node: Node, count: int) -> None:
         """Check this many concurrent writes."""
-        await self._judge.demand_commands(count, at=node.id)
+        await self._oracle.demand_commands(count, at=node.id)
 
     async def demand_burst(self, nodes: Sequence[Node]) -> None:
         """Check that consecutive writes are fast, as they are under a stable leader."""
@@ -64,16 +64,16 @@ class AvailabilityChecks:
         allowed = _BURST_SECONDS + self._slack + 6 * _BURST * self._world.network.delay
         end = self._world.loop.now + allowed
         for _ in range(_BURST):
-            await self._judge.demand_commands(at=node.id)
+            await self._oracle.demand_commands(at=node.id)
         if self._world.loop.now > end:
-            raise self._judge.stuck(f"{_BURST} writes at node {node.id} took over {allowed:.0f} s")
+            raise self._oracle.stuck(f"{_BURST} writes at node {node.id} took over {allowed:.0f} s")
 
     async def demand_end(self, what: str, call: Awaitable[str]) -> None:
         """Check that a call succeeds. Its result describes any failure."""
-        task = self._subject.start(call)
-        await self._judge.until(lambda _: "" if task.done() else f"{what} has not ended")
+        task = self._adapter.start(call)
+        await self._oracle.until(lambda _: "" if task.done() else f"{what} has not ended")
         if task.result():
-            raise self._judge.stuck(f"{what} has failed: {task.result()}")
+            raise self._oracle.stuck(f"{what} has failed: {task.result()}")
 
 
 async def _all(calls: Sequence[Awaitable[None]]) -> None:

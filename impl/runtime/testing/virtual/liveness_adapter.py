@@ -120,12 +120,12 @@ class Replicas:
             self._do(leader, lambda at: at.remove_member(n, timeout=self._bound))
         return True
 
-    def _do(self, n: int, deed: Callable[[Replica[VirtualStore]], Awaitable[None]]) -> None:
+    def _do(self, n: int, action: Callable[[Replica[VirtualStore]], Awaitable[None]]) -> None:
         """The operator gives up its last call, which would insist on an earlier goal."""
 
         async def attempt(replica: Replica[VirtualStore]) -> None:
             try:
-                await deed(replica)
+                await action(replica)
             except (NotApplied, OutcomeUnknown) as error:
                 self._world.tell(f"the operator's call has failed: {error}")
 
@@ -185,7 +185,7 @@ class _Calls:
     """A replica repeats a call by itself, so each node is asked only once."""
 
     def __init__(self, subject: Replicas, count: int, write: bool) -> None:
-        self._subject = subject
+        self._adapter = subject
         self._count = count
         self._write = write
         self._calls: dict[int, list[asyncio.Task[str]]] = {}
@@ -194,11 +194,11 @@ class _Calls:
 
     def ask(self, n: int) -> bool:
         if n not in self._calls:
-            self._calls[n] = [self._subject.call(n, self._write) for _ in range(self._count)]
+            self._calls[n] = [self._adapter.call(n, self._write) for _ in range(self._count)]
         return True
 
     def has_ended(self, n: int) -> bool:
         for asked, calls in self._calls.items():
             if self._index is None and all(call.done() and not call.result() for call in calls):
-                self._index = self._subject.applied_index(asked)
-        return self._index is not None and self._subject.applied_index(n) >= self._index
+                self._index = self._adapter.applied_index(asked)
+        return self._index is not None and self._adapter.applied_index(n) >= self._index

@@ -39,8 +39,8 @@ class Load:
         """Start the clients."""
         for number in range(clients):
             if number % 3 == 1:
-                life = VirtualProcess(self._world, Computer(f"client-{number}"))
-                self._clients.append(life.spawn(self._remote(number)))
+                process = VirtualProcess(self._world, Computer(f"client-{number}"))
+                self._clients.append(process.spawn(self._remote(number)))
             else:
                 self._clients.append(asyncio.create_task(self._local(number)))
 

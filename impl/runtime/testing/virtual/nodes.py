@@ -98,7 +98,7 @@ class Nodes:
         await started.wait()
 
     async def _live(
-        self, node: Node, life: VirtualProcess, version: int, started: asyncio.Event
+        self, node: Node, process: VirtualProcess, version: int, started: asyncio.Event
     ) -> None:
         node.store = self._make(version)
         options = self._options | Options(join=node.joins, insecure=True)
@@ -110,16 +110,16 @@ class Nodes:
             if replica._driver is not None:
                 replica._driver.stop()
 
-        life.on_death = vanish
+        process.on_death = vanish
         try:
             await replica.start()
             node.replica = replica
             started.set()
             await replica.wait_stopped()
         except Exception as error:
-            if not life.is_dead and not isinstance(error, node.excuse):
+            if not process.is_dead and not isinstance(error, node.excuse):
                 self._world.find(f"node {node.id} has stopped: {described(error)}")
-        if node.life is life:
+        if node.life is process:
             node.replica = None
         started.set()
 

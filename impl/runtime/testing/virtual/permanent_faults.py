@@ -22,20 +22,20 @@ async def demand_progress(
 ) -> None:
     """Play the episode. Raises Stuck. Afterwards all is repaired, and the members may differ."""
     await nodes.start(spare)
-    subject = Replicas(world, nodes, load, _BOUND, [spare])
-    judge = LivenessOracle(subject)
-    operator = Operator(judge, random)
+    adapter = Replicas(world, nodes, load, _BOUND, [spare])
+    oracle = LivenessOracle(adapter)
+    operator = Operator(oracle, random)
     try:
-        leader = (await judge.demand_leader()).node
-        await judge.impose(draw_outage(random, subject.nodes, leader, subject.is_quorum))
-        await judge.demand_first_service()
-        await judge.demand_lasting_leader()
-        await judge.demand_service()
+        leader = (await oracle.demand_leader()).node
+        await oracle.impose(draw_outage(random, adapter.nodes, leader, adapter.is_quorum))
+        await oracle.demand_first_service()
+        await oracle.demand_lasting_leader()
+        await oracle.demand_service()
         for _ in range(_CHANGES_IN_A_ROW):
             await operator.demand_any_change()
-        await judge.impose(Outage())
+        await oracle.impose(Outage())
         members = await operator.demand_end()
         await operator.demand_notice_of_removal()
     finally:
-        await subject.end()
-    nodes.members = [subject.by_id[n] for n in members.nodes]
+        await adapter.end()
+    nodes.members = [adapter.by_id[n] for n in members.nodes]

@@ -113,7 +113,7 @@ class VirtualProcess(System):
 
 class _Worker:
     def __init__(self, life: VirtualProcess) -> None:
-        self._life = life
+        self._process = life
         self._jobs: deque[tuple[Callable[[], object], Done]] = deque()
 
     def do(self, work: Callable[[], object], done: Done) -> None:
@@ -125,35 +125,35 @@ class _Worker:
         pass
 
     def _schedule(self) -> None:
-        life = self._life
-        seconds = life.random.expovariate(1 / life.computer.disk_seconds)
-        life.world.loop.call_later(seconds, self._run, context=life.context)
+        process = self._process
+        seconds = process.random.expovariate(1 / process.computer.disk_seconds)
+        process.world.loop.call_later(seconds, self._run, context=process.context)
 
     def _run(self) -> None:
-        life = self._life
-        if life.computer.disk.hung is not None and not life.is_dead:
-            life.computer.disk.hung.append(self._schedule)
+        process = self._process
+        if process.computer.disk.hung is not None and not process.is_dead:
+            process.computer.disk.hung.append(self._schedule)
             return
         work, done = self._jobs.popleft()
         if self._jobs:
             self._schedule()
         outcome = None
-        life.is_in_thread = True
+        process.is_in_thread = True
         try:
             work()
         except Exception as error:
             outcome = error
-        life.is_in_thread = False
+        process.is_in_thread = False
         done(outcome)
 
 
 def _into_story(record: logging.LogRecord) -> bool:
     """Simulated faults must not look like real ones in a user's log."""
-    life = system()
-    if not isinstance(life, VirtualProcess):
+    process = system()
+    if not isinstance(process, VirtualProcess):
         return True
-    if not life.is_dead:
-        life.world.tell(record.getMessage())
+    if not process.is_dead:
+        process.world.tell(record.getMessage())
     return False
 
 

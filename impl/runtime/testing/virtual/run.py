@@ -29,8 +29,8 @@ from ionian.impl.runtime.testing.virtual.objects import episodes
 from ionian.impl.runtime.testing.virtual.process import World
 from ionian.impl.runtime.testing.virtual.store import AttachedObject, VirtualStore
 
-_DEEDS = ("hand-over", "members", "snapshot")
-KINDS = (*OF_A_NODE, *OF_ALL, *_DEEDS, "lasting", *episodes.OF_OBJECTS)
+_ACTIONS = ("hand-over", "members", "snapshot")
+KINDS = (*OF_A_NODE, *OF_ALL, *_ACTIONS, "lasting", *episodes.OF_OBJECTS)
 MOST_NODES = 9
 _EPISODES = 2
 _LONGEST = 1000.0
@@ -98,13 +98,13 @@ class _Scenario:
             async with asyncio.timeout(_LONGEST):
                 await asyncio.gather(*map(nodes.start, nodes.members))
                 self._load.start(self._plan.clients)
-                with self._judging("at the start") as service:
+                with self._checking_liveness("at the start") as service:
                     await service.demand_answers(nodes.members)
                     await service.demand_burst(nodes.members)
                 for _ in range(_EPISODES):
                     await self._episode()
                 if self._draw(["lasting"], 0.3 if self._plan.faults[1:] else 1):
-                    await self._lasting_episode()
+                    await self._permanent_episode()
                 await self._count()
         except (_Found, ReplicaError, TimeoutError) as error:
             self._world.find(str(error) if type(error) is _Found else described(error))
@@ -115,7 +115,7 @@ class _Scenario:
         await self._load.end()
         members = self._nodes.members
         while len((await self._counts_at(members[0])).keys()) < self._plan.least_commands:
-            with self._judging("at the end") as service:
+            with self._checking_liveness("at the end") as service:
                 await service.demand_writes(members[0], 20)
         for node in members:
             self.outcome.counts[node.id] = await self._counts_at(node)
@@ -144,11 +144,11 @@ class _Scenario:
         of_all = self._draw(OF_ALL, 0.5)
         kind = self._draw(OF_A_NODE, 0.6 if of_all else 0.95)
         # No guard can know of a fault that has not shown yet.
-        deeds = [deed for deed in _DEEDS if deed != "members" or kind in ("", *AT_ONCE)]
-        deed = self._draw(deeds, 0.6)
+        deeds = [action for action in _ACTIONS if action != "members" or kind in ("", *AT_ONCE)]
+        action = self._draw(deeds, 0.6)
         victims = self._draw_victims(kind)
         healthy = [node for node in self._nodes.members if node not in victims]
-        names = [name for name in (of_all, kind * bool(victims), deed) if name]
+        names = [name for name in (of_all, kind * bool(victims), action) if name]
         self.outcome.faults.update(names)
         during = f"during {' and '.join(names) or 'no fault'}"
         self._world.tell(f"{during}; victims: {[node.id for node in victims]}")
@@ -160,16 +160,16 @@ class _Scenario:
             await self._faults.strike(kind, victim, healthy)
         await asyncio.sleep(self._random.choice((0, 0.1, 1.5)))
         target = self._random.choice([*victims, *self._nodes.members])
-        acting = asyncio.create_task(self._act(deed, self._random.choice(healthy), target))
+        acting = asyncio.create_task(self._act(action, self._random.choice(healthy), target))
         await asyncio.sleep(self._random.uniform(0, 0.5))
-        serving = [node for node in healthy if deed != "members" or node is not target]
+        serving = [node for node in healthy if action != "members" or node is not target]
         # A transfer needs its target. A removal must leave a healthy majority.
         left = len(self._nodes.members) - 1
         is_promised = {"hand-over": target in healthy, "members": 2 * len(serving) > left}
-        with self._judging(during) as service:
+        with self._checking_liveness(during) as service:
             await service.demand_answers(serving)
             await service.demand_burst(serving)
-            if is_promised.get(deed, True):
+            if is_promised.get(action, True):
                 await service.demand_end("the operator's call", acting)
         if names == ["slow"] and self._term() > term:
             raise _Found("a slow link alone has caused an election")
@@ -178,16 +178,16 @@ class _Scenario:
         acting.cancel()
         await asyncio.wait([acting])
         await self._faults.heal()
-        if deed == "members":
+        if action == "members":
             await self._replace(target)
-        with self._judging(f"after {during[7:]}") as service:
+        with self._checking_liveness(f"after {during[7:]}") as service:
             await service.demand_answers(self._nodes.members)
 
-    async def _lasting_episode(self) -> None:
+    async def _permanent_episode(self) -> None:
         self.outcome.faults.update(["lasting"])
         nodes, spare = self._nodes, self._nodes.new()
         self._outsiders += [*nodes.members, spare]
-        with self._judging("during permanent faults"):
+        with self._checking_liveness("during permanent faults"):
             await permanent_faults.demand_progress(
                 self._world, nodes, spare, self._load, self._random
             )
@@ -195,7 +195,7 @@ class _Scenario:
     def _term(self) -> int:
         return max(node.replica.status().term for node in self._nodes.members if node.replica)
 
-    async def _act(self, deed: str, caller: Node, target: Node) -> str:
+    async def _act(self, action: str, caller: Node, target: Node) -> str:
         """The operator does not know which nodes are healthy.
 
         Returns why the call failed, if so.
@@ -205,10 +205,10 @@ class _Scenario:
             "members": lambda replica: replica.remove_member(target.id, timeout=_LONGEST),
             "snapshot": lambda replica: replica.snapshot(timeout=_LONGEST),
         }
-        if deed and caller.replica is not None and len(self._nodes.members) > 1:
-            self._world.tell(f"the operator calls {deed} at node {caller.id}, for {target.id}")
+        if action and caller.replica is not None and len(self._nodes.members) > 1:
+            self._world.tell(f"the operator calls {action} at node {caller.id}, for {target.id}")
             try:
-                await caller.call(calls[deed])
+                await caller.call(calls[action])
             except (NotApplied, OutcomeUnknown) as error:
                 return str(error)
         return ""
@@ -228,7 +228,7 @@ class _Scenario:
     # --- Liveness
 
     @contextmanager
-    def _judging(self, when: str) -> Iterator[AvailabilityChecks]:
+    def _checking_liveness(self, when: str) -> Iterator[AvailabilityChecks]:
         """End the run if the liveness oracle finds a violation."""
         try:
             yield AvailabilityChecks(

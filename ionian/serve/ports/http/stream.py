@@ -55,7 +55,7 @@ class Stream:
         self._drained: asyncio.Event | None = None
 
         self._given_bytes = 0
-        """By the client and by the application."""
+        """The byte counts of the client and of the application."""
         self._checked_bytes = -1
         self._stuck_since = 0.0
 

@@ -1,4 +1,4 @@
-"""Changed defaults in the values that `apply` and `restore` construct, and in the ready objects."""
+"""Changed defaults in values that `apply` and `restore` construct, and in built-in objects."""
 
 import asyncio
 from contextlib import suppress

@@ -158,7 +158,7 @@ async def test_a_removal_does_not_rest_on_a_node_that_has_just_failed(virtual, f
 
 @pytest.mark.parametrize("fault", ["disk", "pause", "power"])
 @in_virtual_time
-async def test_a_hand_over_to_a_node_that_has_failed_stops_no_write(virtual, fault):
+async def test_a_transfer_to_a_node_that_has_failed_stops_no_write(virtual, fault):
     await virtual.found()
     strike(virtual, fault, 3)
     handing = virtual[2].transfer_leadership(3, timeout=5)
@@ -170,7 +170,7 @@ async def test_a_hand_over_to_a_node_that_has_failed_stops_no_write(virtual, fau
 
 
 @in_virtual_time
-async def test_writes_go_on_between_hand_overs_that_fail(virtual):
+async def test_writes_continue_between_hand_overs_that_fail(virtual):
     await virtual.found()
     driver = virtual.node(3).replica._driver
     driver._deliver = lambda m: type(m).__name__ == "TimeoutNow" or type(driver)._deliver(driver, m)

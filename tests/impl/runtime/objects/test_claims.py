@@ -1,4 +1,4 @@
-"""Each claim has an owner, and waiters stand in line."""
+"""Each claim has an owner, and waiters are served in order."""
 
 import asyncio
 
@@ -107,10 +107,10 @@ async def test_absent_waiters_are_passed_together_and_come_back_in_order(virtual
     token = await living.run(lambda home: Lock(home, "name", seconds=600).acquire())
     served = []
     tasks = await line_up([paused] * 20 + [living] * 2, LOCK, served)
-    virtual.world.loop.shut(paused._life.gate)
+    virtual.world.loop.shut(paused._process.gate)
     await living.run(lambda home: Lock(home, "name").release(token))
     assert await virtual.timed(asyncio.gather(*tasks[20:])) < 3
-    virtual.world.loop.open(paused._life.gate)
+    virtual.world.loop.open(paused._process.gate)
     await asyncio.gather(*tasks)
     assert served == [20, 21, *range(20)]
 

@@ -1,4 +1,4 @@
-"""The ready dict, queue and lock, at a member and through a client."""
+"""The built-in dict, queue and lock, at a member and through a client."""
 
 import asyncio
 from contextlib import suppress
@@ -250,9 +250,9 @@ async def test_each_item_is_worked_on_although_workers_fail_and_die(virtual, by_
 
     hanging = first.run(fail_and_hang)
     await asyncio.sleep(15)
-    virtual.world.loop.shut(first._life.gate)
+    virtual.world.loop.shut(first._process.gate)
     assert await second.run(work) == ["waits", "fails", large]
-    virtual.world.loop.open(first._life.gate)
+    virtual.world.loop.open(first._process.gate)
     with pytest.raises(ClaimLost):
         await hanging
 

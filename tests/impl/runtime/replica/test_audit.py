@@ -1,4 +1,4 @@
-"""Where digests cannot decide, states do: a node with the majority's state goes on."""
+"""Where digests cannot decide, states do: a node with the majority's state continues."""
 
 import asyncio
 import enum

@@ -72,8 +72,12 @@ def test_sessions_refuse_repeats_gaps_and_earlier_lives_in_bounded_memory():
         (1, 1, 0),
         (2, 1, 0),
     ]
-    for life, number, oldest in batches:
-        list(sessions.apply(Batch(1, life, number, oldest, [values.encode((life, number))])))
+    for incarnation, number, oldest in batches:
+        list(
+            sessions.apply(
+                Batch(1, incarnation, number, oldest, [values.encode((incarnation, number))])
+            )
+        )
         sessions.restore(list(sessions.snapshot()))
     assert sessions.machine.items == [(1, 0), (1, 2), (2, 0), (2, 1)]
     for number in range(1000):
@@ -225,7 +229,7 @@ async def test_a_flood_is_batched_and_the_log_is_compacted(cluster):
 
 
 @with_cluster
-async def test_raft_goes_on_during_a_snapshot_and_after_one_that_fails(cluster, caplog):
+async def test_raft_continues_during_a_snapshot_and_after_one_that_fails(cluster, caplog):
     began, may_end = threading.Event(), threading.Event()
 
     class Slow(Journal):

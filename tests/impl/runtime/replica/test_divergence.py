@@ -30,7 +30,7 @@ class Raising(Journal):
 
 
 class Miscounting(Journal):
-    """Only one result shows the mistake. The later ones are right again."""
+    """Only one result shows the bug. The later ones are right again."""
 
     def __init__(self, wrong=-1):
         super().__init__()
@@ -155,7 +155,7 @@ async def test_a_snapshot_replaces_what_an_odd_node_holds_back(cluster, monkeypa
 
 
 @with_cluster
-async def test_the_odd_node_stops_again_until_its_code_is_mended(cluster):
+async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
     await start_with(cluster, Miscounting)
     await cluster[1].submit("odd")
     await stops(cluster, 3)

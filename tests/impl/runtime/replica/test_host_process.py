@@ -186,7 +186,7 @@ async def test_a_snapshot_that_never_ends_holds_the_others_up_only_once(virtual)
 
 
 @with_cluster
-async def test_an_object_that_hands_over_a_copy_goes_on_at_once(cluster, monkeypatch):
+async def test_an_object_that_hands_over_a_copy_continues_at_once(cluster, monkeypatch):
     class Copying(Journal):
         def snapshot(self):
             return Copy(list(self.items))
@@ -292,7 +292,7 @@ async def test_names_are_resolved_while_the_program_keeps_the_default_pool_busy(
 
 
 @with_cluster
-async def test_a_node_goes_on_while_no_thread_can_be_started(cluster, monkeypatch):
+async def test_a_node_continues_while_no_thread_can_be_started(cluster, monkeypatch):
     def refuse(_):
         raise RuntimeError("can't start new thread")
 

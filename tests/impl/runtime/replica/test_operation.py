@@ -65,7 +65,7 @@ async def test_one_node_grows_and_a_stuck_change_is_called_off(cluster):
 @with_cluster
 async def test_a_leader_hands_over_when_it_closes(cluster):
     heard = []
-    cluster.options["election_timeout"] = 10_000  # no node stands by itself
+    cluster.options["election_timeout"] = 10_000  # no node times out by itself
     await cluster.start(2, 3, on_leader_change=heard.append)
     await cluster.start(1)
     await until(lambda: not any(replica.status().unreachable for replica in cluster.values()))

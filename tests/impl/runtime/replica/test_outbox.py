@@ -17,7 +17,7 @@ def append(commit, commands=(), read_round=0, term=1):
 
 
 def sent(*messages, is_calling=False, is_urgent=False):
-    """What follows a first entry: at once, and in the end."""
+    """What follows a first entry: at once, and eventually."""
     found = []
 
     async def run():

@@ -59,7 +59,7 @@ async def test_a_call_that_waits_for_its_version_times_out_and_blocks_nothing(cl
 
 
 @with_cluster
-async def test_an_older_node_stops_before_the_command_and_goes_on_after_its_upgrade(cluster):
+async def test_an_older_node_stops_before_the_command_and_continues_after_its_upgrade(cluster):
     await cluster.start(1, 2, 3, machine=Second)
     await cluster[3].submit("old")
     await cluster.agreed()

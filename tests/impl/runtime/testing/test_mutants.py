@@ -1,4 +1,4 @@
-"""Bugs that other Rafts have had, planted in the runtime's source.
+"""Bugs that other Rafts have had, injected into the runtime's source.
 
 The scenarios of the other tests find each.
 """
@@ -117,17 +117,17 @@ BUGS = {
 }
 
 
-def plant(patch, function, right, wrong):
-    source, planted = textwrap.dedent(inspect.getsource(function)), {}
+def inject(patch, function, right, wrong):
+    source, mutated = textwrap.dedent(inspect.getsource(function)), {}
     assert source.count(right) == 1
-    exec(source.replace(right, wrong), function.__globals__, planted)
-    patch.setattr(function, "__code__", planted[function.__name__].__code__)
+    exec(source.replace(right, wrong), function.__globals__, mutated)
+    patch.setattr(function, "__code__", mutated[function.__name__].__code__)
 
 
 @pytest.mark.mutants
 @pytest.mark.parametrize("bug", BUGS)
-def test_a_planted_bug_is_found(tmp_path, monkeypatch, bug):
+def test_an_injected_bug_is_found(tmp_path, monkeypatch, bug):
     function, right, wrong, scenario, finding = BUGS[bug]
-    plant(monkeypatch, function, right, wrong)
+    inject(monkeypatch, function, right, wrong)
     with pytest.raises((AssertionError, DamagedFile), match=finding):
         run(scenario, tmp_path, patch=monkeypatch)

@@ -17,7 +17,7 @@ from ionian.impl.runtime.replica.operations import membership
 from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS
 from ionian.impl.runtime.testing.virtual.run import KINDS, Plan, run
-from tests.impl.runtime.testing.test_mutants import plant
+from tests.impl.runtime.testing.test_mutants import inject
 from tests.tiers import long_except
 
 PRINT_RUN = """
@@ -107,7 +107,7 @@ UNDONE = {
         ],
         f"members.*({UNSERVED})",
     ),
-    "a hand-over goes to any node, again and again": (
+    "a transfer goes to any node, again and again": (
         [
             (membership.transfer_leadership, "None if driver.hearing.problem(target) else ", ""),
             (Requests._has_passed, "return trial.request.target not in down", "return True"),
@@ -129,12 +129,12 @@ QUICK = ("nodes do not compare outcomes", "the log is closed within the event lo
 
 @pytest.mark.slow
 @pytest.mark.mutants
-@pytest.mark.parametrize("mend", long_except(QUICK, UNDONE))
-def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
+@pytest.mark.parametrize("fix", long_except(QUICK, UNDONE))
+def test_a_reverted_fix_is_found(monkeypatch, fix):
     """The seeds are those of the plain command. No run is written for one fault."""
-    edits, finding = UNDONE[mend]
+    edits, finding = UNDONE[fix]
     for edit in edits:
-        plant(monkeypatch, *edit)
+        inject(monkeypatch, *edit)
     faults = tuple(kind for kind in KINDS if kind not in OF_OBJECTS)  # their episode comes last
     outcomes = (run(Plan(seed, faults=faults)) for seed in range(100))
     with pytest.raises(AssertionError, match=finding):  # noqa: PT012  # any seed may find it
@@ -144,7 +144,7 @@ def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
 
 
 @pytest.mark.slow
-def test_the_judge_of_progress_finds_a_member_that_never_learns_of_its_removal(monkeypatch):
+def test_the_liveness_oracle_finds_a_member_that_never_learns_of_its_removal(monkeypatch):
     plans = [Plan(seed, faults=("lasting",), clients=1) for seed in range(30)]
     with monkeypatch.context() as patch:
         patch.setattr("ionian.impl.raft.removal.ask", lambda node: None)
@@ -153,7 +153,7 @@ def test_the_judge_of_progress_finds_a_member_that_never_learns_of_its_removal(m
 
 
 @pytest.mark.slow
-def test_the_judge_of_progress_demands_that_the_operator_succeeds(monkeypatch):
+def test_the_liveness_oracle_demands_that_the_operator_succeeds(monkeypatch):
     monkeypatch.setattr("ionian.impl.raft.Raft.transfer_leadership", lambda node, target: None)
     plans = (Plan(seed, faults=("hand-over", "hung-disk"), clients=1) for seed in range(30))
     assert any("the operator's call has not ended" in run(plan).error for plan in plans)
@@ -161,7 +161,7 @@ def test_the_judge_of_progress_demands_that_the_operator_succeeds(monkeypatch):
 
 def test_a_failed_run_keeps_its_story(monkeypatch, tmp_path, capsys):
     monkeypatch.setattr("tempfile.tempdir", str(tmp_path))
-    plant(monkeypatch, Peers._keep_pinging, "link.connection.ping()", "pass")
+    inject(monkeypatch, Peers._keep_pinging, "link.connection.ping()", "pass")
     assert command(["run", "raft", "--virtual", "--faults", "silence", "--runs", "9"]) == 1
     assert "simulated replicas: 1 finding" in capsys.readouterr().out
     (story,) = tmp_path.glob("*/story.txt")

@@ -20,7 +20,7 @@ from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.testing.real_run import Outcome
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
-from tests.impl.runtime.testing.test_mutants import plant
+from tests.impl.runtime.testing.test_mutants import inject
 
 UNDONE = {
     "commands are not checked against the members": (
@@ -87,7 +87,7 @@ UNDONE = {
         (Client._insist, "if self._given_up and", "if False and"),
         r"late, command \d+ of client-1 is applied after",
     ),
-    "only pings judge a member": (
+    "only pings check a member": (
         (Link._keep_testing, "if is_late and", "if False and"),
         "lag, (a client stays|a caller got timed out)",
     ),
@@ -113,9 +113,9 @@ def test_many_episodes_pass(kind):
 
 @pytest.mark.slow
 @pytest.mark.mutants
-@pytest.mark.parametrize("mend", UNDONE)
-def test_a_mend_that_is_undone_is_found(monkeypatch, mend):
-    edit, wanted = UNDONE[mend]
-    plant(monkeypatch, *edit)
+@pytest.mark.parametrize("fix", UNDONE)
+def test_a_reverted_fix_is_found(monkeypatch, fix):
+    edit, wanted = UNDONE[fix]
+    inject(monkeypatch, *edit)
     findings = (finding(seed, wanted.partition(",")[0]) for seed in range(10))
     assert re.match(f"during {wanted}", next(filter(None, findings), "nothing"))

@@ -140,7 +140,7 @@ class ByHand:
         """A server wins an election with the votes of others, appends its empty entry, and has that
         on its disk.
         """
-        asked = self.stand(n, log_term)
+        asked = self.campaign(n, log_term)
         votes = [asked[n]]
         for voter in voters:
             self.receive(asked[voter])
@@ -152,7 +152,7 @@ class ByHand:
         self.event("BecomeLeader", n, role="Leader")
         self.append(n)
 
-    def stand(self, n: int, log_term: int = 1) -> dict[int, Wire]:
+    def campaign(self, n: int, log_term: int = 1) -> dict[int, Wire]:
         """A server begins a term and asks all for their votes, itself too; the messages by whom
         they ask.
         """

@@ -1,5 +1,6 @@
-"""Falsifies real traces of etcd/raft: one field of one line, or one line left out, repeated or
-moved; and says which may be behaviours still.
+"""Falsifies real traces of etcd/raft, and says which of the results may still be valid.
+
+It changes one field, or drops, repeats or moves one line.
 """
 
 from __future__ import annotations
@@ -81,7 +82,7 @@ def falsifications(lines: list[Line], draw: random.Random, count: int) -> Iterat
     for _ in range(count):
         kind = draw.choice(kinds)
         place = draw.choice(places[kind])
-        altered = _DEEDS[kind.split(": ")[1]](lines, place, draw)
+        altered = _ACTIONS[kind.split(": ")[1]](lines, place, draw)
         if altered is not None:
             yield Falsified(kind, place, altered)
 
@@ -91,9 +92,9 @@ def _places(lines: list[Line]) -> dict[str, list[int]]:
     found: dict[str, list[int]] = defaultdict(list)
     for place, line in enumerate(lines):
         event = line["event"]
-        for deed in _DEEDS:
-            if deed in _WHOLE_LINES or _has(event, deed):
-                found[f"{event['name']}: {deed}"].append(place)
+        for action_text in _ACTIONS:
+            if action_text in _WHOLE_LINES or _has(event, action_text):
+                found[f"{event['name']}: {action_text}"].append(place)
     return found
 
 
@@ -200,7 +201,7 @@ _WHOLE_LINES: dict[str, Deed] = {
     "repeated": _repeated,
     "swapped with the next": _swapped,
 }
-_DEEDS: dict[str, Deed] = {
+_ACTIONS: dict[str, Deed] = {
     **{path: _other_number(path) for path in _NUMBERS},
     **{path: _other_server(path) for path in _SERVERS},
     **{path: _other_set(path) for path in _SETS},
@@ -213,13 +214,13 @@ _DEEDS: dict[str, Deed] = {
 
 def may_be_a_behaviour(lines: list[Line], made: Falsified) -> str:
     """Why a falsified trace may be a behaviour all the same; empty where it can be none."""
-    event, deed = made.kind.split(": ")
+    event, action_text = made.kind.split(": ")
     before, after = (
         lines[made.place]["event"],
         made.lines[made.place]["event"] if made.place < len(made.lines) else None,
     )
-    if deed in _WHOLE_LINES:
-        return _STILL_POSSIBLE[deed].get(event, "")
+    if action_text in _WHOLE_LINES:
+        return _STILL_POSSIBLE[action_text].get(event, "")
     assert after is not None
     m = after.get("msg")
     if (
@@ -228,20 +229,20 @@ def may_be_a_behaviour(lines: list[Line], made: Falsified) -> str:
         and any(m == line["event"].get("msg") for line in lines[: made.place])
     ):
         return "another message that was sent"
-    if deed == "role" and after["role"] == "StatePreCandidate":
+    if action_text == "role" and after["role"] == "StatePreCandidate":
         return "the server may have asked for pre-votes, which are not traced"
     if (
         event.startswith("Send")
         and m is not None
         and m["type"] == "MsgHeartbeat"
-        and deed == "msg.to"
+        and action_text == "msg.to"
     ):
         return "a heartbeat to another member, of which the leader knows as little"
-    if event == "SendAppendEntriesRequest" and deed in ("msg.to", "msg.entries"):
+    if event == "SendAppendEntriesRequest" and action_text in ("msg.to", "msg.entries"):
         return "a call with fewer entries, or the like to another member, that is not delivered"
-    if deed == "nid" and event == "Ready":
+    if action_text == "nid" and event == "Ready":
         return "a Ready of another server in the same state"
-    if deed == "prop.cc.changes":
+    if action_text == "prop.cc.changes":
         return "another change, that nobody applies in the trace"
     return ""
 

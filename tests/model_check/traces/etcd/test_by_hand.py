@@ -1,8 +1,7 @@
-"""Correct behaviour of etcd/raft that is easily refused, as the library's own trace spec does: each
-explained, and refused when it is falsified a little.
+"""Correct behaviours of etcd/raft that are easy to reject, as the library's own trace spec does.
 
-The falsified twin differs from the trace in what the test does when `false` is set; its last line
-has to be the one refused.
+Each trace must be valid. With `false` set, the test falsifies it slightly, and its last line must
+then be rejected.
 """
 
 from __future__ import annotations
@@ -19,7 +18,7 @@ ALL = ["1", "2", "3"]
 
 
 def a_message_is_delivered_twice(false: bool) -> ByHand:
-    """A network may; what a leader says to itself does not cross it."""
+    """The network may do this, but a leader's messages to itself do not cross the network."""
     trace = ByHand(3)
     trace.elect(2, [3])
     answer = trace.take_over(trace.call(2, 3, 3, 1, 1))
@@ -62,7 +61,7 @@ def a_call_of_an_earlier_term_is_answered(false: bool) -> ByHand:
     trace = ByHand(3)
     trace.elect(2, [3])
     late = trace.call(2, 3, 3, 1, 1)
-    trace.stand(3)
+    trace.campaign(3)
     trace.receive(late)
     trace.send("MsgAppResp", 3, 2, index=4 if false else 0)
     return trace
@@ -75,8 +74,8 @@ def a_vote_request_is_dropped(false: bool) -> ByHand:
     call = trace.call(2, 3, 3, 1, 1)
     if not false:
         trace.take_over(call)
-    trace.stand(1)
-    asked = trace.stand(1)
+    trace.campaign(1)
+    asked = trace.campaign(1)
     trace.receive(asked[3])
     trace.ready(3)
     return trace
@@ -148,9 +147,7 @@ def apply_joint_change(trace: ByHand) -> None:
 
 
 def a_snapshot_is_acknowledged(false: bool) -> ByHand:
-    """Its last position stands where other messages count entries; the answer is the one to
-    a call.
-    """
+    """A snapshot's last index is in the field `entries`, and the reply is that of a MsgApp."""
     trace = ByHand(3)
     send_snapshot_to_new_server(trace)
     trace.send("MsgAppResp", 4, 2, index=6 if false else 5)
@@ -260,10 +257,10 @@ def an_old_entry_is_committed_by_a_new_one(false: bool) -> ByHand:
     """
     trace = ByHand(3)
     trace.elect(1, [2])
-    trace.stand(3)
+    trace.campaign(3)
     trace.elect(3, [2])
     trace.event("BecomeFollower", 1, role="Follower")
-    trace.stand(1, log_term=2)
+    trace.campaign(1, log_term=2)
     trace.elect(1, [2], log_term=2)
     trace.receive(trace.call(1, 2, 4, 2, 1))
     refused = trace.send("MsgAppResp", 2, 1, index=4, reject=True, rejectHint=3, logTerm=1)
@@ -284,7 +281,7 @@ def a_voter_that_knows_a_leader_refuses(false: bool) -> ByHand:
     its own.
     """
     trace = ByHand(5)
-    rival = trace.stand(1)
+    rival = trace.campaign(1)
     trace.elect(2, [3, 4])
     heartbeat = trace.send("MsgHeartbeat", 2, 5)
     trace.ready(2)
@@ -338,7 +335,7 @@ def pre_votes_leave_when_their_sender_follows_again(false: bool) -> ByHand:
     none.
     """
     trace = ByHand(3)
-    asked = trace.stand(2)
+    asked = trace.campaign(2)
     trace.receive(asked[1], role="Follower" if false else "PreCandidate")
     trace.event("BecomeFollower", 1, term=2, role="Follower")
     trace.send("MsgVoteResp", 1, 2)
@@ -374,13 +371,13 @@ def a_restart_behind_some_founding_entries(false: bool) -> ByHand:
     for _ in range(3 if false else 1):
         trace.event("ApplyConfChange", 3, newconf=ALL)
     if not false:
-        trace.stand(3)
+        trace.campaign(3)
     return trace
 
 
 def a_snapshot_is_sent_after_a_report_of_a_lost_call(false: bool) -> ByHand:
     """The leader was told that its call was lost, and has dropped what it would send again; the
-    snapshot goes on from there, no earlier.
+    snapshot continues from there, no earlier.
     """
     trace = ByHand(3)
     lead_in_step_with_all(trace)
@@ -529,7 +526,7 @@ def test_it_is_explained(trace: Callable[[bool], ByHand], tmp_path: Path) -> Non
 
 
 @pytest.mark.parametrize("trace", TRACES, ids=lambda t: t.__name__)
-def test_its_falsified_twin_is_refused_at_its_last_line(
+def test_its_falsified_variant_is_refused_at_its_last_line(
     trace: Callable[[bool], ByHand], tmp_path: Path
 ) -> None:
     made = trace(True)
@@ -582,7 +579,7 @@ def test_a_trace_may_end_while_servers_are_founded(tmp_path: Path) -> None:
         whole.lines = lines[:count]
         assert check_trace(whole.write(path), "etcd").verdict == "valid", count
     lines[second]["event"]["prop"]["cc"]["newconf"] = ["1", "2", "3"]
-    # A log of that length is taken for no number of founders.
+    # A log of that length is not read as a number of founding members.
     lines[second]["event"].update(
         log=1 << 24, state={**lines[second]["event"]["state"], "commit": 1 << 24}
     )

@@ -1,6 +1,4 @@
-"""Real traces of etcd/raft, falsified in one place: what can be no behaviour any more
-is refused.
-"""
+"""Real traces of etcd/raft with one falsified place are rejected, unless they are still valid."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lines that are no trace of etcd/raft: an error that names line and field, whatever they hold."""
+"""Any malformed line of etcd/raft gives an error that names the line and the field."""
 
 from __future__ import annotations
 
@@ -67,7 +67,7 @@ def changed(path: str, value: object) -> str:
     [
         ("name", "Sent", "one of"),
         ("name", "\ud800", "one of"),
-        ("nid", "0", 'must name a node; "0" stands for none'),
+        ("nid", "0", 'must name a node; "0" means none'),
         ("nid", 1.5, "must be text; got 1.5"),
         ("nid", "²", "number in quotes"),
         ("nid", "1" * 21, "number in quotes"),
@@ -200,7 +200,7 @@ def places(value: Any, path: tuple[Any, ...] = ()) -> list[tuple[Any, ...]]:
 
 @settings(max_examples=80, deadline=None)
 @given(data=st.data())
-def test_whatever_stands_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
+def test_whatever_is_anywhere_in_a_line_there_is_a_verdict_or_a_trace_error(
     data: st.DataObject, tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     lines = [json.loads(line) for line in REAL[:60]]

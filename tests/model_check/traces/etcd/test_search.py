@@ -1,6 +1,4 @@
-"""The search among the ways to explain a trace of etcd/raft: which choices are gone back to, and
-which are not.
-"""
+"""Backtracking in a trace of etcd/raft: which choices the search revisits, and which it skips."""
 
 from __future__ import annotations
 
@@ -35,11 +33,9 @@ def commit_alone(trace: ByHand, entries: int) -> None:
 def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    """Of each change it is open whether it came before or after a command: of sixteen changes, in
-    more ways than could be tried.
-    """
+    """Sixteen changes that may each precede or follow a command: too many orders to try."""
     trace = ByHand(1)
-    trace.receive(trace.stand(1)[1])
+    trace.receive(trace.campaign(1)[1])
     trace.event("BecomeLeader", 1, role="Leader")
     trace.event("Replicate", 1)
     commit_alone(trace, 1)
@@ -65,8 +61,9 @@ def test_choices_that_do_not_bear_on_a_refusal_are_not_multiplied(
 def test_what_was_presumed_not_to_bear_on_a_refusal_is_tried_before_it_is_final(
     right: tuple[int, int], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    """Two lines with two ways each, of which a later line bears but one pair; it looks the same
-    with the other way at either alone.
+    """Two lines have two explanations each, and a later line fits only one of the pairs.
+
+    Changing either choice alone gives the same failure.
     """
     straight = etcd.ways
     trace = ByHand(1)
@@ -99,8 +96,8 @@ def test_ways_to_come_back_that_lead_to_the_same_are_no_choice(tmp_path: Path) -
     """A write without entries is lost: whether it was torn before or after it began is the same."""
     trace = ByHand(3)
     trace.elect(2, [3])
-    trace.stand(1)
-    asked = trace.stand(1)
+    trace.campaign(1)
+    asked = trace.campaign(1)
     trace.receive(asked[3])
     trace.event("BecomeFollower", 3, term=3, vote=0)
     trace.send("MsgVoteResp", 3, 1)

@@ -66,7 +66,7 @@ def test_other_wrong_fields(change, explained):
     ],
     ids=["the next line has other voters", "nobody proposed it", "nobody proposed the learner"],
 )
-def test_a_change_of_members_that_other_lines_contradict(position, change, failing, explained):
+def test_a_membership_change_that_other_lines_contradict(position, change, failing, explained):
     events = read_etcd_events(TraceFile(MANY_CHOICES))
     events[position] = replace(events[position], **change)
     if failing is None:
@@ -85,11 +85,11 @@ def test_no_correct_trace_contradicts_itself():
         replay = Replay(read_etcd_events(TraceFile(path)))
         for at in range(len(replay.cluster.events)):
             assert not replay.cluster.contradicts_change(at), (path.name, at)
-            assert not search_budget._sends_to_stranger(replay, at), (path.name, at)
+            assert not search_budget._sends_to_non_member(replay, at), (path.name, at)
 
 
 @pytest.mark.parametrize("name", ["joint-1", "learner-1", "unlogged-700814", "own-snapshot-5092"])
-def test_a_wrong_choice_about_members_is_mended_without_any_effort_left(name, monkeypatch):
+def test_a_wrong_choice_about_members_is_fixed_without_any_effort_left(name, monkeypatch):
     ways = checker.ways
     monkeypatch.setattr(checker, "ways", lambda *line: ways(*line)[::-1])
     monkeypatch.setattr(search_budget.SearchBudget, "is_spent", True)

@@ -1,6 +1,4 @@
-"""Traces of etcd/raft: correct runs are explained, planted mistakes and falsified lines are refused
-where they show.
-"""
+"""Correct traces of etcd/raft are valid. Mutants and falsified lines fail where they first show."""
 
 from __future__ import annotations
 
@@ -50,7 +48,7 @@ def test_a_correct_run_is_explained(path: Path) -> None:
 def test_what_is_explained_so_far_does_not_hang_on_what_comes_after(
     path: Path, tmp_path: Path
 ) -> None:
-    """A trace may end anywhere: before the line that shows a mistake, it is a correct one."""
+    """A trace may end anywhere: before the line that shows a bug, it is a correct one."""
     lines, file = (
         gzip.decompress(path.read_bytes()).splitlines(keepends=True),
         tmp_path / "begun.ndjson",
@@ -63,7 +61,7 @@ def test_what_is_explained_so_far_does_not_hang_on_what_comes_after(
 
 
 @pytest.mark.parametrize("path", BAD, ids=lambda p: p.name)
-def test_a_planted_mistake_is_refused_at_the_line_that_shows_it(path: Path) -> None:
+def test_an_injected_bug_is_refused_at_the_line_that_shows_it(path: Path) -> None:
     result = check_trace(path, "etcd")
     assert result.verdict == "invalid"
     assert result.invalid_line is not None
@@ -91,7 +89,7 @@ REASONS = {
         "and a majority is 2"
     ),
     "conf-pending": (
-        "node 3 must not append another change of members: the one at entry 20 is not applied yet"
+        "node 3 must not append another membership change: the one at entry 20 is not applied yet"
     ),
     "leader-minority": (
         "node 5 must not become leader of term 2: it has the votes of only 2 of 5 voters (1 and "
@@ -106,12 +104,12 @@ REASONS = {
 }
 
 
-@pytest.mark.parametrize("mistake", REASONS)
-def test_the_reason_says_what_the_node_did(mistake: str) -> None:
-    (path,) = DATA.glob(f"bad-{mistake}*")
+@pytest.mark.parametrize("bug", REASONS)
+def test_the_reason_says_what_the_node_did(bug: str) -> None:
+    (path,) = DATA.glob(f"bad-{bug}*")
     invalid_line = check_trace(path, "etcd").invalid_line
     assert invalid_line is not None
-    assert invalid_line.reason.why == REASONS[mistake]
+    assert invalid_line.reason.why == REASONS[bug]
 
 
 def test_a_message_that_nobody_sent_is_compared_with_the_nearest_send(tmp_path: Path) -> None:
@@ -268,8 +266,6 @@ def test_what_a_refused_way_has_done_is_undone(monkeypatch: pytest.MonkeyPatch) 
 def test_a_search_that_blames_nothing_refuses_what_can_be_explained(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """What is likelier at a choice of this trace is wrong; that a later line depends on it must not
-    be lost.
-    """
+    """The likelier explanation of one line is wrong, and a later line depends on that choice."""
     monkeypatch.setattr(etcd.TraceChecker, "_depends_on", lambda *_: frozenset())
     assert check_trace(DATA / "rejectconf+learner-9100273.ndjson.gz", "etcd").verdict == "invalid"

@@ -1,14 +1,14 @@
-"""A small Raft that makes one kind of mistake now and then, and lives with the consequences.
+"""A small Raft with one kind of intermittent bug, whose consequences show in its later lines.
 
 A single changed field rarely does harm: the next line contradicts it. Here all later lines follow
-from the mistake, so a validator that overlooks it meets two leaders or a lost commit.
+from the bug, so a validator that ignores it meets two leaders or a lost commit.
 """
 
 from dataclasses import dataclass, field
 
 from tests.model_check.traces.ionian.ionian_traces import HEADER, NEW, message, send, start
 
-MISTAKES = (
+BUGS = (
     *("loses entries", "loses vote", "votes twice", "votes for any log", "boasts of its log"),
     *("acknowledges without storing", "skips the check", "deletes too much", "commits too much"),
     *("counts unwritten", "commits alone", "commits old terms", "wins alone", "changes early"),
@@ -43,24 +43,24 @@ class Cluster:
 
     def __init__(self, draw, *, logs_writes, changes_members):
         self.draw, self.logs_writes, self.changes_members = draw, logs_writes, changes_members
-        self.mistake, self.committed, self.elected, self.is_harmed = None, [], {}, False
+        self.bug, self.committed, self.elected, self.is_harmed = None, [], {}, False
         self.nodes = {name: Node(name) for name in "abc"}
         self.first_voters = list("abc"[: draw.randint(1, 3) if changes_members else 3])
         self.delayed, self.snapshots = [], {}
-        self.first_mistake = None
+        self.first_bug = None
         writes = "logged" if self.logs_writes else "at once"
         self.lines = [HEADER | {"voters": self.first_voters, "writes": writes}]
         self.lines += [node.line("start") for node in self.nodes.values()]
 
-    def errs(self, mistake):
-        if self.mistake != mistake or self.draw.random() < 0.5:
+    def errs(self, bug):
+        if self.bug != bug or self.draw.random() < 0.5:
             return False
-        self.first_mistake = self.first_mistake or len(self.lines)
+        self.first_bug = self.first_bug or len(self.lines)
         return True
 
     def move(self):
         node = self.draw.choice([*self.nodes.values(), *self.leaders() * 4])
-        moves = [self.stand, self.stand, self.deliver_late, self.compact, self.restart]
+        moves = [self.campaign, self.campaign, self.deliver_late, self.compact, self.restart]
         if node.role == "leader":
             moves = [*[self.propose] * 3, self.replicate, self.replicate, self.append, *moves[2:]]
         self.draw.choice(moves)(node)
@@ -106,7 +106,7 @@ class Cluster:
 
     # --- Moves
 
-    def stand(self, node):
+    def campaign(self, node):
         if node.name not in self.voters(node):
             return
         node.term, node.vote, node.role = node.term + 1, node.name, "candidate"
@@ -257,18 +257,18 @@ class Cluster:
                 node.commit = index
 
 
-def careless_trace(draw, mistake):
-    """A trace with a kind of mistake, or with None.
+def careless_trace(draw, bug):
+    """A trace with a kind of bug, or with None.
 
-    Runs in which the mistake does harm are preferred.
+    Runs in which the bug does harm are preferred.
     """
     for _ in range(30):
-        cluster = _run(draw, mistake)
-        if cluster.is_harmed or mistake is None:
+        cluster = _run(draw, bug)
+        if cluster.is_harmed or bug is None:
             break
     if cluster.changes_members or draw.random() < 0.25:
         return cluster.lines
-    latest = cluster.first_mistake or draw.randint(4, len(cluster.lines))
+    latest = cluster.first_bug or draw.randint(4, len(cluster.lines))
     return from_the_middle(cluster.lines, max(4, latest - draw.choice((0, 1, 2, 3, 5, 9, 20))))
 
 
@@ -281,14 +281,14 @@ def from_the_middle(lines, cut):
     return [lines[0], *starts, *lines[cut:]]
 
 
-def _run(draw, mistake):
-    """A correct beginning; mistakes; then the worst log tries to win."""
-    logs_writes = mistake == "counts unwritten" or draw.random() < 0.2
-    changes_members = mistake == "changes early" or draw.random() < 0.2
+def _run(draw, bug):
+    """A correct beginning; bugs; then the worst log tries to win."""
+    logs_writes = bug == "counts unwritten" or draw.random() < 0.2
+    changes_members = bug == "changes early" or draw.random() < 0.2
     cluster = Cluster(draw, logs_writes=logs_writes, changes_members=changes_members)
     for _ in range(draw.randrange(20)):
         cluster.move()
-    cluster.mistake = mistake
+    cluster.bug = bug
     for _ in range(draw.randrange(7)):
         cluster.move()
     for node in cluster.leaders():
@@ -296,7 +296,7 @@ def _run(draw, mistake):
     for node in sorted(
         cluster.nodes.values(), key=lambda node: (node.term_at(len(node.log)), len(node.log))
     ):
-        cluster.stand(node)
+        cluster.campaign(node)
         if node.role == "leader":
             cluster.propose(node)
     return cluster

@@ -63,7 +63,7 @@ class Node:
         else:
             self.writing, self.promises = (deepcopy(self.state), self.promises), []
 
-    def stand(self):
+    def campaign(self):
         s = self.state
         if self.role != "leader":
             s.term, s.vote, self.role = s.term + 1, self.name, "candidate"
@@ -105,7 +105,7 @@ class Node:
             self.say("append_reply", m["from"], True, success=True, match_index=0)
         self.show("receive", message=m)
 
-    # --- Messages of the present term
+    # --- Messages of the current term
 
     def request_vote(self, peer, m):
         s = self.state
@@ -147,7 +147,7 @@ class GossipingRun:
         self.lines = [LOGGED if logs_writes else HEADER]
         self.nodes = {name: Node(name, self) for name in NAMES}
         self.network = []
-        kinds = {"receive": 30, "replicate": 20, "propose": 8, "stand": 2, "restart": 1}
+        kinds = {"receive": 30, "replicate": 20, "propose": 8, "campaign": 2, "restart": 1}
         kinds["write"] = 45 * logs_writes
         for kind in self.random.choices([*kinds], [*kinds.values()], k=400):
             self._happen(kind)

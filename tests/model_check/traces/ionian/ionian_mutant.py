@@ -30,7 +30,7 @@ def first_invalid_line(nodes: int, long: bool, seeds: list[int]) -> dict[str, An
                 simulated(seed, nodes, milliseconds, kinds, lines)
             except (
                 Exception
-            ) as error:  # the run may go on without end, or be ended by what is broken
+            ) as error:  # the run may continue without end, or be ended by what is broken
                 sys.stderr.write(f"{type(error).__name__}: {error}\n")
             path.write_text("".join(f"{line}\n" for line in lines))
             result = check_trace(path)

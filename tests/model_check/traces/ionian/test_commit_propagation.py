@@ -25,7 +25,7 @@ def recorded(name):
 
 
 def begun_at(lines, cut):
-    """The trace of a tracer that is turned on after so many lines."""
+    """The trace of a tracer that is turned on after this many lines."""
     last = {line["node"]: line for line in lines[1:cut] if "term" in line}
     starts = [
         start(node, **{name: line[name] for name in STATE_FIELDS if name in line})

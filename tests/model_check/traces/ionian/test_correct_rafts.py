@@ -1,6 +1,6 @@
 """Correct Rafts differ from Figure 2: they send late, know less and say less.
 
-Each such trace is valid, and a faulty twin of it is not.
+Each such trace is valid, and a faulty variant of it is not.
 
 The traces are in `tests/data/correct-rafts`. They are small models of what hashicorp/raft,
 SOFAJRaft, willemt/raft and others do.
@@ -37,7 +37,7 @@ from tests.model_check.traces.ionian.ionian_traces import (
 )
 
 FOLDER = Path("tests/data/correct-rafts")
-TWINS: dict[str, tuple[dict[str, str], int, str]] = {
+VARIANTS: dict[str, tuple[dict[str, str], int, str]] = {
     "message-leaves-after-stepping-down": (
         {'"entries": [1], "leader_commit": 0': '"entries": [1, 1], "leader_commit": 0'},
         12,
@@ -139,26 +139,26 @@ TWINS: dict[str, tuple[dict[str, str], int, str]] = {
         "a must not come up with commit_index 2: it had learned of commits only up to entry 1",
     ),
 }
-"""For each trace: what is replaced in the faulty twin, the line at which the twin is invalid, and
-why.
+"""For each trace: what is replaced in the faulty variant, the line at which the variant is invalid,
+and why.
 """
 
 
-def test_each_trace_has_a_twin() -> None:
-    assert {path.stem for path in FOLDER.glob("*.ndjson")} == TWINS.keys()
+def test_each_trace_has_a_variant() -> None:
+    assert {path.stem for path in FOLDER.glob("*.ndjson")} == VARIANTS.keys()
 
 
-@pytest.mark.parametrize("name", TWINS)
-def test_a_correct_raft_is_valid_and_its_faulty_twin_is_not(name: str, tmp_path: Path) -> None:
-    text, (changes, line, why) = (FOLDER / f"{name}.ndjson").read_text(), TWINS[name]
-    twin = tmp_path / "twin.ndjson"
-    twin.write_text(text)
-    assert check_trace(twin).verdict == "valid"
+@pytest.mark.parametrize("name", VARIANTS)
+def test_a_correct_raft_is_valid_and_its_faulty_variant_is_not(name: str, tmp_path: Path) -> None:
+    text, (changes, line, why) = (FOLDER / f"{name}.ndjson").read_text(), VARIANTS[name]
+    variant = tmp_path / "variant.ndjson"
+    variant.write_text(text)
+    assert check_trace(variant).verdict == "valid"
     for old, new in changes.items():
         assert old in text
         text = text.replace(old, new)
-    twin.write_text(text)
-    found = check_trace(twin).invalid_line
+    variant.write_text(text)
+    found = check_trace(variant).invalid_line
     assert found is not None
     assert (found.line, found.reason.why) == (line, why)
 
@@ -250,7 +250,7 @@ def test_a_deposed_leader_sends_what_its_log_had_in_its_term(tmp_path: Path) -> 
     ],
     ids=["torn", "of another term", "commits too much", "never led", "snapshot"],
 )
-def test_what_never_stood_together(torn: Line, reason: str, tmp_path: Path) -> None:
+def test_what_was_never_in_the_log_together(torn: Line, reason: str, tmp_path: Path) -> None:
     assert why([*DEPOSED, send(torn)], tmp_path) == reason
 
 
@@ -464,7 +464,8 @@ def test_a_trace_may_begin_in_the_middle(
 ) -> None:
     """Of a real run with a bug.
 
-    The nodes go on with what they had, messages are under way, and the bug is found where it was.
+    The nodes continue with what they had, messages are in progress, and the bug is found where it
+    was.
     """
     header, *events = map(
         json.loads,

@@ -164,7 +164,7 @@ def test_a_leader_may_send_what_it_has_not_written_and_lose_it(tmp_path: Path) -
         ],
         tmp_path,
     )
-    # b's write under way covers nothing that b has told: its answer is refused.
+    # b's write in progress covers nothing that b has told: its answer is refused.
     early = [
         *lines,
         receive(FIRST, **FOLLOWS, **X),

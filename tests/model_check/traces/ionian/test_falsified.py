@@ -94,7 +94,7 @@ CORRECT_OTHERWISE = {
 }
 """The fields of which some other values are those of another behaviour of the spec, and which."""
 ENOUGH = 300
-"""So many lines after it, a falsified one has been noticed or is lost in a crash."""
+"""This many lines after it, a falsified one has been noticed or is lost in a crash."""
 NEVER = 1 << 39
 """A number that nothing in a run reaches."""
 
@@ -143,7 +143,7 @@ def _fields() -> dict[str, list[int]]:
 
 
 def _spread(places: list[int], count: int) -> list[int]:
-    """So many of them, at most, spread over the run."""
+    """This many of them, at most, spread over the run."""
     return (
         places
         if len(places) <= count

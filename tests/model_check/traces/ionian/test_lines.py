@@ -1,6 +1,4 @@
-"""What is no trace in Ionian's own format: an error that names line and field, whatever a file
-holds.
-"""
+"""Any malformed trace in Ionian's format gives an error that names the line and the field."""
 
 from __future__ import annotations
 
@@ -39,7 +37,7 @@ from tests.model_check.traces.ionian.ionian_traces import (
 
 NAMES = (
     "1: nodes must be a list of 1 to 15 different names. A name is a number below 2⁶⁴, "
-    "or a text of 1 to 300 printable characters"
+    "or a string of 1 to 300 printable characters"
 )
 HEADER_TO_COPY = """1: the first line must be a header. Copy this one, \
 and put in the names of your nodes:

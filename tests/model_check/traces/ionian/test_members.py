@@ -1,6 +1,4 @@
-"""Changes of members: who votes follows from each node's log, and each rule for a change
-is kept.
-"""
+"""Membership changes: each node's log determines the voters, and every rule is checked."""
 
 from __future__ import annotations
 
@@ -86,7 +84,7 @@ def test_a_change(lines: list[Line], tmp_path: Path) -> None:
     assert checked([FIVE, *lines], tmp_path).invalid_line is None
 
 
-B_STANDS = message("request_vote", "b", "c", 2, last_log_index=2, last_log_term=1)
+B_CAMPAIGNS = message("request_vote", "b", "c", 2, last_log_index=2, last_log_term=1)
 B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
 
 
@@ -121,8 +119,8 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
             [
                 *ADDED,
                 step("b", term=2, voted_for="b", role="candidate", **TWO, commit_index=1),
-                send(B_STANDS),
-                receive(B_STANDS, term=2, voted_for="b"),
+                send(B_CAMPAIGNS),
+                receive(B_CAMPAIGNS, term=2, voted_for="b"),
                 send(B_GETS),
                 receive(B_GETS, term=2, voted_for="b", role="leader", **TWO, commit_index=1),
             ],
@@ -131,7 +129,7 @@ B_GETS = message("vote_reply", "c", "b", 2, vote_granted=True)
         ),
         (
             [*BEGIN, appended(ADD), appended(change("abcde"), last_log_index=3)],
-            "a must not append another change of members yet: the one at entry 2 is not committed",
+            "a must not append another membership change yet: the one at entry 2 is not committed",
         ),
         (
             [*BEGIN, appended(change("abcde"))],
@@ -186,8 +184,8 @@ def test_a_restarted_node_knows_its_configuration(tmp_path: Path) -> None:
     told = call("c", [[1, "x"], ADD])
     asks = [
         step("b", **disk | {"term": 2}, voted_for="b", role="candidate"),
-        send(B_STANDS),
-        receive(B_STANDS, term=2, voted_for="b"),
+        send(B_CAMPAIGNS),
+        receive(B_CAMPAIGNS, term=2, voted_for="b"),
         send(B_GETS),
     ]
     wins = receive(B_GETS, **disk | {"term": 2}, voted_for="b", role="leader")

@@ -1,6 +1,4 @@
-"""Mistakes planted in `impl/raft` show in the traces of simulated clusters: refused, by the step of
-the spec that one would expect.
-"""
+"""The traces of mutants of `impl/raft` are rejected by the expected step of the spec."""
 
 from __future__ import annotations
 
@@ -18,8 +16,8 @@ from tests.conformance.mutants.catalogue import MUTANTS, REPOSITORY, write_mutan
 
 @dataclass(frozen=True)
 class Shows:
-    """In which run a mistake shows: a short or a long one, and its seed; by which step it is
-    refused, at which kind of line.
+    """In which run a bug shows: a short or a long one, and its seed; by which step it is refused,
+    at which kind of line.
     """
 
     seed: int
@@ -78,7 +76,7 @@ SHOWN = {
     "new entries get the previous term": Shows(0, "client_request", "receive"),
     "a heartbeat carries the wrong prev_log_term": Shows(14, "append_entries", "send"),
 }
-RARE = "takes a rarer run: a trace of it stands in test_invalid_lines.py"
+RARE = "takes a rarer run: a trace of it is in test_invalid_lines.py"
 KNOWS_LESS = (
     "harmless: a leader that knows less sends again what the follower has, and commits later"
 )
@@ -138,13 +136,13 @@ def _first_invalid_line(name: str, folder: Path) -> dict[str, object]:
     return found
 
 
-def test_all_mistakes_of_the_core_are_spoken_of() -> None:
+def test_all_bugs_of_the_core_are_covered() -> None:
     assert {m.name for m in MUTANTS if m.package == "raft"} == SHOWN.keys() | NOT_SHOWN.keys()
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", SHOWN)
-def test_a_planted_mistake_is_refused_where_it_shows(name: str, tmp_path: Path) -> None:
+def test_an_injected_bug_is_refused_where_it_shows(name: str, tmp_path: Path) -> None:
     found = _first_invalid_line(name, tmp_path)
     assert found["verdict"] == "invalid", (
         "if the simulator has changed, ionian_mutant.py finds another seed"

@@ -1,6 +1,6 @@
-"""Safe habits of MicroRaft and hashicorp/raft are valid.
+"""Safe behaviours of MicroRaft and hashicorp/raft are valid.
 
-Each stands beside the bug that looks like it.
+Each is paired with the bug that resembles it.
 """
 
 from __future__ import annotations
@@ -54,8 +54,8 @@ SENDS_TWO = [
 STORES_ONE = [*SENDS_TWO, receive(BOTH, **FOLLOWS, **ONE)]
 
 LATER = HEADER | {"own_vote": "later"}
-STANDS = [*STARTS, step("a", term=1, role="candidate")]
-GETS_A_VOTE = [*STANDS, send(ASKED), receive(ASKED, **FOLLOWS), send(VOTED)]
+CAMPAIGNS = [*STARTS, step("a", term=1, role="candidate")]
+GETS_A_VOTE = [*CAMPAIGNS, send(ASKED), receive(ASKED, **FOLLOWS), send(VOTED)]
 
 ASKS_C, C_VOTES = ASKED | {"to": "c"}, VOTED | {"from": "c"}
 ALL_VOTE = [
@@ -117,7 +117,7 @@ INVALID = {
         receive(BOTH, **FOLLOWS, **TWO),
         receive(BOTH, **FOLLOWS, **ONE),
     ],
-    'put "own_vote": "later" into the header': [HEADER, *STANDS],
+    'put "own_vote": "later" into the header': [HEADER, *CAMPAIGNS],
     "it has the votes of only 1 of 3 nodes (b)": [
         LATER,
         *GETS_A_VOTE,

@@ -121,7 +121,7 @@ def test_several_steps_of_the_spec_in_one_line(tmp_path: Path) -> None:
     assert_explained([HEADER, *lines], tmp_path)
 
 
-def test_a_snapshot_stands_for_the_log(tmp_path: Path) -> None:
+def test_a_snapshot_replaces_the_log(tmp_path: Path) -> None:
     snapshot = message("install_snapshot", "a", "c", 1, last_included_index=1, last_included_term=1)
     lines = [
         *REPLICATION,

@@ -70,8 +70,10 @@ class _Episode:
         self._options = Options(snapshot_bytes=random.choice((1000, 50_000)), timeout=20)
         self._nodes = self._new_nodes(size)
         # In episodes that must not rely on expiry, claims are too long to expire.
-        self._judge = ClaimOracle(world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS)
-        self._workers = Workers(self._judge, random, self._places)
+        self._oracle = ClaimOracle(
+            world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS
+        )
+        self._workers = Workers(self._oracle, random, self._places)
         self._client, self._other_client = map(self._new_client, ("client-1", "client-2"))
         self._have_died = False
 
@@ -101,7 +103,7 @@ class _Episode:
                 for place in self._places():  # behind all that the workers have withdrawn
                     await place.run(lambda home: Dict(home, "marks", int).set("end", 1))
                 patience = 3 * _SECONDS if self._have_died else 0.5
-                await self._client.run(partial(self._judge.close, patience=patience))
+                await self._client.run(partial(self._oracle.close, patience=patience))
         except (ReplicaError, TimeoutError, ValueError) as error:
             self._world.find(f"a caller got {described(error)}")
         await asyncio.gather(self._workers.end(), return_exceptions=True)
@@ -151,29 +153,29 @@ class _Episode:
         name = ends[-1].other.sockets.computer
         slow, quick, *_ = sorted(self._nodes.members, key=lambda node: node.computer.name != name)
         await quick.call(lambda replica: replica.transfer_leadership(quick.id))
-        shop = cast("SampleApplication", slow.store)
-        shop.is_slow, slow.computer.disk_seconds = True, 0.2
+        application = cast("SampleApplication", slow.store)
+        application.is_slow, slow.computer.disk_seconds = True, 0.2
         await asyncio.gather(*(self._workers.order(_place(quick)) for _ in range(100)))
         self._workers.start(pause=1)
         began = self._world.loop.now
         await self._client.run(lambda home: Dict(home, "marks").get("end"))
         if self._world.loop.now > began + 8:
             self._world.find(f"a client stays at node {slow.id}, which lags")
-        shop.is_slow, slow.computer.disk_seconds = False, 0.002
+        application.is_slow, slow.computer.disk_seconds = False, 0.002
 
     async def _restore(self) -> None:
         """The cluster is restored from a backup while its clients keep running."""
         await self._client.run(self._workers.put)
         first = self._nodes.members[0]
         await first.call(lambda replica: replica.backup(_BACKUP))
-        promised = set(self._judge.promised)
+        promised = set(self._oracle.promised)
         holder = await self._workers.hold_long(self._client, periods=2)
         self._workers.start(pause=1)
         await asyncio.sleep(self._random.random())
         self._have_died = True
         await self._nodes.end()
         await asyncio.sleep(0.01)  # answers that were on their way
-        self._judge.promised = promised
+        self._oracle.promised = promised
         self._options = self._options | Options(from_backup=_BACKUP)
         self._nodes = self._new_nodes(len(self._nodes.members))
         for node in self._nodes.members:
@@ -209,21 +211,21 @@ class _Episode:
 
         async def wait(home: Home) -> None:
             while True:
-                async with Queue(home, "crowd", int).take(seconds=self._judge.seconds) as item:
+                async with Queue(home, "crowd", int).take(seconds=self._oracle.seconds) as item:
                     taken.put_nowait(item)
 
         places = self._random.choices(self._places(), k=self._random.randint(6, 40))
         waiters = [place.run(wait) for place in places]
-        shop = cast("SampleApplication", self._nodes.members[0].store)
+        application = cast("SampleApplication", self._nodes.members[0].store)
         items = 3
         try:
             await asyncio.sleep(1)
-            before = shop.commands
+            before = application.commands
             for _ in range(items):
                 await self._client.run(lambda home: Queue(home, "crowd", int).put(1))
                 await taken.get()
             await asyncio.sleep(0.5)
-            self._judge.count(shop.commands - before, items, len(waiters))
+            self._oracle.count(application.commands - before, items, len(waiters))
         finally:
             for waiter in waiters:
                 waiter.cancel()

@@ -50,7 +50,7 @@ class Workers:
     def __init__(
         self, judge: ClaimOracle, random: Random, places: Callable[[], list[Place]]
     ) -> None:
-        self._judge = judge
+        self._oracle = judge
         self._random = random
         self._places = places
         self._numbers = count()
@@ -81,25 +81,25 @@ class Workers:
     async def put(self, home: Home) -> None:
         """Add a new item."""
         item = next(self._numbers)
-        promised = self._judge.promised  # a restore meanwhile ends the promise
+        promised = self._oracle.promised  # a restore meanwhile ends the promise
         await Queue(home, NAME, int).put(item)
         promised.add(item)
 
     async def _lock(self, home: Home) -> None:
-        async with Lock(home, NAME, seconds=self._judge.seconds).hold(timeout=self._timeout()):
+        async with Lock(home, NAME, seconds=self._oracle.seconds).hold(timeout=self._timeout()):
             await self._work("the lock")
 
     async def _take(self, home: Home) -> None:
         queue = Queue(home, NAME, int)
-        async with queue.take(seconds=self._judge.seconds, timeout=self._timeout()) as item:
+        async with queue.take(seconds=self._oracle.seconds, timeout=self._timeout()) as item:
             await self._work(f"item {item}")
-            self._judge.done.add(item)
+            self._oracle.done.add(item)
 
     def _timeout(self) -> float:
         return self._random.choice((0, 0.1, 10))
 
     async def _work(self, what: str) -> None:
-        with self._judge.holding(what):
+        with self._oracle.holding(what):
             await asyncio.sleep(self._random.uniform(0, 0.3))
         if self._random.random() < 0.2:
             raise _Failed
@@ -110,12 +110,12 @@ class Workers:
 
         async def hold(home: Home) -> None:
             with suppress(*EXPECTED):
-                async with Lock(home, "long", seconds=self._judge.seconds).hold():
+                async with Lock(home, "long", seconds=self._oracle.seconds).hold():
                     inside.set()
-                    with self._judge.holding("the long lock"):
+                    with self._oracle.holding("the long lock"):
                         with suppress(asyncio.CancelledError):
-                            await asyncio.sleep(periods * self._judge.seconds)
-                        await asyncio.sleep(periods * self._judge.seconds)
+                            await asyncio.sleep(periods * self._oracle.seconds)
+                        await asyncio.sleep(periods * self._oracle.seconds)
 
         task = place.run(hold)
         task.add_done_callback(lambda _: inside.set())
