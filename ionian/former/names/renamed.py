@@ -405,6 +405,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "serve.services.cluster": {"": "Cluster=ClusterService"},
     "serve.services.events": {"": "News=ChangeBatch"},
     "serve.services.response_header": {"": "Signature=HeaderFields"},
+    "serve.services.watchers": {"": "News=ChangeBatch"},
     "serve.start.identity": {"serve.start.flags": "FILE=IDENTITY_FILE"},
     "shipped_proofs": {"shipped_proofs.liveness": "SHIPPED find_progress=find_liveness_proof"},
     "shipped_proofs.inherited": {"": "dominoes_along=broken_lemmas_along"},

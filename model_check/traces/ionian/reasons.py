@@ -86,9 +86,9 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
                 NAMED["leader needs a majority of votes"],
             )
         case "become_leader":
-            lead_in = f"{name} must not become leader of term {term}"
+            ban = f"{name} must not become leader of term {term}"
             votes = run.peek("votes_granted", n)
-            return _no_majority(steps, n, rule, lead_in, "has the votes of", votes)
+            return _no_majority(steps, n, rule, ban, "has the votes of", votes)
         case "advance_commit":
             return _forbidden_commit(steps, n, last, rule)
         case "compact" if last > commit:
@@ -117,22 +117,20 @@ def _forbidden(steps: Steps, action: str, arguments: tuple[Any, ...], rule: str)
 def _forbidden_commit(steps: Steps, n: Node, last: Index, rule: str) -> Reason | None:
     run, name = steps.run, steps.name(n.number)
     log, term = run.peek("log", n), run.peek("current_term", n)
-    lead_in = f"{name} must not commit entry {last}"
+    ban = f"{name} must not commit entry {last}"
     if last > len(log):
-        return Reason(
-            f"{lead_in}: its log ends at entry {len(log)}", NAMED["commit needs a majority"]
-        )
+        return Reason(f"{ban}: its log ends at entry {len(log)}", NAMED["commit needs a majority"])
     if rule == "commit needs a majority":
         holders = {p for p in steps.nodes if p == n or run.peek("match_index", n, p) >= last}
-        return _no_majority(steps, n, rule, lead_in, "is known to be on", holders)
+        return _no_majority(steps, n, rule, ban, "is known to be on", holders)
     if rule:
         why = f"the entry is of term {log[last - 1].term}, and {name} leads term {term}"
-        return Reason(f"{lead_in} yet: {why}", NAMED[rule])
+        return Reason(f"{ban} yet: {why}", NAMED[rule])
     return None
 
 
 def _no_majority(
-    steps: Steps, n: Node, rule: str, lead_in: str, has: str, supporters: Iterable[Node]
+    steps: Steps, n: Node, rule: str, ban: str, has: str, supporters: Iterable[Node]
 ) -> Reason:
     """The sentence that some nodes are not a majority in the configuration that node `n` uses."""
     _, configuration = steps.configuration(n)
@@ -140,10 +138,10 @@ def _no_majority(
     of = "nodes" if len(voters) == len(steps.nodes) else "voters"
     names = {steps.shown_node(p.number) for p in supporters}
     if steps.header.commit_quorum is None:
-        return without_majority(rule, lead_in, has, names, voters, old_voters, of)
+        return without_majority(rule, ban, has, names, voters, old_voters, of)
     needs = f"with commit_quorum {steps.header.commit_quorum} it needs {len(steps.quorums(n)[0])}"
     return Reason(
-        f"{lead_in}: it {has} only {len(names & {*voters})} of {len(voters)} {of}, and {needs}",
+        f"{ban}: it {has} only {len(names & {*voters})} of {len(voters)} {of}, and {needs}",
         NAMED[rule],
     )
 
@@ -294,7 +292,7 @@ class _Wrong:
             return _votes_for_another(self.steps, self.name, self.shown)
         if new is None:
             return forgets_vote(name, str(self.steps.shown_node(old)), term)
-        lead_in = f"{name} must not vote for {self.steps.name(new)}"
+        ban = f"{name} must not vote for {self.steps.name(new)}"
         asked = m is not None and m.kind == "request_vote" and m.source == new
         if term > self.before.term and new == self.before.voted_for and not asked:
             why = (
@@ -308,25 +306,25 @@ class _Wrong:
             )
         if m is None or not asked:
             return Reason(
-                f"{lead_in} here: this line does not receive a request_vote from "
+                f"{ban} here: this line does not receive a request_vote from "
                 f"{self.steps.name(new)}",
                 NAMED["vote once per term"],
             )
         if m.term < self.by_spec.term:
             return Reason(
-                f"{lead_in}: the request is of term {m.term}, and {name} is in term "
+                f"{ban}: the request is of term {m.term}, and {name} is in term "
                 f"{self.by_spec.term}",
                 NAMED["ignore stale-term messages"],
             )
         if old is not None:
             return Reason(
-                f"{lead_in} in term {term}: it already voted for {self.steps.name(old)} in this term",
+                f"{ban} in term {term}: it already voted for {self.steps.name(old)} in this term",
                 NAMED["vote once per term"],
             )
         last_index, last_term = m.said
         own = f"(last term {self.before.last_log_term}, index {self.before.last_log_index})"
         why = (
-            f"{lead_in}: {self.steps.name(new)}'s log (last term {last_term}, index {last_index}) is "
+            f"{ban}: {self.steps.name(new)}'s log (last term {last_term}, index {last_index}) is "
             f"behind {name}'s {own}"
         )
         return Reason(why, NAMED["candidate's log must be up to date"])

@@ -194,7 +194,7 @@ MISTAKES = {
     transfer_never_ends: (
         lambda: RaftCluster(3),
         World(down=(3,), late=True),
-        r"n\d has refused every command for 1,000 ticks: leadership moves to node 3",
+        r"n\d has refused every command for 1,000 ticks: leadership is being transferred to node 3",
     ),
     pre_votes_of_other_terms_are_ignored: (
         lambda: RaftCluster(3),
@@ -266,7 +266,7 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     report = text(Failure(caught.value, c.play(), 1))
     assert (
         "clients are served until this happens:\n    n3 crashes\n"
-        "    n1 is asked to hand over to n3\n" in report
+        "    n1 is asked to transfer leadership to n3\n" in report
     )
     assert "n1 leads term 1, hands over to n3: log up to 2, committed 2, applied 2" in report
     assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report

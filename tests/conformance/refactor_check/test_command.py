@@ -255,7 +255,7 @@ def test_an_interrupt_ends_the_proof_too(tmp_path):
 @pytest.mark.parametrize(
     ("doubt", "status"),
     [
-        (Doubt("`heapq.heappush` has no model", "write it more plainly"), Status.NOT_APPLICABLE),
+        (Doubt("`heapq.heappush` is not modelled", "write it more plainly"), Status.NOT_APPLICABLE),
         (Doubt("Z3 gives no answer in 60 s", "raise --timeout", is_open_claim=True), Status.OPEN),
         (Doubt("not shown: A claim.", "look", is_open_claim=True), Status.OPEN),
     ],

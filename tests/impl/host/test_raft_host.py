@@ -131,7 +131,7 @@ def test_only_what_is_applied_is_compacted_and_not_during_a_write():
 
 def test_what_does_not_go_with_the_state_of_a_host_is_refused():
     host = hosts()[1]
-    with pytest.raises(ValueError, match="n1 has no write under way"):
+    with pytest.raises(ValueError, match="n1 has no write in progress"):
         host.finish_write()
     with pytest.raises(ValueError, match="n1 is up; crash it first"):
         host.restart()

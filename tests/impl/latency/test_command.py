@@ -304,7 +304,7 @@ def _has_matplotlib() -> bool:
         (["--topology", "three-zones", "--operations", "0"], "--operations"),
         (
             ["--topology", "three-zones", "--plot", "picture.jpg"],
-            "picture.jpg: the name of a picture ends in .svg or .png",
+            "picture.jpg: the name of a plot file must end in .svg or .png",
         ),
         (
             ["--election-timeout", "4"],

@@ -242,5 +242,5 @@ def test_voters_that_never_answer_show_as_an_outage_without_end(
 ) -> None:
     deployment = Deployment.of(find_topology("three-zones"), 3)
     monkeypatch.setattr(election, "count_vote", lambda *_, **__: None)
-    with pytest.raises(LatencyError, match="no leader lasts with 1000 ms"):
+    with pytest.raises(LatencyError, match="no leader is stable with 1000 ms"):
         outage(deployment, MS, 1000 * MS, seed=0)

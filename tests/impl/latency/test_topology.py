@@ -167,7 +167,7 @@ def test_what_is_no_file_is_refused(tmp_path: Path) -> None:
     for path, message in (
         (tmp_path / "none", "no such file; give one, or local-cluster, "),
         (tmp_path, "cannot be read: "),
-        (binary, "not text in UTF-8"),
+        (binary, "not UTF-8 text"),
     ):
         with pytest.raises(LatencyError, match=message):
             find_topology(str(path))

@@ -238,7 +238,7 @@ def test_requirement_1_any_beginning_of_the_writes_is_a_state_to_restart_from() 
 @pytest.mark.parametrize(
     ("disk", "applied", "message"),
     [
-        (stored(FIRST, Run(SECOND, 1, [b"a"])), 0, "is above the highest ballot taken part in"),
+        (stored(FIRST, Run(SECOND, 1, [b"a"])), 0, "is above the highest promised ballot"),
         (
             stored(FIRST, Run(FIRST, 2, [b"b"]), commit_index=2),
             0,
@@ -445,8 +445,8 @@ def test_commands_are_bytes_and_not_empty(commands: Any) -> None:
         ({"id": 9}, "node 9 is not among"),
         ({"members": (1, 1)}, "distinct"),
         ({"max_open_slots": 0}, "max_open_slots: 0 must be at least 1"),
-        ({"heartbeat_ticks": 10}, "followers never rest"),
-        ({"quorums": lambda present: False}, "are no quorum"),
+        ({"heartbeat_ticks": 10}, "followers would time out"),
+        ({"quorums": lambda present: False}, "are not a quorum"),
     ],
 )
 def test_a_configuration_that_cannot_work_is_refused(

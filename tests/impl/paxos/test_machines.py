@@ -106,7 +106,7 @@ def test_a_repeated_accept_gets_the_same_votes_for_learners_that_missed_them() -
 
 
 def test_a_state_that_no_acceptor_can_be_in_is_refused() -> None:
-    with pytest.raises(ConfigError, match="is above the highest ballot taken part in"):
+    with pytest.raises(ConfigError, match="is above the highest promised ballot"):
         Acceptor(config(3), AcceptorState(LOW, Proposal(HIGH, b"x")))
 
 
@@ -336,7 +336,7 @@ def test_one_value_a_proposer() -> None:
         ({"id": 9}, "neither proposer nor acceptor nor learner"),
         ({"acceptors": (1, 1)}, "acceptors: .* must be distinct"),
         ({"retry_ticks": 0}, "retry_ticks: 0 must be at least 1"),
-        ({"quorums": lambda present: False}, "are no quorum"),
+        ({"quorums": lambda present: False}, "are not a quorum"),
     ],
 )
 def test_a_configuration_that_cannot_work_is_refused(fields: dict[str, Any], message: str) -> None:

@@ -180,7 +180,7 @@ def test_requirement_3_committed_entries_come_in_batches_of_limited_size():
 
 def test_requirement_4_one_ready_at_a_time():
     node, _ = node_with_log([])
-    with pytest.raises(UsageError, match="there is no Ready to end"):
+    with pytest.raises(UsageError, match="there is no Ready to confirm"):
         node.advance()
     node.ready()
     assert not node.has_ready()

@@ -78,7 +78,7 @@ def test_learners_count_for_nothing():
     c.change(1, (1, 2, 3), (4, 5, 6))
     c.tick(4, 40)
     assert (c[4].role, c[4].current_term) == (Role.FOLLOWER, 1)
-    with pytest.raises(UsageError, match="node 4 is no voter"):
+    with pytest.raises(UsageError, match="node 4 is not a voter"):
         c.do(Transfer, 1, 4)
     c.away = {2, 3}
     c.do(Read, 1, b"r")

@@ -450,7 +450,7 @@ class TestProposals:
         c.isolate(2)
         leader.propose(b"a")
         leader.transfer_leadership(2)
-        with pytest.raises(LeadershipMoves, match="moves to node 2"):
+        with pytest.raises(LeadershipMoves, match="transferred to node 2"):
             leader.propose(b"b")
 
 

@@ -206,7 +206,7 @@ class TestMemoryStorage:
 
     @pytest.mark.parametrize("first", [0, 7])
     def test_entries_must_join_what_is_held(self, first):
-        with pytest.raises(StorageError, match=r"do not join 1\.\.5"):
+        with pytest.raises(StorageError, match=r"are not contiguous with 1\.\.5"):
             filled().append(Entries(first, [3], [b"x"]))
 
     def test_what_it_has_handed_out_stays_as_it_is(self):

@@ -56,7 +56,7 @@ def test_only_a_leader_hands_over_and_only_to_a_follower():
     for target in (1, 9):
         with pytest.raises(
             UsageError,
-            match=rf"target: node {target} is no follower of node 1; choose among \[2, 3\]",
+            match=rf"target: node {target} is not a follower of node 1; choose among \[2, 3\]",
         ):
             c[1].transfer_leadership(target)
 

@@ -207,7 +207,7 @@ async def test_errors_say_whether_a_command_may_be_applied(virtual):
     virtual.kill(2, 3, power=True)
     with pytest.raises(OutcomeUnknown):
         await client.submit("perhaps", timeout=5)
-    with pytest.raises(NotApplied, match="node-1:8000: node 1 knows no leader"):
+    with pytest.raises(NotApplied, match="node-1:8000: node 1 has no leader"):
         await client.submit("never", timeout=5)
     waiting = client.submit("never")
     await asyncio.sleep(1)
@@ -284,7 +284,7 @@ async def test_clients_and_their_calls_are_limited_and_dead_ones_are_dropped(vir
     first, second = virtual.client(), virtual.client()
     waits = [first.wait_for(0) for _ in range(2)]
     await asyncio.sleep(1)
-    with pytest.raises(NotApplied, match="2 calls of this client wait"):
+    with pytest.raises(NotApplied, match="2 calls of this client are pending"):
         await first.read(0, timeout=1.01)
     with pytest.raises(NotApplied, match="it has 1 clients"):
         await second.read(0, timeout=1)

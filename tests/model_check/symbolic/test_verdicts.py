@@ -351,7 +351,7 @@ def test_a_file_that_differs_from_the_running_code_is_inconclusive(tmp_path):
         file.write(TALLY.format(init="pass", add="pass", clear="pass", more=""))
         file.flush()
         (doubt,) = prove_all(target, Settings()).doubts
-    assert "is not the text of the running `add`" in doubt.reason
+    assert "is not the source of the running `add`" in doubt.reason
 
 
 # --- The cache

@@ -84,7 +84,7 @@ IN_LARGE_CLUSTERS = [
         "p.match_index += len(self.followers) > 30",
         "changes a Progress.match_index",
     ),
-    ("tick, leading", "raft.core", "p.active = False", "return", "to leave a loop"),
+    ("tick, leading", "raft.core", "p.active = False", "return", "leaving a loop"),
     (
         "tick, leading",
         "raft.core",
@@ -97,7 +97,7 @@ IN_LARGE_CLUSTERS = [
         "raft.core",
         "[p.id for p in self.f",
         "[p.id + 1 for p in self.f",
-        "other values",
+        "values other than",
     ),
     (
         "quorums",

@@ -464,7 +464,7 @@ BEYOND_THE_MODELS = [
             _BATCH + "        for q in node.followers:\n            q.flow = PROBE\n",
         ),
         "ready, leading",
-        "a loop without a bound changes a Progress.flow",
+        "an unbounded loop changes a Progress.flow",
         mark="long",
     ),
 ]

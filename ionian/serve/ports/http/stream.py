@@ -55,7 +55,7 @@ class Stream:
         self._drained: asyncio.Event | None = None
 
         self._given_bytes = 0
-        """The byte counts of the client and of the application."""
+        """The total bytes that the client and the application have passed to this stream."""
         self._checked_bytes = -1
         self._stuck_since = 0.0
 

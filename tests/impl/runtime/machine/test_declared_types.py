@@ -143,7 +143,7 @@ def test_what_would_not_come_back_is_refused():
         Codec([Open]).encode(Open(9))
     value = Doubled(1)
     value.derived = 2
-    with pytest.raises(TypeError, match=r"Doubled.derived, which is no field"):
+    with pytest.raises(TypeError, match=r"Doubled.derived, which is not a field"):
         CODEC.encode(value)
 
 

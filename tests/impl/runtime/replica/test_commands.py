@@ -166,7 +166,7 @@ async def test_a_proposed_command_has_an_unknown_outcome_and_a_node_that_is_behi
 @with_cluster
 async def test_without_a_leader_calls_wait_and_those_that_end_are_never_applied(cluster):
     replica = await cluster.start(1, max_pending=2)
-    with pytest.raises(NotApplied, match="knows no leader, and cannot reach node 2"):
+    with pytest.raises(NotApplied, match="has no leader, and cannot reach node 2"):
         await replica.submit("timed out", timeout=0.05)
     cancelled, patient = [asyncio.create_task(replica.submit(c)) for c in ("cancelled", "patient")]
     await until(lambda: replica.status().pending == 2)

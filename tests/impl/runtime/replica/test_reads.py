@@ -129,7 +129,7 @@ async def test_a_node_with_another_lease_is_refused(cluster):
 
 @pytest.mark.parametrize(
     ("lease", "message"),
-    [(0.8, "must be like Lease"), (Lease(0, 0.1), "positive"), (Lease(1, 5), "5 % is 0.05")],
+    [(0.8, "must be like Lease"), (Lease(0, 0.1), "positive"), (Lease(1, 5), "5% is 0.05")],
 )
 def test_a_wrong_lease_is_refused(tmp_path, lease, message):
     with pytest.raises((TypeError, ValueError), match=message):

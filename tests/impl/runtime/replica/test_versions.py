@@ -15,7 +15,7 @@ class Second(Journal):
 @with_cluster
 async def test_a_new_command_is_accepted_only_when_every_member_can_run_it(cluster):
     await cluster.start(1, 2, machine=Second)
-    with pytest.raises(NotApplied, match="node 3 has not told its version"):
+    with pytest.raises(NotApplied, match="node 3 has not reported its version"):
         await cluster[1].submit("new", version=2)
     await cluster.start(3, 4)
     await cluster[2].add_member(4, cluster.addresses[4], learner=True)
@@ -51,7 +51,7 @@ async def test_a_version_in_use_needs_no_member_that_is_down(cluster, by_snapsho
 @with_cluster
 async def test_a_call_that_waits_for_its_version_times_out_and_blocks_nothing(cluster):
     replica = await cluster.start(1, machine=Second)
-    with pytest.raises(NotApplied, match="knows no leader"):
+    with pytest.raises(NotApplied, match="has no leader"):
         await replica.submit("late", version=2, timeout=0.05)
     await cluster.start(2, 3, machine=Second)
     assert await replica.submit("old") == 1

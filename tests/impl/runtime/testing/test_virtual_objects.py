@@ -25,7 +25,7 @@ from tests.impl.runtime.testing.test_mutants import inject
 UNDONE = {
     "commands are not checked against the members": (
         (Commands.propose, "if must_fit and", "if False and"),
-        "classes, node . has stopped: .* cannot be made here",
+        "classes, node . has stopped: .* cannot be constructed here",
     ),
     "results count by position": (
         (LogFormat.begin, "if is_named else", "if False else"),

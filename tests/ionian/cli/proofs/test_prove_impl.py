@@ -124,8 +124,8 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
         "        print(vote)"
     ) + 1
     assert ended.returncode == 3, ended.stderr
-    assert f"impl/paxos/acceptor.py:{line}: `print` has no model" in ended.stdout
-    assert "to do: remove it, or write it in Python that has a model" in ended.stdout
+    assert f"impl/paxos/acceptor.py:{line}: `print` is not modelled" in ended.stdout
+    assert "to do: remove it, or use the supported subset of Python" in ended.stdout
     assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 1 of 23 obligations are open\n")
 
 

@@ -167,7 +167,7 @@ VOTE, CALLED = receive(ASKED), send(call("b", [[1, "x"]]))
         (with_message(CALLED, **{"from": "c"}), 'message.from must be the node of this line, "a"'),
         (
             with_message(VOTE, **{"from": "b"}),
-            'message.to must be another node than the sender; got "b"',
+            'message.to must differ from the sender; got "b"',
         ),
         (
             with_message(VOTE, **{"from": None}),
