@@ -25,9 +25,9 @@ def draw_members(random: Random, nodes: Sequence[int], present: Members) -> Memb
 class Operator:
     """Changes the membership during the oracle's outage. Each check may raise Stuck."""
 
-    def __init__(self, judge: LivenessOracle, random: Random) -> None:
-        self._oracle = judge
-        self._adapter = judge.subject
+    def __init__(self, oracle: LivenessOracle, random: Random) -> None:
+        self._oracle = oracle
+        self._adapter = oracle.adapter
         self._random = random
 
     async def demand_end(self) -> Members:
@@ -130,7 +130,7 @@ class Operator:
     def _ask(self, leader: int, goal: Members) -> bool:
         quorum = self._oracle.quorum()
         if leader not in quorum:  # it need not reach the new voters
-            self._oracle.hand_over(leader, sorted(quorum))
+            self._oracle.request_transfer(leader, sorted(quorum))
             return False
         # A leader whose log has the goal must get there without being asked again.
         return _aims_at(self._adapter.members(leader), goal) or self._adapter.change(leader, goal)

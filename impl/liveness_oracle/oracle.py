@@ -43,8 +43,8 @@ class Stuck(Exception):
 class LivenessOracle:
     """Sends one request at a time. Each `demand` method raises Stuck if its request hangs."""
 
-    def __init__(self, subject: ClusterAdapter) -> None:
-        self.subject = subject
+    def __init__(self, adapter: ClusterAdapter) -> None:
+        self.adapter = adapter
         self.outage = Outage()
         self.since: list[str] = []
         """What has happened since clients were last served."""
@@ -58,7 +58,7 @@ class LivenessOracle:
 
     async def impose(self, outage: Outage) -> None:
         """Inject permanent faults, as far as the cluster must tolerate them."""
-        s, before = self.subject, self.outage
+        s, before = self.adapter, self.outage
         self.outage = outage = within_guarantee(outage, s.promise, s.nodes, s.is_quorum)
         self.inherits_change = s.promise.changes
         if back := before.down - outage.down:
@@ -71,11 +71,11 @@ class LivenessOracle:
 
     def quorum(self) -> frozenset[int]:
         """The connected quorum."""
-        return self.outage.connected_quorum(self.subject.nodes, self.subject.is_quorum)
+        return self.outage.connected_quorum(self.adapter.nodes, self.adapter.is_quorum)
 
     def leadership(self) -> Leadership | None:
         """The latest leadership, if its node can talk to a quorum."""
-        found = self.subject.leadership()
+        found = self.adapter.leadership()
         return found if found is not None and self._reaches_quorum(found.node) else None
 
     def served(self) -> list[int]:
@@ -83,10 +83,10 @@ class LivenessOracle:
         leads = self.leadership()
         if leads is None:
             return []
-        return sorted(self.outage.partners(leads.node, self.subject.members(leads.node).nodes))
+        return sorted(self.outage.partners(leads.node, self.adapter.members(leads.node).nodes))
 
     def _reaches_quorum(self, n: int) -> bool:
-        return self.subject.is_quorum(self.outage.partners(n, self.subject.nodes))
+        return self.adapter.is_quorum(self.outage.partners(n, self.adapter.nodes))
 
     # --- Checks
 
@@ -99,7 +99,7 @@ class LivenessOracle:
         """A transfer that may fail, commands and reads everywhere, and one that must succeed."""
         await self.demand_leader()
         quorum = self.quorum()
-        self._try_transfer(sorted(self.subject.nodes, key=lambda n: n in quorum))
+        self._try_transfer(sorted(self.adapter.nodes, key=lambda n: n in quorum))
         await self.demand_commands()
         await self.demand_commands(_TOGETHER)
         await self.demand_at_each_member()
@@ -110,12 +110,12 @@ class LivenessOracle:
         """Check a read and a command at each served member, including learners."""
         for n in self.served():
             await self.demand_read(n)
-            if self.subject.promise.forwards:
+            if self.adapter.promise.forwards:
                 await self.demand_commands(at=n)
 
     async def demand_commands(self, count: int = 1, at: int | None = None) -> None:
         """Check that a node applies its commands, and all served members apply the leader's."""
-        request = self.subject.commands(count)
+        request = self.adapter.commands(count)
 
         def missing(served: list[int]) -> str:
             late = [n for n in served if at in (None, n) and not request.has_ended(n)]
@@ -125,10 +125,10 @@ class LivenessOracle:
 
     async def demand_read(self, at: int) -> None:
         """Check that a node answers a read."""
-        promise = self.subject.promise
+        promise = self.adapter.promise
         if not promise.reads or (promise.reads_by_quorum and not self._reaches_quorum(at)):
             return
-        request = self.subject.read()
+        request = self.adapter.read()
 
         def missing(served: list[int]) -> str:
             return "has still not answered it" if at in served and not request.has_ended(at) else ""
@@ -144,29 +144,29 @@ class LivenessOracle:
 
     async def demand_transfer(self) -> None:
         """Check a transfer within the connected quorum. Only faults justify a second attempt."""
-        if not self.subject.promise.transfers:
+        if not self.adapter.promise.transfers:
             return
         leader = (await self.demand_leader()).node
-        others = self.quorum().intersection(self.subject.members(leader).voters) - {leader}
+        others = self.quorum().intersection(self.adapter.members(leader).voters) - {leader}
         if not others:
             return
         target = min(others)
         self._next_transfer = 0
-        is_whole = self.outage == Outage() and len(self.served()) == len(self.subject.nodes)
-        if is_whole and self.subject.promise.is_timely:
+        is_whole = self.outage == Outage() and len(self.served()) == len(self.adapter.nodes)
+        if is_whole and self.adapter.promise.is_timely:
             await self._demand_first_transfer(leader, target)
 
         def missing(leader: int) -> str:
-            if leader == target or target not in self.subject.members(leader).voters:
+            if leader == target or target not in self.adapter.members(leader).voters:
                 return ""
-            self.hand_over(leader, [target, *sorted(self.quorum())])
+            self.request_transfer(leader, [target, *sorted(self.quorum())])
             return f"no leader has transferred leadership to n{target}, despite repeated requests"
 
         await self.until(missing)
 
     async def _demand_first_transfer(self, leader: int, target: int) -> None:
         self._try_transfer([target])
-        for _ in range(self.subject.promise.election_ticks):
+        for _ in range(self.adapter.promise.election_ticks):
             await self.tick()
             if (leads := self.leadership()) and leads.node == target:
                 return
@@ -174,7 +174,7 @@ class LivenessOracle:
 
     async def demand_lasting_leader(self) -> None:
         """Check that a leader that has just committed outlasts the longest election timeout."""
-        s = self.subject
+        s = self.adapter
         is_shielded = s.promise.bears_cuts or self.outage.is_clean_around(self.quorum(), s.nodes)
         if not is_shielded or not s.promise.is_punctual:
             return
@@ -191,7 +191,7 @@ class LivenessOracle:
 
     # --- Transfers
 
-    def hand_over(self, leader: int, targets: Sequence[int]) -> None:
+    def request_transfer(self, leader: int, targets: Sequence[int]) -> None:
         """Ask for a transfer to the first voter that the leader reaches, unless one is recent."""
         if self._now >= self._next_transfer:
             self._next_transfer = self._now + _AGAIN
@@ -200,12 +200,12 @@ class LivenessOracle:
 
     def _try_transfer(self, targets: Sequence[int]) -> None:
         leads = self.leadership()
-        if leads is None or not self.subject.promise.transfers:
+        if leads is None or not self.adapter.promise.transfers:
             return
-        others = {*self.subject.members(leads.node).voters} - {leads.node}
+        others = {*self.adapter.members(leads.node).voters} - {leads.node}
         target = next((n for n in targets if n in others), None)
         if target is not None:
-            self.subject.transfer(leads.node, target)
+            self.adapter.transfer(leads.node, target)
             self.since.append(f"n{leads.node} is asked to transfer leadership to n{target}")
 
     # --- Waiting
@@ -213,12 +213,12 @@ class LivenessOracle:
     async def tick(self) -> None:
         """Let a tick pass."""
         self._now += 1
-        await self.subject.tick()
+        await self.adapter.tick()
 
     async def until(self, missing: Callable[[int], str]) -> None:
         """Wait for a leader under which nothing is missing."""
         lack = "there has been no leader"
-        for waited in range(self.subject.promise.patience):
+        for waited in range(self.adapter.promise.patience):
             if (leads := self.leadership()) and not (lack := missing(leads.node)):
                 return
             await self._wait(waited)
@@ -236,7 +236,7 @@ class LivenessOracle:
         """Ask a node, or else the leader, until nothing is missing at the served members."""
         accepted_under: Leadership | None = None
         is_accepted, asked_at, target = False, 0, at
-        for waited in range(self.subject.promise.patience):
+        for waited in range(self.adapter.promise.patience):
             leads = self.leadership()
             leader = None if leads is None else leads.node
             target = leader if at is None else at
@@ -252,7 +252,7 @@ class LivenessOracle:
         bound = self._bound()
         if is_accepted:
             raise self.stuck(f"n{target} accepted a {what} {bound} ago, but {missing(served)}")
-        refusal = self.subject.refusal()
+        refusal = self.adapter.refusal()
         raise self.stuck(f"n{target} has refused every {what} for {bound}: {refusal}")
 
     async def _wait(self, waited: int) -> None:
@@ -263,15 +263,15 @@ class LivenessOracle:
     def stuck(self, wait: str) -> Stuck:
         """A liveness violation, with the state of the cluster."""
         since = [*dict.fromkeys(self.since)] if self._has_served else []
-        return Stuck(wait, self.subject.describe(), since)
+        return Stuck(wait, self.adapter.describe(), since)
 
     def _leaderless(self) -> Stuck:
-        if leads := self.subject.leadership():
+        if leads := self.adapter.leadership():
             return self.stuck(f"n{leads.node} reaches no quorum, but leads after {self._bound()}")
         return self.stuck(f"there has been no leader for {self._bound()}")
 
     def _bound(self) -> str:
-        return f"{self.subject.promise.patience:,} ticks"
+        return f"{self.adapter.promise.patience:,} ticks"
 
 
 def names(nodes: Iterable[int]) -> str:

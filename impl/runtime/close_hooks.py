@@ -18,7 +18,7 @@ class CloseHooks:
         self.have_begun = False
         self.due: dict[CloseHook, None] = {}
 
-    async def say(self) -> None:
+    async def run(self) -> None:
         """Run all hooks, and wait briefly for them to finish."""
         self.have_begun = True
         due, self.due = self.due, {}

@@ -54,11 +54,11 @@ class Shortening:
         part = bisect_right(self._real, index) - 1
         return index - self._real[part] + self._short[part]
 
-    def restored(self, line: InvalidLine, twin: InvalidLine) -> InvalidLine:
-        """An invalid line with real indexes. `twin` is the same line with longer stretches."""
-        own, other = line.reason, twin.reason
+    def restored(self, line: InvalidLine, longer: InvalidLine) -> InvalidLine:
+        """An invalid line with real indexes. `longer` is the same line with longer stretches."""
+        own, other = line.reason, longer.reason
         conjunct, why = self._text(own.conjunct, other.conjunct), self._text(own.why, other.why)
-        values = dict(twin.state)
+        values = dict(longer.state)
         state = tuple((name, self._text(value, values.get(name, ""))) for name, value in line.state)
         reason = TraceMismatch(own.action, conjunct, why, own.place, own.rule)
         return replace(line, reason=reason, state=state)

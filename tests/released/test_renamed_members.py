@@ -12,8 +12,9 @@ from ionian.spec.raft import Raft
 
 
 @pytest.mark.slow
-def test_each_alias_of_the_engines_has_a_target():
-    for module in (name for name in MEMBERS if name.startswith("ionian.model_check.")):
+def test_each_alias_of_the_engines_and_implementations_has_a_target():
+    packages = ("ionian.model_check.", "ionian.impl.")
+    for module in (name for name in MEMBERS if name.startswith(packages)):
         for name, pairs in MEMBERS[module].items():
             source = inspect.getsource(getattr(import_module(module), name))
             assert set(re.findall(r"=(\w+)", pairs)) <= set(re.findall(r"\w+", source)), name

@@ -124,7 +124,7 @@ class Client:
     async def close(self) -> None:
         """Abort the pending calls, and close the connection."""
         try:
-            await self._close_hooks.say()
+            await self._close_hooks.run()
         finally:
             await self._disconnect()
 

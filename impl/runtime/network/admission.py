@@ -36,7 +36,7 @@ class Admission:
         self._met = met
         self._refusing: set[int] = set()
 
-    def greeting(self, receiver: int, for_snapshot: bool = False) -> Handshake:
+    def handshake(self, receiver: int, for_snapshot: bool = False) -> Handshake:
         """This node's handshake."""
         return Handshake(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
 
@@ -58,36 +58,36 @@ class Admission:
             self.roster = roster
             self._changed()
 
-    def admit(self, greeting: Handshake) -> None:
+    def admit(self, handshake: Handshake) -> None:
         """Learn from a peer's handshake, or raise BadPeer."""
         own = self.roster.node
-        if greeting.receiver != own or greeting.roster.node == own:
-            called = f"node {greeting.roster.node} has dialed node {greeting.receiver}"
+        if handshake.receiver != own or handshake.roster.node == own:
+            called = f"node {handshake.roster.node} has dialed node {handshake.receiver}"
             raise BadPeer(f"{called}, but reached node {own}; check the addresses")
-        if objection := self.roster.objection(greeting.roster):
+        if objection := self.roster.objection(handshake.roster):
             raise BadPeer(objection)
-        self.update(self.roster.merged(greeting.roster))
-        theirs = greeting.roster
+        self.update(self.roster.merged(handshake.roster))
+        theirs = handshake.roster
         if theirs.life >= self.met.get(theirs.node, theirs).life:
             self.met[theirs.node] = theirs
         self._met(theirs)
 
-    def admit_answer(self, peer: int, greeting: Handshake) -> None:
+    def admit_answer(self, peer: int, handshake: Handshake) -> None:
         """Check the handshake of a peer that this node dialed. Only such peers can stop it.
 
         Raises:
             WrongFolder: This node is empty and known with another folder, or a majority refuses it.
         """
-        if greeting.roster.node != peer:
-            raise BadPeer(f"node {greeting.roster.node} answers there; check the addresses")
+        if handshake.roster.node != peer:
+            raise BadPeer(f"node {handshake.roster.node} answers there; check the addresses")
         self._refusing.discard(peer)
-        objection = self.roster.objection(greeting.roster)
+        objection = self.roster.objection(handshake.roster)
         is_empty = self._node.log.last_index == 0
-        if objection and (is_empty or greeting.has_log):
+        if objection and (is_empty or handshake.has_log):
             self._refusing.add(peer)
-            is_ours = greeting.roster.cluster == self.roster.cluster
-            disowned = is_ours and greeting.roster.disowns(self.roster)
+            is_ours = handshake.roster.cluster == self.roster.cluster
+            disowned = is_ours and handshake.roster.disowns(self.roster)
             if (disowned and is_empty) or self._node.voters.is_quorum(self._refusing):
                 fix = f"; bring the right folder back, or {REPLACE_IT}" if disowned else ""
                 raise WrongFolder(f"{self._place} is refused: {objection}{fix}")
-        self.admit(greeting)
+        self.admit(handshake)

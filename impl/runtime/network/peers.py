@@ -158,7 +158,7 @@ class Peers:
     def announce(self) -> None:
         """Tell all peers the new roster, and follow those that have moved."""
         for peer, link in self._links.items():
-            self.send(peer, self._admission.greeting(peer))
+            self.send(peer, self._admission.handshake(peer))
             if link.address != self.address(peer):
                 self._replace(link, "it has moved")
         for (peer, _), connection in self._accepted.items():
@@ -174,7 +174,7 @@ class Peers:
         link.address = self.address(peer)
         connection = await dialing.endpoints.dial(link.address, dialing.patience)
         try:
-            connection.send(self._admission.greeting(peer, for_snapshot))
+            connection.send(self._admission.handshake(peer, for_snapshot))
             answer = await connection.receive(Handshake, dialing.patience)
             self._admission.admit_answer(peer, answer)
         except BaseException:
@@ -196,7 +196,7 @@ class Peers:
             link.retry.clear()
             try:
                 with closing(await self._dial(peer, link)) as link.connection:
-                    self.send(peer, self._admission.greeting(peer))  # it may have changed since
+                    self.send(peer, self._admission.handshake(peer))  # it may have changed since
                     self._note(peer, link, "", logging.INFO)
                     self._handlers.connected(peer)
                     await link.connection.serve(self._handle_answer)
@@ -253,7 +253,7 @@ class Peers:
         try:
             handshake = await connection.receive(Handshake, self._dialing.patience)
             peer = handshake.roster.node
-            connection.send(self._admission.greeting(peer))
+            connection.send(self._admission.handshake(peer))
             if not handshake.roster.founders:  # a non-member or a new node, which only asks
                 if not handshake.roster.is_earlier_release:
                     connection.send(Description(self._handlers.describe()))
@@ -290,4 +290,4 @@ class Peers:
             return
         self._admission.admit(frame)
         if frame.roster.moves:  # it may wait for this, at an address that this node does not know
-            connection.send(self._admission.greeting(peer))
+            connection.send(self._admission.handshake(peer))

@@ -46,7 +46,7 @@ class Access:
             raise TypeError("an object needs a replica of Objects: write Replica(Objects(), ...)")
         if type(name) is not str:
             raise TypeError(f"the name of an object must be a str; got {name!r}")
-        self.farewells = home._close_hooks
+        self.close_hooks = home._close_hooks
         self._home = home
 
     async def do(self, *command: object, timeout: float | None = None) -> Any:

@@ -86,15 +86,15 @@ class Claim:
                 raise NotApplied(f"the claim got no answer, and is withdrawn ({error})") from error
             raise
         self._is_taking = False
-        self._access.farewells.due.pop(self._on_close, None)
+        self._access.close_hooks.due.pop(self._on_close, None)
 
     def _check_open(self) -> None:
-        if self._access.farewells.have_begun:
+        if self._access.close_hooks.have_begun:
             raise Stopped("the replica or the client is closed")
 
     def _prepare_sending(self) -> None:
         self._check_open()
-        self._access.farewells.due[self._on_close] = None
+        self._access.close_hooks.due[self._on_close] = None
         self._is_sent = True
         self.sent_at = system().uptime()
 
@@ -225,7 +225,7 @@ class Claim:
         """
         guard = Guard(self._seconds, self.sent_at, self._lost())
         self._holder = asyncio.current_task()
-        self._access.farewells.due[self._on_close] = None
+        self._access.close_hooks.due[self._on_close] = None
         try:
             with guard:
                 renewing = asyncio.create_task(self._keep_renewing(guard))
@@ -266,7 +266,7 @@ class Claim:
         return ended.result() if await _is_done_within(ended, seconds) else None
 
     def _forget(self, _: object) -> None:
-        self._access.farewells.due.pop(self._on_close, None)
+        self._access.close_hooks.due.pop(self._on_close, None)
         self._ended.set_result(None)
 
     def _on_close(self) -> asyncio.Future[None] | None:

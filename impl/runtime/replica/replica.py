@@ -150,7 +150,7 @@ class Replica(Generic[M]):
             self._is_closing = True
             return
         try:
-            await self._close_hooks.say()
+            await self._close_hooks.run()
             self._is_closing = True
             await membership.leave(driver)
         finally:
@@ -354,7 +354,7 @@ class Replica(Generic[M]):
         check_number("a node's id", node)
         self._check_known(driver, node)
         # Nodes that do not answer may have moved too, as when two swap their addresses.
-        silent = filter(driver.hearing.problem, driver.node.members.nodes)
+        silent = filter(driver.peer_health.problem, driver.node.members.nodes)
         self._check_address(driver, node, address, *silent)
         await membership.move_member(driver, node, address, driver.now() + self._seconds(timeout))
 
@@ -395,7 +395,7 @@ class Replica(Generic[M]):
         # A peer keeps the address that it has heard first, even if this node knows better by now.
         peers = [met for met in driver.admission.met.values() if node not in met.given]
         is_misheard = any(met.address(node) not in ("", address) for met in peers)
-        if is_misheard or (dialed not in ("", address) and driver.hearing.problem(node)):
+        if is_misheard or (dialed not in ("", address) and driver.peer_health.problem(node)):
             roster = roster.moved(node, address, system().microseconds())
         driver.admission.update(roster)
 

@@ -49,7 +49,7 @@ def status_of(driver: Driver) -> Status:
     node = driver.node
     members = node.members.nodes
     voters = tuple(sorted(node.voters.nodes))
-    problems = {peer: driver.hearing.problem(peer) for peer in members if peer != node.id}
+    problems = {peer: driver.peer_health.problem(peer) for peer in members if peer != node.id}
     role = node.role.value
     if driver.ending is not None:
         role = "stopped"

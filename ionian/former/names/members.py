@@ -34,6 +34,21 @@ MEMBERS: dict[str, dict[str, str]] = {
         "steps_from": "lanes=columns",
     },
     "ionian.explorer.witness_paths": {"WitnessPath": "way=steps"},
+    "ionian.impl.liveness_oracle.membership_changes": {"Operator": "judge=oracle"},
+    "ionian.impl.liveness_oracle.oracle": {
+        "LivenessOracle": "hand_over=request_transfer subject=adapter"
+    },
+    "ionian.impl.runtime.close_hooks": {"CloseHooks": "say=run"},
+    "ionian.impl.runtime.network.admission": {"Admission": "greeting=handshake"},
+    "ionian.impl.runtime.objects.access": {"Access": "farewells=close_hooks"},
+    "ionian.impl.runtime.replica.node.driver": {"Driver": "hearing=peer_health"},
+    "ionian.impl.runtime.replica.node.unavailability": {
+        "explain_unavailability": "hearing=peer_health"
+    },
+    "ionian.impl.runtime.replica.rolling_upgrades.after_restart": {
+        "Upgrade": "hearing=peer_health"
+    },
+    "ionian.impl.runtime.testing.virtual.objects.workers": {"Workers": "judge=oracle"},
     "ionian.model_check.checking.thorough": {"ThoroughResult": "green=passed ladder=scope_list"},
     "ionian.model_check.explore.common.scope_lists": {
         "ScopeList": "on_no_rung=rules_without_scope rungs=entries"
@@ -121,6 +136,11 @@ MEMBERS: dict[str, dict[str, str]] = {
         "Why": "from_ledger=from_hints ledger=hints"
     },
     "ionian.model_check.prove_liveness.semantics": {"Instance": "duties=fairness_of"},
+    "ionian.model_check.symbolic.proving.cache": {"Cache": "subject=target"},
+    "ionian.model_check.symbolic.proving.prover": {"prove": "subject=target"},
+    "ionian.model_check.traces.etcd.checker": {"TraceChecker": "go_on=accept_invalid_line"},
+    "ionian.model_check.traces.ionian.steps": {"Steps": "news=propagation"},
+    "ionian.model_check.traces.log_shortening": {"Shortening": "twin=longer"},
     "ionian.proofs.code.paxos.pre_state": {
         "PreState": "judge_chosen=check_chosen judge_output=check_output"
     },

@@ -60,13 +60,13 @@ class Cache:
     """The proved obligations of one target. Damaged or unwritable files are ignored."""
 
     def __init__(
-        self, program: Program, subject: ProofTarget, seed: int, sources: Sequence[Marked] = ()
+        self, program: Program, target: ProofTarget, seed: int, sources: Sequence[Marked] = ()
     ) -> None:
         self._program = program
         # The compiler drops some dead code, so equal bytecode may have other blocks.
         self._blocks = {each.name: _name_for(_form_of(each)) for each in sources}
-        key = digest_of_sources(subject.sources), program.outline, subject.name, subject.nodes, seed
-        self._folder = cache_root() / "code-proofs" / _name_for((key, subject.has_changes))
+        key = digest_of_sources(target.sources), program.outline, target.name, target.nodes, seed
+        self._folder = cache_root() / "code-proofs" / _name_for((key, target.has_changes))
 
     def find(self, obligation: Obligation) -> Outcome | None:
         """The outcome of an earlier proof that still holds."""

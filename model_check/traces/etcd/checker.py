@@ -108,7 +108,7 @@ def check_all(
         found.append(line)
         if verdict == "undecided":
             break
-        checker.go_on()
+        checker.accept_invalid_line()
         verdict, _, line = checker.check()
     return first, tuple(found)
 
@@ -215,7 +215,7 @@ class TraceChecker:
         line = self.invalid_line and replace(self.invalid_line, presumed=self.used_heuristic)
         return "invalid", self.farthest, line
 
-    def go_on(self) -> None:
+    def accept_invalid_line(self) -> None:
         """Take the invalid line as given, and go to the next one.
 
         The explanations of all lines before it are final.

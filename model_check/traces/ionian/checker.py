@@ -141,12 +141,12 @@ class TraceChecker:
         """A context for lines of one node, without logged writes. A mismatch undoes them all."""
         steps = self.steps
         mark, shown, sent = steps.run.mark(), steps.last_shown[node], len(steps.sent)
-        led, commits = steps.led[node].copy(), steps.news.commits.copy()
+        led, commits = steps.led[node].copy(), steps.propagation.commits.copy()
         try:
             yield
         except TraceMismatch:
             steps.run.back(mark)
-            steps.last_shown[node], steps.led[node], steps.news.commits = shown, led, commits
+            steps.last_shown[node], steps.led[node], steps.propagation.commits = shown, led, commits
             steps.idle[node].clear()
             while len(steps.sent) > sent:
                 self._sent_at.pop(steps.sent.popitem()[0], None)
@@ -344,7 +344,7 @@ class TraceChecker:
 
     def _note_commit_index(self, m: Message) -> None:
         """A message may carry its sender's commit index, although no line shows that field."""
-        pending, known = self.pending[m.source].lines, self.steps.news.known_to_sender
+        pending, known = self.pending[m.source].lines, self.steps.propagation.known_to_sender
         shown = pending[-1].shown if pending else self.steps.last_shown[m.source]
         known[m] = max(known.get(m, 0), shown.commit_index)
         # A leader's commit needs no write, so the receiver may hear of it before the next one.

@@ -155,7 +155,7 @@ class Restart:
             self.steps.take("recall_snapshot", n)
         # The steps for a torn write forget the commit index, but the disk may have held it.
         if run.peek("commit_index", n) < shown.commit_index <= known:
-            self.steps.news.learn(run, n, shown.commit_index)
+            self.steps.propagation.learn(run, n, shown.commit_index)
         field = self.steps.wrong_field(n, shown)
         if field is not None:
             raise self._comes_up_with_another(field, known)

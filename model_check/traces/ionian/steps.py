@@ -85,7 +85,7 @@ class Steps:
         To handle one again adds nothing.
         """
         self.members = Members(header)
-        self.news = CommitPropagation(given)
+        self.propagation = CommitPropagation(given)
         self._acting = self.nodes[0]
         """The node whose step is taken. With `commit_quorum`, its role says what a quorum is."""
         self._values: dict[str | Configuration, Value] = {}
@@ -132,7 +132,9 @@ class Steps:
                 self.run.assign("counted", n, Index(self._counted_before(node, given)))
         holder, most = max(given.items(), key=lambda item: item[1].committed)
         for index, (term, _) in enumerate(most.log[: most.committed], 1):
-            self.news.commits[term] = Commit(self.nodes[holder], index)  # the leaders are unknown
+            self.propagation.commits[term] = Commit(
+                self.nodes[holder], index
+            )  # the leaders are unknown
         committed = Seq(Index, 0, tuple(map(self.entry, most.log[: most.committed])))
         variables = dict(
             self.run.state.items(),
@@ -368,7 +370,7 @@ class Steps:
         self.last_shown[node] = shown
         if shown.role == "leader":
             self.led[node][shown.term] = self.holdings(self.nodes[node])
-            self.news.commits[shown.term] = Commit(self.nodes[node], shown.commit_index)
+            self.propagation.commits[shown.term] = Commit(self.nodes[node], shown.commit_index)
 
     def holdings(self, n: Node) -> Leadership:
         """The log of a node, and how much of it the node knows to be committed."""
@@ -504,8 +506,8 @@ class Steps:
         """Raise the node's commit index to the one shown, if it may have learned of the commit."""
         n, goal = self.nodes[line.node], line.shown.commit_index
         is_news = self.run.peek("commit_index", n) < goal
-        if is_news and self.news.has_reached(self.run, line, self.sent.values()):
-            self.news.learn(self.run, n, goal)
+        if is_news and self.propagation.has_reached(self.run, line, self.sent.values()):
+            self.propagation.learn(self.run, n, goal)
 
     def _start_election_in_two_steps(self, line: Line, shown: Shown) -> None:
         """Take the steps of a candidate that does not vote for itself at once.

@@ -263,7 +263,7 @@ async def test_the_port_for_clients_takes_nothing_but_calls(cluster):
             return (await link.receive(frames.Answer, PATIENCE)).outcome
 
     for frame in (
-        replica._driver.admission.greeting(1),
+        replica._driver.admission.handshake(1),
         frames.Change(9, (2,), ()),
         frames.from_message(TimeoutNow(1, 2, 1)),
     ):

@@ -157,7 +157,7 @@ class Driver:
         receive_snapshot = self._transfers.receive
         handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, describe)
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
-        self.hearing = PeerHealth(self.node, self.peers, self._deliver_again)
+        self.peer_health = PeerHealth(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
 
     def _prepare_calls(self, roster: Roster) -> None:
@@ -172,18 +172,18 @@ class Driver:
             self.peers.send,
             self.snapshot_machine.demand,
             self._acquit,
-            Audit(self.id, self.applier, self.peers.send, self._propose, self.hearing.problem),
+            Audit(self.id, self.applier, self.peers.send, self._propose, self.peer_health.problem),
             self._repeat_reads,
         )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
         readers = self._readers = Readers(
-            node, self.admission, sessions.reading, self.hearing.problem, election_timeout
+            node, self.admission, sessions.reading, self.peer_health.problem, election_timeout
         )
         self.upgrade = Upgrade(
             self.host,
             self.applier,
             self.admission,
-            self.hearing,
+            self.peer_health,
             readers,
             self.tasks,
             self._propose,
@@ -195,7 +195,7 @@ class Driver:
         self._lost_proposals = LostProposals(
             node, roster.life, self.commands, self.applier, self._ask_leader
         )
-        self._requests = Requests(node, election_timeout, self._happen, self.hearing.problem)
+        self._requests = Requests(node, election_timeout, self._happen, self.peer_health.problem)
         self._inbox = Inbox(
             node=node,
             comparison=self.comparison,
@@ -279,7 +279,7 @@ class Driver:
     def obstacle(self) -> str:
         """Why calls may get no answer."""
         return explain_unavailability(
-            self.node, self.hearing, self.peers, self.trouble(), self.comparison
+            self.node, self.peer_health, self.peers, self.trouble(), self.comparison
         )
 
     # --- Events
@@ -308,7 +308,7 @@ class Driver:
             self._tick_comparison()
 
     def _beat(self) -> None:
-        self.hearing.beat()
+        self.peer_health.beat()
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
@@ -392,10 +392,10 @@ class Driver:
             if type(message) is Proposal:
                 for entry in message.commands:
                     decode_batch(entry)  # in the log, an invalid one would stop every node
-                self.hearing.proposing[message.sender] = None
+                self.peer_health.proposing[message.sender] = None
             self._happen(events.Deliver(self.id, message))
             if type(message) is AppendEntries or type(message) is AppendReply:
-                self.hearing.fresh[message.sender] = message
+                self.peer_health.fresh[message.sender] = message
             elif type(message) is Proposal or type(message) is ReadRequest:
                 self._outbox.notice_call(message.sender)
         except LostLog as error:
@@ -567,7 +567,7 @@ class Driver:
 
     def _is_awaited(self, index: int) -> bool:
         behind = [p.id for p in self.node.followers if p.match_index < index]
-        return not all(map(self.hearing.problem, behind))
+        return not all(map(self.peer_health.problem, behind))
 
     def _notice_leader(self) -> None:
         leader = self.node.leader

@@ -9,7 +9,7 @@ from ionian.impl.runtime.replica.peer_health import PeerHealth
 
 
 def explain_unavailability(
-    node: Raft, hearing: PeerHealth, peers: Peers, trouble: str, comparison: Comparison
+    node: Raft, peer_health: PeerHealth, peers: Peers, trouble: str, comparison: Comparison
 ) -> str:
     """Describe the node's leader and each known fault.
 
@@ -20,7 +20,7 @@ def explain_unavailability(
     leader = "has no leader" if node.leader is None else f"has node {node.leader} as leader"
     facts = [f"node {node.id} {leader}"]
     for peer in node.members.nodes:
-        if problem := hearing.problem(peer):
+        if problem := peer_health.problem(peer):
             facts.append(f"cannot reach node {peer} ({problem})")
     if len(facts) < len(node.members.nodes) and not peers.is_dialed():
         facts.append("no peer has dialed it; if its address is new, call move_member")

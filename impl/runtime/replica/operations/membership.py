@@ -94,7 +94,7 @@ async def change_members(driver: Driver, wish: RequestedChange, deadline: float)
         if not wish.may_begin(host.applied_members):
             return None
         goal = wish.goal(host.applied_members)
-        down = {node for node in host.applied_members.voters if driver.hearing.problem(node)}
+        down = {node for node in host.applied_members.voters if driver.peer_health.problem(node)}
         stranded = goal.voters if would_lose_quorum(host.applied_members, goal.voters, down) else ()
         return None if stranded else Change(host.applied_index, goal.voters, goal.learners)
 
@@ -141,11 +141,8 @@ async def transfer_leadership(driver: Driver, target: int, deadline: float) -> N
     node = driver.node
 
     def request() -> TransferLeadership | None:
-        return (
-            None
-            if driver.hearing.problem(target)
-            else TransferLeadership(node.current_term, target)
-        )
+        frame = TransferLeadership(node.current_term, target)
+        return None if driver.peer_health.problem(target) else frame
 
     await _insist(driver, request, lambda: node.leader == target, deadline)
 
@@ -157,7 +154,7 @@ async def leave(driver: Driver) -> None:
 
     def successors() -> list[int]:
         others = [n for n in node.members.voters if n != driver.id]
-        reached = [n for n in others if not driver.hearing.problem(n)]
+        reached = [n for n in others if not driver.peer_health.problem(n)]
         return reached if node.voters.is_quorum([driver.id, *reached]) else []
 
     def is_idle() -> bool:

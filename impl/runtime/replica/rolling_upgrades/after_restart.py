@@ -35,7 +35,7 @@ class Upgrade:
         host: RaftHost,
         applier: Applier,
         admission: Admission,
-        hearing: PeerHealth,
+        peer_health: PeerHealth,
         readers: Readers,
         tasks: Tasks,
         propose: Callable[[bytes], bool],
@@ -49,7 +49,7 @@ class Upgrade:
         self._applier = applier
         self._defaults = applier.sessions.reading.defaults
         self._admission = admission
-        self._peer_health = hearing
+        self._peer_health = peer_health
         self._readers = readers
         self._tasks = tasks
         self._propose = propose

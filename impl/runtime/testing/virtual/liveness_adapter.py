@@ -184,8 +184,8 @@ class Replicas:
 class _Calls:
     """A replica repeats a call by itself, so each node is asked only once."""
 
-    def __init__(self, subject: Replicas, count: int, write: bool) -> None:
-        self._adapter = subject
+    def __init__(self, adapter: Replicas, count: int, write: bool) -> None:
+        self._adapter = adapter
         self._count = count
         self._write = write
         self._calls: dict[int, list[asyncio.Task[str]]] = {}

@@ -40,8 +40,8 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
     await cluster.start(1, members={1: cluster.addresses[1]}, election_timeout=1000)
     admission = (await cluster.start(4))._driver.admission
     await cluster.kill(4)
-    greeted = PREAMBLE + framed(admission.greeting(1))
-    transfer = PREAMBLE + framed(admission.greeting(1, for_snapshot=True))
+    greeted = PREAMBLE + framed(admission.handshake(1))
+    transfer = PREAMBLE + framed(admission.handshake(1, for_snapshot=True))
     offer = framed(frames.Offer(1, 9, 1, b"snapshot-9-" + b"0" * 16, 0))
     wrong_frames = [
         b"",
@@ -62,7 +62,7 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
     streams += [b"GET / HTTP/1.1\r\n\r\n", b"IONIAN\2\0", Random(1).randbytes(5000)]
     streams += [
         PREAMBLE + struct.pack("<II", connection.MAX_HANDSHAKE + 1, 0),
-        PREAMBLE + framed(admission.greeting(2)),
+        PREAMBLE + framed(admission.handshake(2)),
     ]
     streams += [
         transfer + framed(frames.Offer(1, 9, 1, b"raft-log", 0)),

@@ -109,7 +109,11 @@ UNDONE = {
     ),
     "a transfer goes to any node, again and again": (
         [
-            (membership.transfer_leadership, "None if driver.hearing.problem(target) else ", ""),
+            (
+                membership.transfer_leadership,
+                "None if driver.peer_health.problem(target) else ",
+                "",
+            ),
             (Requests._has_passed, "return trial.request.target not in down", "return True"),
             (Requests._grant, "_REST * self._election_timeout", "0"),
         ],

@@ -48,9 +48,9 @@ class Workers:
     """Workers that run one job after another, each at one of the current `places`."""
 
     def __init__(
-        self, judge: ClaimOracle, random: Random, places: Callable[[], list[Place]]
+        self, oracle: ClaimOracle, random: Random, places: Callable[[], list[Place]]
     ) -> None:
-        self._oracle = judge
+        self._oracle = oracle
         self._random = random
         self._places = places
         self._numbers = count()

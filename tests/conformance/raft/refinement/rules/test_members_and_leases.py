@@ -20,7 +20,7 @@ REPORTED = (
     "but its log has voters",
     "appended a configuration before the last one was committed",
     "before a majority was known to hold it",
-    "change of members",
+    "membership change",
     "The lease had ended",
     "The lease had ended",
 )
