@@ -52,7 +52,9 @@ def encoded(sent):
 
 @pytest.mark.parametrize("sent", FRAMES, ids=lambda sent: type(sent).__name__)
 def test_a_frame_keeps_its_bytes(sent):
-    data = samples("frames")[type(sent).__name__]
+    name = type(sent).__name__
+    names_in_samples = {"Handshake": "Greeting", "TransferLeadership": "HandOver"}
+    data = samples("frames")[names_in_samples.get(name, name)]
     assert encoded(sent) == data
     frame = frames.decode(data)
     assert (frames.to_message(frame, 1, 2) or frame) == sent
