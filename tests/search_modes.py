@@ -20,7 +20,10 @@ compiled_once = functools.lru_cache(maxsize=8)(engine.Compiled)
 
 
 class Here:
-    """A fleet within this process. Parts share no objects, as if a network lay between them."""
+    """A worker group within this process.
+
+    Parts share no objects, as if a network lay between them.
+    """
 
     def __init__(self, protocol: Protocol, options: Options, size: int) -> None:
         with patch.object(engine, "Compiled", compiled_once):
@@ -63,7 +66,7 @@ def in_parts(
 
 @contextmanager
 def without_memory() -> Iterator[None]:
-    """After each slice, a saved search forgets all fingerprints but those of the present level; it
+    """After each slice, a saved search forgets all fingerprints but those of the current level; it
     always keeps its rows on disk.
     """
     with (

@@ -177,7 +177,7 @@ class InductionSteps(Unrolling):
         except SpecError as error:
             return str(error)
         raise EngineError(
-            "internal error: CPython finds a value everywhere in a counterexample to induction; "
+            "internal error: CPython finds nothing undefined in a counterexample to induction; "
             "please report it"
         )
 

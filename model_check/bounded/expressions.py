@@ -177,15 +177,15 @@ class Evaluator:
         )
 
     def _Junction(self, e: ir.Junction) -> Value:
-        going_on = 1 if e.operator == "and" else -1
+        polarity = 1 if e.operator == "and" else -1
         saved, found = self.path, []
         for operand in e.operands:
-            found.append(going_on * self.truth(operand))
+            found.append(polarity * self.truth(operand))
             if found[-1] == FALSE:
                 break
             self.path = (*self.path, found[-1])
         self.path = saved
-        return Truth(going_on * self.circuit.all_of(found))
+        return Truth(polarity * self.circuit.all_of(found))
 
     def _Conditional(self, e: ir.Conditional) -> Value:
         condition = self.truth(e.condition)

@@ -295,7 +295,7 @@ class Encoder:
             (p.type, c.value)
             for p, c in zip(self.protocol.ir.init.parameters, choices, strict=True)
         ]
-        # If no initial state is possible, variables may be undefined.
+        # If no initial state is possible, variables may have no value.
         state = {
             v.name: executor.now.get(v.name) or executor.some_value(v.type)
             for v in self.protocol.ir.variables

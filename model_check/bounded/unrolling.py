@@ -51,8 +51,8 @@ class Unrolling:
         for number, step in enumerate(steps, start=1):
             if not leads(self.protocol, states[number - 1], step, states[number]):
                 raise EngineError(
-                    f"internal error: CPython takes step {number} of the solver's behaviour, "
-                    f"{step}, otherwise; please report it"
+                    f"internal error: CPython disagrees with step {number} of the solver's run, "
+                    f"{step}; please report it"
                 )
         return states, steps
 

@@ -134,7 +134,7 @@ class Domains:
         self.protocol, self.mask_limit = protocol, mask_limit
         self._sizes = protocol.context.sizes
         if place := too_much_room(protocol.ir, protocol.context):
-            found = "this value may lie too far beyond the scope for a circuit"
+            found = "this value may exceed the scope by more than the SAT encoding allows"
             raise place.error(f"{found}; bound it with `min`, or use `ionian check`")
         self.coded = sizes_with_room(protocol.ir, protocol.context)
         """The sizes of the sorts, including their headroom (`spec/language/scope_bounds`)."""

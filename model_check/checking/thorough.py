@@ -63,12 +63,12 @@ class ThoroughResult(EngineResult):
         if wrong := [rule for rule in self.origin.without if scope_list.showing([rule])]:
             yield Caveat(
                 "never_reached",
-                f"the ladder expects a violation without: {scope_list.written(wrong)}",
+                f"`thorough_scopes` expects a violation without: {scope_list.written(wrong)}",
             )
         if scope_list.rules_without_scope:
             yield Caveat(
                 "never_reached",
-                f"no rung tests: {scope_list.written(scope_list.rules_without_scope)}",
+                f"no scope tests: {scope_list.written(scope_list.rules_without_scope)}",
             )
         if any(result.certified for result in self.passed):  # otherwise `of_spec` has the reason
             others = (
@@ -129,7 +129,9 @@ def check_thoroughly(
     found = ThoroughResult(origin=Origin.of(protocol), scope_list=ScopeList.of(spec))
     if not found.scope_list.entries:
         name = spec_reference(spec)
-        raise IonianError(f"{name} has no ladder of scopes; leave out --thorough, or add {EXAMPLE}")
+        raise IonianError(
+            f"{name} has no `thorough_scopes`; leave out --thorough, or add {EXAMPLE}"
+        )
     with ending_in_order(found):
         for entry in found.scope_list.entries:
             result = search(spec(entry.scope, without=tuple(protocol.without)))

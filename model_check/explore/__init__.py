@@ -17,9 +17,9 @@ The stages use three further folders, which depend on no search and no reduction
 `history_overflow.py` wraps the pipeline, and splits a request whose history variables exceed the
 scope. The users of the pipeline are `../checking/`, `../liveness/` and `../rule_removal/`.
 
-**Verdicts.** VIOLATED depends on CPython alone, which replays every counterexample. A certified
-HOLDS depends on what `certify/checker/` lists. A search that drops no message needs no certificate.
-Its HOLDS depends on the generated code, and on no two states sharing a 64-bit fingerprint. The
+**Verdicts.** VIOLATED relies on CPython alone, which replays every counterexample. A certified
+HOLDS relies on what `certify/checker/` lists. A search that drops no message needs no certificate.
+Its HOLDS relies on the generated code, and on no two states sharing a 64-bit fingerprint. The
 probability of a collision is at most (distinct states)² / 2⁶⁵. Searches on disk or on many machines
 use 96 bits. The interpreter uses no fingerprints.
 """

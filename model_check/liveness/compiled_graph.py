@@ -41,7 +41,7 @@ class GraphExplorer(Explorer):
         if len(fairness.conditions) > kernel.MOST_SUCCESSORS:
             raise NotCompilable(
                 f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, "
-                "the most for the native engine"
+                "the limit of the native engine"
             )
         super().__init__(protocol, options, fairness)
         for b in self.buffers:

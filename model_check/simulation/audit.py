@@ -23,7 +23,7 @@ def audit_step(reference: Reference, claimed: WalkStep) -> None:
     state, after = claimed.state, claimed.after
     reference.demand_invariants(state, "a state of a walk")
     if list(reference.steps(state).enabled.values()) != claimed.successors:
-        raise AuditError.at(state, "compiled code takes other steps than CPython")
+        raise AuditError.at(state, "compiled code and CPython take different steps")
     if after is None:
         return
     if name := reference.violated_by(state, after):

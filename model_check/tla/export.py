@@ -107,7 +107,7 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
     lines.append("\\* An action that would leave the scope is not enabled.")
     lines += [
         f"\\* No property reads the history variable {name}. "
-        "It is left out, so it ends no run at the edge of the scope."
+        "It is left out, so the bounds of the scope do not apply to it."
         for name in ignored
     ]
     lines += [
@@ -172,10 +172,8 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
     lines += [f"    {name} = {context.constants[name]}" for name, _ in module.ir.constants]
     lines += ["    None = None"] if module.has_none else []
     # Symmetry would merge loops, so TLC must not check temporal properties with it.
-    is_temporal = (
-        [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
-    )
-    fair = is_temporal and Fairness(module.protocol).entries
+    temporal = [] if symmetry else [p.name for kind in ir.TEMPORAL for p in module.ir.of_kind(kind)]
+    fair = temporal and Fairness(module.protocol).entries
     lines = [
         f"SPECIFICATION {'FairSpec' if fair else 'Spec'}",
         *(["", "CONSTANTS", *lines] if lines else []),
@@ -189,7 +187,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
         f"PROPERTY {name}"
         for name in (
             *(p.name for p in module.ir.of_kind("action_property")),
-            *is_temporal,
+            *temporal,
             *refined,
         )
     ]

@@ -22,7 +22,7 @@ EntryOf(w, i) == w.entries[i - w.after]""",
 PositionsOf(w) == (w.after + 1)..(w.after + Len(w.entries))""",
     "Splice": r"""\* Keep the positions before i; from i on, take the window's entries.
 Splice(s, i, w) == SubSeq(s, 1, i - 1) \o SubSeq(w.entries, i - w.after, Len(w.entries))""",
-    "Extend": r"""\* Append those entries of the window that lie beyond the last position.
+    "Extend": r"""\* Append those entries of the window that are beyond the last position.
 Extend(s, w) == s \o SubSeq(w.entries, Len(s) - w.after + 1, Len(w.entries))""",
     "Least": r"""\* The least element of a set of numbers, None where it is empty.
 Least(S) == IF S = {} THEN None ELSE CHOOSE x \in S : \A y \in S : x <= y""",

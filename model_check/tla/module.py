@@ -97,7 +97,7 @@ class Module:
             | fields & KEYWORDS
             | {name for name in self.defined | fields if name.startswith(FAIRNESS)}
         )
-        faults = dict.fromkeys(sorted(taken), "is a word of TLA+; rename it in the spec")
+        faults = dict.fromkeys(sorted(taken), "is reserved in TLA+; rename it in the spec")
         faults |= {
             name: "has a letter that TLA+ does not allow; rename it"
             for name in sorted(self.defined | fields)

@@ -13,7 +13,7 @@ from ionian.model_check.rule_removal.experiments import Experiment, run_experime
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, ir
-from tests.model_check.tlc import JAR, judge
+from tests.model_check.tlc import JAR, check_with_tlc
 
 FOLDER = Path(__file__).parents[2] / "examples" / "protocols"
 INDEX = (FOLDER / "README.md").read_text(encoding="utf-8")
@@ -138,7 +138,7 @@ def test_lamports_mutex_has_the_published_count():
 @pytest.mark.long
 @pytest.mark.parametrize("name", STATES)
 def test_tlc_confirms_the_verdict_and_the_count(name):
-    found = judge(example(name)())
+    found = check_with_tlc(example(name)())
     assert (found.verdict, found.distinct_states) == ("holds", STATES[name])
 
 
@@ -146,4 +146,4 @@ def test_tlc_confirms_the_verdict_and_the_count(name):
 @pytest.mark.long
 @pytest.mark.parametrize(("name", "rule", "violated"), REMOVALS)
 def test_tlc_confirms_the_violation(name, rule, violated):
-    assert judge(example(name)(without=(rule,)), counted=False).property == violated
+    assert check_with_tlc(example(name)(without=(rule,)), counted=False).property == violated

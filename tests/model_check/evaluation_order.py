@@ -23,7 +23,7 @@ ORDERS = {
         "j": "(self.start - 1)",
     },
 }
-"""What stands for the parts: heights `a` and `b`, positions `i` and `j`."""
+"""What represents the parts: heights `a` and `b`, positions `i` and `j`."""
 
 GUARDS = {
     **{f"comparison {sign}": f"{{a}} {sign} {{b}}" for sign in ("==", "!=", "<", "<=", ">", ">=")},
@@ -104,7 +104,7 @@ GUARDS = {
     "comprehension": "Set({{{b} for n in Node if {a} == self.low}}) == self.levels",
     "first": "first(x for x in Level if {a} == {b}) is None",
 }
-"""Conditions; `{a}` stands before `{b}`, and the position `{i}` before `{j}`, though CPython need
+"""Conditions; `{a}` comes before `{b}`, and the position `{i}` before `{j}`, though CPython need
 not come to either.
 """
 

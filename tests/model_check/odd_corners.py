@@ -389,7 +389,7 @@ class Report:
 
 
 class Vectors(Protocol):
-    """Maps inside maps and messages, an enumeration as a key, and a map made anew from its own
+    """Maps inside maps and messages, an enumeration as a key, and a map rebuilt from its own
     entries.
     """
 

@@ -1,4 +1,4 @@
-"""All engines evaluate in Python's order, and no sum hides an expression without a value."""
+"""All engines evaluate in Python's order, and no sum hides an undefined expression."""
 
 from __future__ import annotations
 
@@ -120,7 +120,7 @@ def test_every_construct(load_spec: Callable[[str], ModuleType]) -> None:
 
 
 def without_places(node: Any, done: dict[int, Any]) -> Any:
-    """An IR in which nothing knows where it stands in the source; a helper stays one helper
+    """An IR in which nothing knows where it is in the source; a helper stays one helper
     wherever it is called.
     """
     if isinstance(node, tuple):
@@ -161,7 +161,7 @@ def written(protocol: Protocol) -> list[object]:
 
 @pytest.mark.parametrize("cls", [Paxos, Raft])
 def test_places_are_for_messages_only(cls: type[Protocol]) -> None:
-    """No engine decides by where an expression stands in the source."""
+    """No engine decides by where an expression is in the source."""
     protocol = cls()
     expected = written(protocol)
     protocol.ir = without_places(protocol.ir, {})  # type: ignore[misc]  # of this instance alone

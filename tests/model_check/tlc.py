@@ -162,7 +162,7 @@ def _run(
     return done.returncode, done.stdout
 
 
-def judge(
+def check_with_tlc(
     protocol: Protocol,
     symmetry: bool = False,
     constraints: list[str] | None = None,
@@ -214,7 +214,7 @@ def ask(entry: Entry) -> Found:
     if mapping := entry.mapping():
         # `ionian refine` checks no property, so it needs less history than the export.
         protocol = without_history(protocol, unread_history(protocol.ir, mapping))
-    return judge(
+    return check_with_tlc(
         protocol,
         entry.symmetry,
         entry.constraints,

@@ -79,7 +79,7 @@ class Token(Protocol):
 
 
 class Counted(Token):
-    """The count would end the behaviours at the edge of the scope."""
+    """The count would end the behaviours at the bounds of the scope."""
 
     again: History[Count]
 

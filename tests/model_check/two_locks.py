@@ -1,4 +1,4 @@
-"""Two processes take two locks, each in any order: they may wait for each other for ever."""
+"""Two processes take two locks, each in any order: they may wait for each other forever."""
 
 from __future__ import annotations
 

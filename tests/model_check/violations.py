@@ -7,7 +7,7 @@ from ionian.model_check.shared.verdicts.verdict import violation
 
 
 def violations(run: Run, mark: int) -> list[Explanation]:
-    """The invariants that the present state violates, and the action properties that a step since a
+    """The invariants that the current state violates, and the action properties that a step since a
     mark violates.
     """
     protocol, taken, steps = run.protocol, run.steps_since(mark), []

@@ -165,7 +165,7 @@ def test_a_message_that_disables_a_step(monkeypatch, rejected, changed):
 @pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])
 def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
     miscompile("fingerprint_of(cand, at, length - FIXED_WORDS, cand_tail[k])", "np.uint64(7)")
-    caught(f"{PAXOS} {options.format(tmp_path)}", 4, "two different states for one")
+    caught(f"{PAXOS} {options.format(tmp_path)}", 4, "merges two different states")
 
 
 def test_a_state_that_is_lost(miscompile, caught):
@@ -184,7 +184,7 @@ def test_a_fault_that_shows_only_deep_in_a_search(miscompile, caught):
 
 def test_a_wrong_predicate_of_liveness(monkeypatch, caught):
     monkeypatch.setattr(Translator, "_Compare", lambda *_: "True")
-    caught("check passing.py", 1, "misjudges `served`")
+    caught("check passing.py", 1, "gives a wrong value for `served`")
 
 
 def test_the_sample_is_the_same_for_any_number_of_workers():

@@ -25,7 +25,7 @@ def test_a_column_that_fails(body, said, ionian, changed):
     status, text = ionian(
         f"check {changed('mixin_action.py', {'invariant, ': 'invariant, column, '}, method)}"
     )
-    assert (status, "mixin_action.py:39:1: the lane `cell`" in text, said in text) == (
+    assert (status, "mixin_action.py:39:1: the column `cell`" in text, said in text) == (
         2,
         True,
         True,

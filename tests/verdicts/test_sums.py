@@ -144,7 +144,7 @@ def test_the_interpreter_takes_over_where_a_position_needs_headroom(ionian, chan
     wraps = "self.head += 1\n        if self.head == len(Slot):\n            self.head = Slot(0)"
     path = changed("sum_slots.py", {FOLLOWING: wraps, "Ordered": "Position"})
     status, text = ionian(f"check {path}:Buffer")
-    assert (status, "has no room for this value" in text) == (1, True), text
+    assert (status, "cannot represent this value" in text) == (1, True), text
 
 
 def test_an_entry_beyond_the_scope_is_undefined(ionian, changed):
@@ -162,7 +162,7 @@ def test_history_removes_no_initial_state(command, ionian, changed):
 @pytest.mark.parametrize("command", [PLAIN, "bmc --depth 4", "induct"])
 def test_a_property_of_history_beyond_the_scope_does_not_pass(command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_chain.py', FIXED)}:ChainProof")
-    assert (status, "later_nodes_are_silent cannot be judged" in text) == (3, True), text
+    assert (status, "later_nodes_are_silent cannot be checked" in text) == (3, True), text
 
 
 def test_a_witness_of_such_history_leaves_the_verdict_passing(ionian, changed):
@@ -199,7 +199,7 @@ def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, change
 def test_liveness_names_the_runs_that_leave_the_scope(command, ionian, changed):
     path = changed("sum_poll.py", {"min(self.delay + 1, Delay(2))": "self.delay + 1"})
     status, text = ionian(f"{command} {path}")
-    assert (status, "not judged for runs that leave the scope of Delay" in text) == (0, True), text
+    assert (status, "not checked for runs that leave the scope of Delay" in text) == (0, True), text
 
 
 def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, changed):
@@ -207,7 +207,7 @@ def test_liveness_names_the_runs_that_choose_ever_higher_elements(ionian, change
         "time_out(self)": "time_out(self, d: Delay)",
         "self.delay = min(self.delay + 1, Delay(2))": "require(d > self.delay); self.delay = d",
     }
-    assert "not judged for runs that" in ionian(f"{PLAIN} {changed('sum_poll.py', edits)}")[1]
+    assert "not checked for runs that" in ionian(f"{PLAIN} {changed('sum_poll.py', edits)}")[1]
 
 
 @pytest.mark.parametrize(

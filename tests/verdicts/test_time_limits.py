@@ -73,7 +73,7 @@ def test_the_limit_ends_the_audit(monkeypatch):
     monkeypatch.setattr(endings, "audit_search", for_ever)
     result = check(Consensus, engine="interpreter", max_time=0.2)
     assert (result.verdict, result.stopped) == ("inconclusive", "time limit of 0.2 s")
-    assert "its audit by CPython has not ended" in result.caveats[0].fix
+    assert "its audit by CPython did not finish" in result.caveats[0].fix
 
 
 def test_the_limit_ends_an_explanation_and_the_verdict_stays(monkeypatch):

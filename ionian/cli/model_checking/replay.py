@@ -13,7 +13,7 @@ from ionian.cli.shared.files import html_option, write_counterexample
 from ionian.cli.shared.output import full_option
 from ionian.cli.shared.protocols import read_trace
 from ionian.model_check.explore.confirm.refinement import refused_images
-from ionian.model_check.shared.running.trace import Trace, first_wrong_step
+from ionian.model_check.shared.running.trace import Trace, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexamples.counterexample import (
@@ -40,7 +40,7 @@ def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | 
     1 a step is not allowed, or the property is not violated; 2 usage error.
     """
     protocol, trace = read_trace(file)
-    wrong = first_wrong_step(protocol, trace)
+    wrong = first_invalid_step(protocol, trace)
     out = console()
     if wrong:
         out.print(Text(f"{file}: {wrong}", style="bold red"), soft_wrap=True)

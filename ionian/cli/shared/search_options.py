@@ -15,7 +15,7 @@ from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_de
 from ionian.model_check.shared.running.trace import (
     Origin,
     Trace,
-    first_wrong_step,
+    first_invalid_step,
 )
 from ionian.spec.language import IonianError, Protocol
 
@@ -171,7 +171,7 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
             f"not of {origin.spec} at {origin.scope}"
         )
     chosen = trace.until(len(trace.steps) if at is None else at)
-    wrong = first_wrong_step(protocol, chosen)
+    wrong = first_invalid_step(protocol, chosen)
     if wrong:
         raise IonianError(f"{from_file}: {wrong}")
     return chosen

@@ -155,6 +155,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "FLEETS=BACKENDS",
     },
     "model_check.explore.common.scope_lists": {"": "Ladder=ScopeList"},
+    "model_check.explore.interpreted.random_walks": {"": "ENDLESS=UNLIMITED"},
     "model_check.explore.interpreted.walk_guide": {"": "wear=visit_score"},
     "model_check.explore.native": {
         "former.searches": "explore",
@@ -172,7 +173,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.native.compiling.runtime": {
         "": (
             "print_at=fingerprint_at put_print=put_fingerprint holds_print=has_fingerprint "
-            "insert_print=insert_fingerprint"
+            "insert_print=insert_fingerprint read_anew=volatile_read"
         )
     },
     "model_check.explore.native.generating.separable": {
@@ -264,6 +265,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "fork=vertex lies_in=is_subset"
     },
     "model_check.explore.search.decision_diagrams.sweep": {"": "Crew=WorkerPool"},
+    "model_check.explore.search.decision_diagrams.task": {"": "ENDLESS=UNLIMITED"},
     "model_check.explore.search.distributed.boxes": {"": "BoxFleet=BoxWorkerGroup"},
     "model_check.explore.search.distributed.on_ray": {"": "RayFleet=RayWorkerGroup"},
     "model_check.explore.search.distributed.search": {
@@ -318,6 +320,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.shared.explaining.columns": {"": "Lanes=Columns"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
     "model_check.shared.running.scope_bounds": {"": "unjudged_runs=unchecked_runs"},
+    "model_check.shared.running.trace": {"": "first_wrong_step=first_invalid_step"},
     "model_check.shared.verdicts.no_effect": {"": "declared_in_vain=unused_declarations"},
     "model_check.shared.verdicts.verdict": {"": "Judged=BaseResult"},
     "model_check.simulation.audit": {"": "Passage=WalkStep audit_passage=audit_step"},

@@ -46,8 +46,8 @@ def _searches(prepared: Prepared) -> list[Entry]:
     for entry in (_with_boxes if options.boxes else _over_states)(prepared, options):
         entries.append(replace(entry, no_diagrams=no_diagrams))
         if entry.options.as_written and entry.options.save:
-            anew = replace(entry.options, save=None)
-            again = entry_of(prepared, entry.name, entry.search, anew)
+            unsaved = replace(entry.options, save=None)
+            again = entry_of(prepared, entry.name, entry.search, unsaved)
             entries.append(replace(again, only_after=Cause.OLD_FOLDER))
         if entry.options.eager and entry.options.certify:
             # The tables of dead messages are the most intricate reduction, so they are dropped
@@ -78,7 +78,7 @@ def _with_boxes(prepared: Prepared, options: Options) -> list[Entry]:
         for entry in _over_states(prepared, without)
     ]
     if options.save and options.save.resume and journal.for_states(options.save).about.exists():
-        return [replace(entry, no_boxes="the saved search has none") for entry in later]
+        return [replace(entry, no_boxes="the saved search did not use them") for entry in later]
     try:
         with suppress(NotCompilable):  # the search itself reports that
             applicability.locality_of(boxes.protocol(), options)
@@ -92,7 +92,7 @@ def _with_boxes(prepared: Prepared, options: Options) -> list[Entry]:
 
 def _warning(reason: locality.NotLocal) -> Iterator[str]:
     if isinstance(reason, locality.Unsuited) and not is_shipped(reason.place.file):
-        found = f"no boxes, so the search may take far longer: {reason}"
+        found = f"boxes cannot be used, so the search may take far longer: {reason}"
         yield advice_at(reason.place, found, reason.instead)
 
 

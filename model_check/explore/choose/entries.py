@@ -15,7 +15,7 @@ from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.reduction.covering import obstacle
 from ionian.model_check.explore.prepare.stage import Prepared
 
-ONE_PROCESS = "--save, --resume and --on ray have no diagrams"
+ONE_PROCESS = "--save, --resume and --on ray cannot use decision diagrams"
 _SHORT_SAVED_SEARCH = 60.0
 
 
@@ -39,7 +39,9 @@ def state_by_state(prepared: Prepared, name: str, search: Search, options: Optio
     first = entry_of(prepared, name, search, replace(options, cover=False))
     if options.cover:
         reason = obstacle(options, prepared.request.on)
-        first = replace(first, warnings=(f"no covering, so more states: {reason}",))
+        first = replace(
+            first, warnings=(f"--cover cannot be used, so there are more states: {reason}",)
+        )
     if not options.eager:
         return [first]
     return [first, entry_of(prepared, name, search, with_all_messages(options))]
@@ -53,16 +55,16 @@ def with_all_messages(options: Options) -> Options:
 def why_no_diagrams(prepared: Prepared, options: Options) -> str:
     """Why the options rule out decision diagrams; empty if they do not."""
     reasons = (
-        (options.engine != "native", "only the native engine has them"),
-        (options.eager, "they keep all states; add --no-eager"),
+        (options.engine != "native", "only the native engine supports them"),
+        (options.eager, "they allow no reductions; add --no-eager"),
         (options.save or prepared.request.on, ONE_PROCESS),
-        (options.symmetry, "they keep all states; add --no-symmetry"),
+        (options.symmetry, "they allow no reductions; add --no-symmetry"),
         (options.max_depth is not None, "they take many steps at once; leave --max-depth out"),
         (options.constraints, "they take many steps at once; leave --constraint out"),
-        (options.refinement, "they check no refinement"),
+        (options.refinement, "they cannot check a refinement"),
         (
             prepared.request.search or wanted(prepared.protocol, options),
-            "liveness needs single states; choose a --property of safety",
+            "liveness needs an explicit-state search; select a safety --property",
         ),
     )
     return next((reason for applies, reason in reasons if applies), "")

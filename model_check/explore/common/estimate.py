@@ -25,7 +25,7 @@ _LARGEST = 1e18
 
 
 def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, int] | None:
-    """The least and the maximum number of states to expect, in all or up to a depth.
+    """The minimum and the maximum number of states to expect, in all or up to a depth.
 
     Returns None if it is too early to say.
     """

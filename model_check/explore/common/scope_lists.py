@@ -14,7 +14,7 @@ from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, Thoro
 from ionian.spec.language.declarations.optional_parts import not_taken_over
 from ionian.spec.language.declarations.scope_lists import scope_list_name
 
-EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)), ThoroughScope(Scope(node=5)))'
+EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class ScopeList:
         declared = vars(owner).get(attribute, ())
         try:
             if not isinstance(declared, tuple | list) or not all(map(_is_entry, declared)):
-                raise IonianError(f"expected a tuple of rungs; write {EXAMPLE}")
+                raise IonianError(f"expected a tuple of ThoroughScope; write {EXAMPLE}")
             lacking = () if owner is spec else not_taken_over(spec)
             entries = (entry for entry in declared if not any(map(entry.scope.sizes.get, lacking)))
             return cls(spec, tuple(_completed(spec, owner, entry) for entry in entries))

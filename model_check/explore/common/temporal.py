@@ -34,12 +34,12 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
     found = [option for option, used in conflicts.items() if used]
     if found and names and options.properties is not None:
         raise IonianError(
-            f"`{names[0]}` is about endless behaviours, and {found[0]} would merge or cut some. "
+            f"`{names[0]}` is a liveness property, and {found[0]} could hide a violation. "
             f"Leave {found[0]} out."
         )
     if options.unfair and (found or not names):
         raise IonianError(
-            "--unfair is about liveness, and this search checks none. "
+            "--unfair affects only liveness, which this search does not check. "
             f"Leave {found[0] if names else '--unfair'} out."
         )
     return () if found else names

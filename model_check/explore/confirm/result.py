@@ -111,7 +111,7 @@ class Result(EngineResult, Outcome, Shown):
         """Also the unused reductions, or the fairness that a liveness counterexample lacks."""
         if self.trace is None and self.unused_reductions and not self.stopped_in_audit:
             what = "reductions that would apply, and were not used"
-            fix = "they replace the diagrams" if self.diagrams else ""
+            fix = "they replace the decision diagrams" if self.diagrams else ""
             unused = Caveat("switched_off", what, self.unused_reductions, fix, routine=True)
             return (unused, *super().context())
         if self.trace is None or self.trace.loop is None or self.origin.protocol is None:
@@ -121,9 +121,9 @@ class Result(EngineResult, Outcome, Shown):
     def so_far(self) -> str:
         """What a search that was stopped has shown."""
         if self.stopped_in_audit and self.certify_seconds:
-            return "the search found no violation, but its certification has not ended"
+            return "the search found no violation, but its certification did not finish"
         if self.stopped_in_audit:
-            return "the search found no violation, but its audit by CPython has not ended"
+            return "the search found no violation, but its audit by CPython did not finish"
         return "no violation so far" if self.distinct_states else "nothing was checked yet"
 
     @property
@@ -316,7 +316,7 @@ def fairness_hints(protocol: Protocol) -> Iterator[Caveat]:
     yield from misspelled_settings(type(protocol))
     if not Fairness(protocol).entries:
         example = next((action.name for action in protocol.ir.actions), "action")
-        fix = f'name the actions that happen in the end: weakly_fair = ("{example}",)'
+        fix = f'name the actions that must eventually happen: weakly_fair = ("{example}",)'
         yield Caveat(
             "assumed", "no action is fair, so a run may stop anywhere", (), fix, routine=True
         )

@@ -83,7 +83,7 @@ def _completed(
     no_diagrams = entry.no_diagrams or _why_not("diagrams", entry, failures)
     warnings = list(outcome.warnings)
     if no_diagrams and prepared.options.diagrams:
-        warnings.append(f"searched without diagrams: {no_diagrams}")
+        warnings.append(f"searched without decision diagrams: {no_diagrams}")
     warnings += (*prepared.warnings, *entry.warnings)
     warnings += (failure.ending.warning for failure in failures if failure.ending.warning)
     stopped, hidden = outcome.stopped, outcome.hidden

@@ -85,7 +85,7 @@ def confirmed(request: Request, trace: Trace | None) -> Confirmation:
         return _unconfirmed(options, trace.violates)
     if explained := in_time(options.max_time, explain):
         return Confirmation(*explained)
-    warning = "the time limit has ended the search for the part of the property that is false"
+    warning = "the time limit was reached before the false part of the property was found"
     return Confirmation(*brief, warnings=(warning,))
 
 
@@ -106,7 +106,7 @@ def _of_mapping(protocol: Protocol, name: str, trace: Trace | None) -> Confirmat
     images = refused_images(protocol, name, trace)
     if not images:
         raise EngineError(
-            f"internal error: the engine refuses step {len(trace.steps)}, "
+            f"internal error: the engine rejects step {len(trace.steps)}, "
             "CPython finds it allowed; please report it"
         )
     return Confirmation(replace(trace, violates=name), images=images)

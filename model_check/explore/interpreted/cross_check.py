@@ -41,7 +41,7 @@ _WALK = 200
 _WIDEST = 1_000
 """If an action has more tuples of arguments than this, a sample of them is tried."""
 _MOST_FIRST = 5_000
-"""The maximum number of choices of maps and records for `init`, in each small scope after the first."""
+"""The limit on choices of maps and records for `init`, in each small scope after the first."""
 _SIZES = ((2, 2), (3, 3), (1, 1), (1, 3), (4, 2), (5, 5))
 """The small scopes of a proof: the size of unordered sorts, and that of ordered ones."""
 
@@ -187,7 +187,7 @@ class _Search:
         self.refutation: Refutation | None = None
 
     def run(self) -> Searched:
-        """Spend half of the effort breadth first, and the depend on walks."""
+        """Spend half of the effort breadth first, and the rest on walks."""
         start, any_history = self.claim.start, not self.claim.history_fits
         with guarded(self.protocol, "init", None):
             first = (

@@ -57,7 +57,7 @@ def permutations(protocol: Protocol) -> list[Permutation]:
         system = protocol.quorum_systems.get(name)
         if system is not None and not symmetric(system, size):
             raise IonianError(
-                f"symmetry: the quorum system of `{name}` tells its members apart; "
+                f"symmetry: the quorum system of `{name}` is not symmetric; "
                 "check without symmetry, or with majorities"
             )
         members = elements(sort.cls, size)

@@ -48,7 +48,7 @@ from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope
 
 _MASK = (1 << 64) - 1
-ENDLESS = 1 << 62
+UNLIMITED = 1 << 62
 """The number of walks of a task that runs until its time limit."""
 BATCH_STEPS, LEAST_BATCH = 1 << 19, 100
 """The step budget of a batch, and its minimum number of walks."""
@@ -80,7 +80,7 @@ class Draws:
 
 @dataclass(frozen=True)
 class Task:
-    """The task of random walks: a seed, the number of walks, and the maximum number of steps in each.
+    """The task of random walks: a seed, the number of walks, and their maximum length.
 
     `properties` is as in `Options`.
     """
@@ -104,7 +104,7 @@ class Task:
 
     def is_complete(self, walked: Walked) -> bool:
         """Whether the task is complete. Without a number of walks, using up the time suffices."""
-        if self.walks == ENDLESS:
+        if self.walks == UNLIMITED:
             return walked.stopped == time_is_up(self.max_time) and walked.walks > 0
         return not walked.stopped
 

@@ -101,7 +101,7 @@ def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
             " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
             " In a set of messages, steps only add members (`self.sent |= {m}`), "
             "and only receive them (`require(m in self.sent)`)."
-            " No constraint reads it, and no further message can mend a violated property."
+            " No constraint reads it, and no further message can repair a violated property."
         )
     return warnings
 
@@ -129,7 +129,7 @@ def evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Ref
 
 def check_cluster(engine: str, on: str | None) -> None:
     """Reject an unknown kind of cluster, or an engine that cannot use one."""
-    check_names("fleet", () if on is None else (on,), BACKENDS)
+    check_names("backend", () if on is None else (on,), BACKENDS)
     if on and engine != "native":
         raise IonianError(f"only the native engine explores on Ray; leave --engine {engine} out")
 
@@ -153,11 +153,11 @@ def _check_options(options: Options) -> None:
         )
     if options.eager and max_depth is not None:
         raise IonianError(
-            "--eager and --max-depth do not go together: the reduction makes runs longer, "
+            "--eager and --max-depth cannot be combined: the reduction makes runs longer, "
             "so the limit would hide states. Leave one of them out."
         )
     if options.eager and options.deadlock:
         raise IonianError(
-            "--eager would hide deadlocks: it sends every message at once, also one for which a "
-            "node may wait in vain. Add --no-eager."
+            "--eager would hide deadlocks: it sends every message at once, even one for which a "
+            "node could wait forever. Add --no-eager."
         )

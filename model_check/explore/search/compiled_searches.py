@@ -72,6 +72,6 @@ def on_ray(protocol: Protocol, options: Options) -> Ending:
 
 
 def _without_boxes(protocol: Protocol, reason: NotLocal) -> Unsuited:
-    warning = f"the search begins again without boxes, which is slower: {reason}"
+    warning = f"the search restarts without boxes, which is slower: {reason}"
     can_be_changed = not is_shipped(protocol.ir.place.file)
     return Unsuited(Cause.METHOD, str(reason), warning if can_be_changed else "")

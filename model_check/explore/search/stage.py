@@ -67,7 +67,5 @@ def _unless_steps_were_skipped(protocol: Protocol, ending: Ending) -> Ending:
             return ending
     if not doubtful:
         return ending
-    reason = (
-        f"an earlier release may have skipped steps of `{min(doubtful)}` at the edge of the scope"
-    )
+    reason = f"an earlier release may have skipped steps of `{min(doubtful)}` at the scope's bounds"
     return Unsuited(Cause.OLD_FOLDER, reason, f"searched again without the folder: {reason}")

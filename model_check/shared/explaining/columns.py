@@ -74,7 +74,7 @@ def for_ever(loop: int, steps: int) -> str:
     return (
         "nothing happens any more"
         if loop == steps
-        else f"steps {loop + 1} to {steps} repeat for ever"
+        else f"steps {loop + 1} to {steps} repeat forever"
     )
 
 
@@ -168,10 +168,10 @@ class Columns:
         """What the spec's `@column` method says. Raises SpecError if it fails."""
         method = getattr(frame, self.method)
         place = ir.Place(method.__code__.co_filename, method.__code__.co_firstlineno, 1)
-        with _users_code(place, f"the lane `{self.method}` of {show(element)}"):
+        with _users_code(place, f"the column `{self.method}` of {show(element)}"):
             text = method(element)
         if not isinstance(text, str):
-            raise place.error(f"the lane `{self.method}` returns {show(text)}; return a text")
+            raise place.error(f"the column `{self.method}` returns {show(text)}; return a string")
         return text.strip()
 
     def _parts(self, initial: State, state: State, element: Any) -> Iterator[str]:

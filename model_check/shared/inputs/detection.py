@@ -15,9 +15,9 @@ class Format(Enum):
     TRACE = "a trace in Ionian's format"
     ETCD = "a trace of etcd's library"
     HISTORY = "a history in Ionian's format"
-    JEPSEN_LOG = "a log of Jepsen"
+    JEPSEN_LOG = "a Jepsen log"
     EDN = "a history in EDN"
-    JEPSEN_JSON = "a history of Jepsen in JSON"
+    JEPSEN_JSON = "a Jepsen history in JSON"
     ITF = "a run of a spec"
 
     @property

@@ -57,7 +57,9 @@ def sorted_fields(
             elif own.setdefault(name.lower(), value) == value:
                 skipped.pop(name, None)
             else:
-                raise BadLine(line, quoted(name), "stands in the event and beside it; rename one")
+                raise BadLine(
+                    line, quoted(name), "appears both inside and outside the event; rename one"
+                )
         others += fields_of_text(record.text).items()
         others += [(ENCLOSING, ".".join(record.path))] if record.path else []
     skipped.pop(wanted, None)

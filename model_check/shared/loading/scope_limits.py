@@ -31,6 +31,6 @@ def searchable(spec: Protocol | type[Protocol], scope: Scope | None = None) -> P
             and systems.get(name, majorities) is majorities
         )
         if votes or sort.name in ir.sorts_with_subsets(spec.ir):
-            limit = f"the greatest number is {LARGEST_WITH_QUORUMS}"
+            limit = f"the maximum is {LARGEST_WITH_QUORUMS}"
             raise ScopeError(f"Scope({name}={size}) is too large for any search; {limit}")
     return spec if isinstance(spec, Protocol) else spec(scope)

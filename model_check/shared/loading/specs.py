@@ -34,7 +34,7 @@ GROUPS = {
         "consensus-log": "one value for each slot",
         "replicated-log": "a log that only grows",
     },
-    "What happens in the end": {
+    "Liveness": {
         "proposers": "Paxos chooses a value",
         "elections": "Raft elects and commits",
         "candidates": "each quorum can elect one",

@@ -142,7 +142,7 @@ def _check_unfair(protocol: Protocol, entries: list[Entry], without: tuple[str, 
     for name in without:
         if name not in fair:
             found = f"{protocol.ir.name} has no fairness for `{name}`"
-            raise SpecError(f"{found}; it has some for {', '.join(fair) or 'no action'}")
+            raise SpecError(f"{found}; it declares fairness for {', '.join(fair) or 'no action'}")
 
 
 def _switched_on(protocol: Protocol, entries: list[Entry]) -> Iterator[Entry]:
@@ -160,11 +160,11 @@ def read_entries(protocol: Protocol | type[Protocol]) -> list[Entry]:
         texts = getattr(protocol, name)
         if not isinstance(texts, tuple | list) or not all(isinstance(text, str) for text in texts):
             instead = f'write {name} = ("action",) with the comma, or ("one_action or another",)'
-            raise protocol.ir.place.error(f"`{name}` is not a tuple of texts; {instead}")
+            raise protocol.ir.place.error(f"`{name}` is not a tuple of strings; {instead}")
         for text in texts:
             entry = _EntryReader(protocol, text).read(strong)
             if any(set(entry.parts) == set(other.parts) for other in found):
-                raise protocol.ir.place.error(f"fairness: `{text}` is there twice; remove one")
+                raise protocol.ir.place.error(f"fairness: `{text}` is listed twice; remove one")
             found.append(entry)
     return found
 
@@ -200,7 +200,7 @@ class _EntryReader:
         binders = {binder.name: binder for binder in self.actions[part.action].parameters}
         for name in part.parameters:
             if name not in binders or not isinstance(binders[name].domain, ir.SortDomain):
-                found = f"`{name}` is not a parameter of `{part.action}` that goes through a sort"
+                found = f"`{name}` is not a parameter of `{part.action}` that ranges over a sort"
                 self._refuse(f"`{self.text}`: {found}; leave it out")
         return tuple(binders[name].type for name in part.parameters)
 

@@ -49,7 +49,7 @@ def unchecked_runs(spec: ir.ProtocolIR, leaving: Collection[str]) -> Iterator[Ca
     steps = (node for node in ir.walk_all(spec.actions) if isinstance(node, ir.Shift))
     rings = {step.type for step in steps if ir.wraps_around(step)}
     if names := sorted(map(str, sorts | (chosen - rings))):
-        what = f"liveness is not judged for runs that leave the scope of {listed(names)}"
+        what = f"liveness is not checked for runs that leave the scope of {listed(names)}"
         yield Caveat("skipped", what)
 
 

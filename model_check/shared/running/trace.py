@@ -209,7 +209,7 @@ def replay_path(
     return Trace(Origin.of(protocol), starts[path[0]], tuple(steps))
 
 
-def first_wrong_step(protocol: Protocol, trace: Trace) -> str:
+def first_invalid_step(protocol: Protocol, trace: Trace) -> str:
     """Why a trace is not a behaviour of the protocol (`step 3 is not a step of the protocol: ...`).
 
     Empty if it is one.
@@ -229,7 +229,7 @@ def first_wrong_step(protocol: Protocol, trace: Trace) -> str:
             return (
                 f"step {number} is not a step of the protocol: "
                 f"{step} leads to another state ({difference}, where the trace's value "
-                "stands last)"
+                "comes last)"
             )
         state = after
     return ""

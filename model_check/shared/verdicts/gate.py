@@ -72,8 +72,8 @@ def objection(grounds: Grounds) -> str:
 def no_step(constraints: tuple[str, ...] = (), fix: str = "") -> Caveat:
     """The blocking caveat for an engine that has seen only initial states."""
     if constraints and not fix:
-        fix = f"check that the first state satisfies {' and '.join(constraints)}, and the guards"
-    fix = fix or "check the guards of the actions in the first state"
+        fix = f"check that the initial state satisfies {' and '.join(constraints)}, and the guards"
+    fix = fix or "check the guards of the actions in the initial state"
     return Caveat("never_reached", "no step was taken", (), fix, "not_green")
 
 

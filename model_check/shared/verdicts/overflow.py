@@ -50,9 +50,7 @@ def despite_history(
 ) -> R:
     """The result of `run` for the protocol itself, unless history would stop a step there."""
     if start is not None and (large := ill_typed(protocol, start.states[-1])):
-        raise IonianError(
-            f"`{large[0]}` lies beyond the scope at the end of the trace; start earlier"
-        )
+        raise IonianError(f"`{large[0]}` exceeds the scope at the end of the trace; start earlier")
     try:
         return run(Attempt(protocol, start))
     except HistoryOverflow as overflow:
@@ -75,7 +73,7 @@ def despite_history(
         raise overflows[0]
     if found.trace is not None:
         return found
-    return _with(found, hidden=f"{', '.join(claims)} cannot be judged: {_in_words(overflows[0])}")
+    return _with(found, hidden=f"{', '.join(claims)} cannot be checked: {_in_words(overflows[0])}")
 
 
 def _with(result: R, **changes: object) -> R:

@@ -65,6 +65,6 @@ def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
     return (
         *naming("switched_off", "dropped from the base class", dropped, routine=True),
         *naming("switched_off", "dropped refinements", spec.dropped_refinements, routine=True),
-        *naming("switched_off", "optional parts, not taken over", lacking, routine=True),
+        *naming("switched_off", "optional parts, not inherited", lacking, routine=True),
         *naming("skipped", NOT_COVERED, filter(None, [spec.leaves_out]), routine=True),
     )

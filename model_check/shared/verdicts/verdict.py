@@ -81,7 +81,7 @@ class BaseResult:
 class EngineError(InternalError):
     """CPython does not confirm an engine's answer.
 
-    This is a bug in the checker, never of the spec.
+    This is a bug in the checker, never in the spec.
     """
 
 
@@ -306,7 +306,7 @@ def confirm(
     explanation = violation(protocol, name, trace, explain_confirmed)
     if explanation is None:
         where = (
-            f"after {len(trace.steps)} steps" if trace.loop is None else "by an endless behaviour"
+            f"after {len(trace.steps)} steps" if trace.loop is None else "by an infinite behaviour"
         )
         raise EngineError(
             f"internal error: the engine reports `{name}` violated {where}, CPython finds it true; "

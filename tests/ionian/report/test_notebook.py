@@ -102,7 +102,7 @@ def test_a_cell_has_every_caveat_of_the_report(limits):
 
 
 def test_an_endless_run_says_what_repeats(violated):
-    assert "then steps 2 to 2 repeat for ever" in words(replace(violated.trace, loop=1))
+    assert "then steps 2 to 2 repeat forever" in words(replace(violated.trace, loop=1))
 
 
 def test_a_run_without_its_protocol_shows_the_variables(violated):

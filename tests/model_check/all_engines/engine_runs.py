@@ -24,7 +24,7 @@ from ionian.model_check.prove.proof_obligations.obligations import INITIATION, O
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running import itf
 
-_ALARMS = ("the audit finds", "cannot compile", "but CPython does", "outside the scope", "report")
+_ALARMS = ("the audit finds", "cannot compile", "but not in CPython", "outside the scope", "report")
 
 
 def _quiet(result) -> str:
@@ -40,7 +40,7 @@ def _quiet(result) -> str:
     return "left to the interpreter" if is_slow else result.verdict
 
 
-def _judge(case: Case, result, shortest=True) -> str:
+def _compare(case: Case, result, shortest=True) -> str:
     """Compare a search for the safety properties with the oracle."""
     if case.undefined:
         assert result.verdict != "holds", "HOLDS, but an expression has no value"
@@ -74,13 +74,13 @@ def search(case: Case, **options) -> str:
         for variable in case.protocol.ir.variables:
             value = result.trace.states[-1][variable.name]
             assert itf.decode(case.protocol, variable.type, itf.encode(value)) == value
-    return _judge(case, result)
+    return _compare(case, result)
 
 
 def reduced(case: Case, **options) -> str:
     properties = tuple(case.properties)
     result = check(case.protocol, properties=properties, symmetry=case.seed % 3 == 0, **options)
-    return _judge(case, result, shortest=False)
+    return _compare(case, result, shortest=False)
 
 
 def has_messages(case: Case) -> bool:
@@ -114,7 +114,7 @@ def walks(case: Case) -> str:
 
 
 def bounded(case: Case) -> str:
-    return _judge(case, bmc(case.protocol, case.graph.depth))
+    return _compare(case, bmc(case.protocol, case.graph.depth))
 
 
 def induction(case: Case) -> str:

@@ -45,10 +45,10 @@ class Graph:
     edges: list[Edge] = field(default_factory=list)
     depth: int = 0
     complete: bool = False
-    at_edge: set[int] = field(default_factory=set)
+    at_bounds: set[int] = field(default_factory=set)
     """The states in which a step leaves the scope."""
     undefined: bool = False
-    """Whether a step from the last expanded level has no value."""
+    """Whether a step from the last expanded level is undefined."""
 
 
 class Oracle:
@@ -128,7 +128,7 @@ class Oracle:
         return [state for _, state in self.outcomes(["init"], empty)]
 
     def explore(self, effort: int) -> Graph:
-        """Expand whole levels, as long as the next one is likely to fit into so many calls."""
+        """Expand whole levels, as long as the next one is likely to fit into this many calls."""
         graph, numbers, done = Graph(), {}, 0
 
         def enter(before, action, state):
@@ -148,7 +148,7 @@ class Oracle:
                 try:
                     for action, after in self.outcomes(self.actions, graph.states[number]):
                         if after is LeavesScope:
-                            graph.at_edge.add(number)
+                            graph.at_bounds.add(number)
                         else:
                             enter(number, action, after)
                 except UNDEFINED:
@@ -162,7 +162,7 @@ class Oracle:
     def refutation(self, graph, name, on_step) -> Edge | None:
         """The first step at which a property is false.
 
-        Raises one of UNDEFINED if it has no value.
+        Raises one of UNDEFINED if it is undefined.
         """
         found, seen = None, set()
         for edge in graph.edges:
@@ -180,7 +180,7 @@ class Oracle:
         return found
 
     def has_deadlock(self, graph, ends) -> bool:
-        going_on = graph.at_edge | {edge.before for edge in graph.edges}
+        going_on = graph.at_bounds | {edge.before for edge in graph.edges}
         stuck = (
             s
             for i, s in enumerate(graph.states)
@@ -235,7 +235,7 @@ class Oracle:
             ]
             if {e.before for e in moves} == loop and not any(e.after in loop for e in moves):
                 return False
-        return not loop & graph.at_edge
+        return not loop & graph.at_bounds
 
 
 def _domain(annotation, names):

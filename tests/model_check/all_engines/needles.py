@@ -80,7 +80,7 @@ class Needle:
 
 
 def _counted(text: str, number: int) -> list[str]:
-    """That an element has a number. `prove` knows no number but 0."""
+    """That an element has a number. `prove` supports no number but 0."""
     return [
         f"{text}{' - 1' * back} {'==' if back == number else '!='} 0" for back in range(number + 1)
     ]

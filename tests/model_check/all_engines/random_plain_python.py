@@ -1,6 +1,6 @@
 """Random steps in plain Python: tuples, numbers, lists, set literals and loops over sets.
 
-Each step also runs without Ionian, on Python's own values. So a mistake that the parser and its
+Each step also runs without Ionian, on Python's own values. So a bug that the parser and its
 conversions share is found, too. For more seeds:
 
     python tests/model_check/all_engines/random_plain_python.py 0 1000

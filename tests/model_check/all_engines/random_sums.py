@@ -121,7 +121,7 @@ STATEMENTS = (
 
 
 class Writer:
-    """In a form, `$T` stands for any term, `$B` for a condition, and so on."""
+    """In a form, `$T` represents any term, `$B` for a condition, and so on."""
 
     def __init__(self, chance, counts):
         self.chance, self.counts, self.named = chance, counts, 0

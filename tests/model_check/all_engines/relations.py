@@ -111,7 +111,7 @@ def _loaded(tree, names, folder, fair=(), more=""):
 
 
 def _states(protocol):
-    """The first states, and whether the search has found all."""
+    """The initial states, and whether the search has found all."""
     with guarded(protocol, "init", None):
         found = protocol.initial_states()
     for state in found:
@@ -122,7 +122,7 @@ def _states(protocol):
 
 
 def _draft(chance, folder) -> Draft:
-    """Raises IonianError if the language refuses the text, or if an expression has no value."""
+    """Raises IonianError if the language refuses the text, or if an expression is undefined."""
     family = chance.choice([name for name in FAMILIES if "undefined" not in name])
     tree = ast.parse(FAMILIES[family](chance).replace(_FUTURE, ""))
     tree.body[1:1] = ast.parse("from ionian.spec.language import *").body
@@ -150,7 +150,7 @@ def _draft(chance, folder) -> Draft:
 
 
 def _answer(command, spec, depth, names) -> tuple:
-    """The verdict, its figures, and its caveats in the names of the plain spec."""
+    """The verdict, its statistics, and its caveats in the names of the plain spec."""
     try:
         result = COMMANDS[command](spec, depth)
         if (trace := getattr(result, "trace", None)) is not None:

@@ -10,7 +10,7 @@ import random_messengers
 from random_counting import COMPARISONS, Counting
 from random_history import Recording
 from random_idioms import Idioms, with_tables
-from random_liveness import Endless
+from random_liveness import Temporal
 from random_protocols import Generator
 from random_types import BOOL, INDEX, NODE, TERM, opt, set_of, written
 from random_updates import Updates
@@ -71,8 +71,8 @@ class Provable(Claiming):
         return re.sub(r"([=<>]) 1\)", r"\1 0)", super().protocol())
 
 
-class Living(Endless):
-    """Has a temporal property, and an action that can go on for ever."""
+class Living(Temporal):
+    """Has a temporal property, and an action that can continue forever."""
 
     def protocol(self):
         lines = [super().protocol(), *self.property(5)]

@@ -1,4 +1,4 @@
-"""Random specs: whatever CPython refutes, no engine calls green.
+"""Random specs: whatever CPython refutes, no engine accepts.
 
 `compare_engines.py` runs more seeds.
 """
@@ -93,7 +93,7 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     assert missing == set()
 
 
-PLANTED = {
+MUTANTS = {
     "interpreter": (
         "ionian.model_check.explore.search.interpreter.Checks.state",
         lambda self, state: "",
@@ -113,16 +113,18 @@ PLANTED = {
 }
 
 
-@pytest.mark.parametrize("engine", PLANTED)
-def test_a_planted_fault_is_found_although_a_witness_may_correct_it(engine, tmp_path, monkeypatch):
-    monkeypatch.setattr(*PLANTED[engine])
+@pytest.mark.parametrize("engine", MUTANTS)
+def test_an_injected_fault_is_found_although_a_cross_check_may_correct_it(
+    engine, tmp_path, monkeypatch
+):
+    monkeypatch.setattr(*MUTANTS[engine])
     assert any(
         engine in compare_engines.compare(seed, tmp_path, [engine]).findings for seed in range(30)
     )
 
 
 @pytest.mark.long
-def test_the_command_goes_on_where_its_log_ends(tmp_path):
+def test_the_command_continues_where_its_log_ends(tmp_path):
     log = tmp_path / "specs.ndjson"
     for end in ("110", "400"):
         subprocess.run(

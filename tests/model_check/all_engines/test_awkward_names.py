@@ -1,4 +1,4 @@
-"""Any name will do, in every engine and report: the verdict and the figures stay the same."""
+"""Any name will do, in every engine and report: the verdict and the statistics stay the same."""
 
 from __future__ import annotations
 

@@ -35,7 +35,7 @@ def test_history_a_witness_a_local_and_an_idle_bound_change_no_verdict(command, 
         ("ionian.spec.language.declarations.switches._Setter.empties", lambda *_: False),
     ],
 )
-def test_a_planted_fault_is_found(fault, tmp_path, monkeypatch):
+def test_an_injected_fault_is_found(fault, tmp_path, monkeypatch):
     monkeypatch.setattr(*fault)
     seeds = range(list(REWRITINGS).index("switch"), 90, len(REWRITINGS))
     assert any(differences([seed], tmp_path, "check") for seed in seeds)

@@ -135,7 +135,7 @@ def test_constraints_bound_the_search() -> None:
 
 
 @pytest.mark.slow
-def test_it_goes_on_from_a_trace() -> None:
+def test_it_continues_from_a_trace() -> None:
     protocol = Raft(Scope(node=3, term=1, index=1, value=1), without=("vote once per term",))
     whole = bmc(protocol, 8).trace
     assert whole is not None
@@ -179,7 +179,7 @@ def test_a_step_that_cpython_takes_otherwise_is_an_error_of_the_encoding(
     )
     with pytest.raises(
         EngineError,
-        match=r"CPython takes step 1 of the solver's behaviour, choose\(v=v1\), otherwise",
+        match=r"CPython disagrees with step 1 of the solver's run, choose\(v=v1\);",
     ):
         bmc(protocol, 3)
 

@@ -1,4 +1,4 @@
-"""Ladders of scopes: the shipped ones tell the truth, and `check` and `break` use a user's."""
+"""`thorough_scopes`: the shipped lists are accurate, and `check` and `break` use a user's."""
 
 import json
 
@@ -53,28 +53,28 @@ class Room(Protocol):
 
 
 def claims():
-    """Each rule shows on its rung, and on no earlier one."""
+    """Each rule shows in its scope, and in no earlier one."""
     for spec in (Paxos, Raft, MultiPaxos, DeployedRaft):
         entries = ScopeList.of(spec).entries
         for number, entry in enumerate(entries):
             for rule in (rule for later in entries[number:] for rule in later.shows):
                 verdict = "violated" if rule in entry.shows else "holds"
-                is_dear = spec is Raft and (number > 1 or rule not in entry.shows[:1])
-                is_dear |= spec in (MultiPaxos, DeployedRaft)
-                marks = [pytest.mark.long] * is_dear
+                is_expensive = spec is Raft and (number > 1 or rule not in entry.shows[:1])
+                is_expensive |= spec in (MultiPaxos, DeployedRaft)
+                marks = [pytest.mark.long] * is_expensive
                 name = f"{spec.__name__}-{number}-{rule}"
                 yield pytest.param(spec, entry.scope, rule, verdict, marks=marks, id=name)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("spec", "scope", "rule", "verdict"), list(claims()))
-def test_a_shipped_ladder_tells_the_truth(spec, scope, rule, verdict):
+def test_a_shipped_scope_list_is_accurate(spec, scope, rule, verdict):
     found = check(spec(scope, without=(rule,)), symmetry=True, boxes=issubclass(spec, Raft))
     assert (found.verdict, rule in found.untested_rules) == (verdict, verdict == "holds")
 
 
 @pytest.mark.parametrize(("spec", "voters"), [(Paxos, "acceptor"), (Raft, "node")])
-def test_a_shipped_ladder_has_every_rule_and_five_nodes(spec, voters):
+def test_a_shipped_scope_list_has_every_rule_and_five_nodes(spec, voters):
     scope_list = ScopeList.of(spec)
     assert scope_list.rules_without_scope == ()
     assert 5 in [entry.scope.sizes[voters] for entry in scope_list.entries]
@@ -82,13 +82,13 @@ def test_a_shipped_ladder_has_every_rule_and_five_nodes(spec, voters):
 
 @pytest.mark.long
 @pytest.mark.parametrize("spec", ["paxos", "raft", "multi-paxos", "deployed-raft"])
-def test_a_shipped_spec_holds_on_its_ladder(spec, capsys):
+def test_a_shipped_spec_holds_on_its_scope_list(spec, capsys):
     assert run(["check", spec, "--thorough"]) == 0
     assert "never reached" not in " ".join(capsys.readouterr().out.split())
 
 
 @pytest.mark.parametrize("spec", [MultiPaxos, DeployedRaft])
-def test_a_ladder_has_the_rules_behind_switches_too(spec):
+def test_a_scope_list_has_the_rules_behind_switches_too(spec):
     assert ScopeList.of(spec).rules_without_scope == ()
 
 
@@ -120,7 +120,7 @@ def ionian(load_spec, capsys):
     return command
 
 
-def test_thorough_has_a_row_for_each_rung(ionian, tmp_path):
+def test_thorough_has_a_row_for_each_scope(ionian, tmp_path):
     status, out = ionian(f"check --thorough --json {tmp_path}/out.json")
     assert (status, out.count(" holds")) == (0, 3)
     assert "HOLDS in every reachable state of 3 scopes; the spec lists a scope for each" in out
@@ -157,7 +157,7 @@ def test_the_scope_of_a_check(ionian, options, status, text):
     assert text in out.replace("\\ ", "")
 
 
-def test_a_removed_rule_without_a_rung_is_not_called_needless(ionian):
+def test_a_removed_rule_without_a_scope_is_not_called_needless(ionian):
     status, out = ionian("check --without three", ROOM.replace(', shows=("three at most",)', ""))
     assert (status, "may matter only in a larger scope" in out) == (0, True)
 
@@ -172,43 +172,46 @@ def test_an_interrupted_climb_keeps_its_rows(load_spec):
     assert (found.verdict, found.stopped, len(found.results)) == ("inconclusive", "interrupted", 1)
 
 
-def test_break_tests_the_ladder_of_a_user(ionian):
+def test_break_tests_the_scope_list_of_a_user(ionian):
     assert ionian("break")[0] == 0
     untrue = ROOM.replace("node=4", "node=3")
     assert "three at most: breaks nothing" in ionian("break", untrue)[1]
-    assert "the ladder expects a violation" in ionian("check --thorough --without three", untrue)[1]
+    assert (
+        "`thorough_scopes` expects a violation"
+        in ionian("check --thorough --without three", untrue)[1]
+    )
 
 
 @pytest.mark.parametrize(
     ("old", "new", "status", "text"),
     [
-        (', shows=("knock first",)', "", 0, 'but no rung tests: "knock first"'),
+        (', shows=("knock first",)', "", 0, 'but no scope tests: "knock first"'),
         ('("knock first",)', '("knok first",)', 2, "did you mean `knock-first`?"),
-        ('("knock first",)', '("knock first")', 2, "expected a tuple of rungs"),
-        ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of rungs"),
+        ('("knock first",)', '("knock first")', 2, "expected a tuple of ThoroughScope"),
+        ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of ThoroughScope"),
         ("node=4", "nodes=4", 2, "`thorough_scopes` of Room: Room has no sort `nodes`"),
         (
             ROOM[ROOM.index("    thorough_scopes") : ROOM.index("    knocked")],
             "",
             2,
-            "has no ladder",
+            "has no `thorough_scopes`",
         ),
     ],
 )
-def test_a_ladder_that_does_not_fit(ionian, old, new, status, text):
+def test_a_scope_list_that_does_not_fit(ionian, old, new, status, text):
     found, out = ionian("check --thorough", ROOM.replace(old, new))
     assert found == status
     assert text in out
 
 
-def test_a_ladder_is_inherited_with_the_default_scope(load_spec):
+def test_a_scope_list_is_inherited_with_the_default_scope(load_spec):
     more = "class Same(Room): pass\nclass Other(Room):\n    default_scope = Scope(node=3)\n"
     module = load_spec(ROOM + more + "class Wider(Room):\n    spare: Constant\n")
     assert ScopeList.of(module.Same).entries == ScopeList.of(module.Room).entries
     assert ScopeList.of(module.Other).entries == ScopeList.of(module.Wider).entries == ()
 
 
-def test_without_a_ladder_a_removed_rule_leads_to_break(capsys):
+def test_without_a_scope_list_a_removed_rule_leads_to_break(capsys):
     small = ["--nodes", "1", "--engine", "interpreter", "--no-eager", "--max-depth", "2"]
     assert run(["check", "any-raft", *small, "--without", "commit only"]) == 0
     assert "next: ionian break any-raft --rule" in capsys.readouterr().out

@@ -43,7 +43,7 @@ class Call:
 
 
 class Waits(Protocol):
-    """One process may call in the morning. The other one waits for the call, perhaps for ever."""
+    """One process may call in the morning. The other one waits for the call, perhaps forever."""
 
     default_scope = Scope(clock=2)
 

@@ -221,7 +221,7 @@ def test_symmetry_is_refused_where_quorums_tell_members_apart():
     uneven = Paxos(
         Scope(acceptor=3, ballot=1, value=1), quorums={"acceptor": explicit([1], [2, 3])}
     )
-    with pytest.raises(IonianError, match="quorum system of `acceptor` tells its members apart"):
+    with pytest.raises(IonianError, match="quorum system of `acceptor` is not symmetric"):
         explore(uneven, Options(symmetry=True))
     even = Paxos(Scope(acceptor=3, ballot=1, value=1), quorums={"acceptor": majorities})
     assert explore(even, Options(symmetry=True)).violation is None

@@ -1,6 +1,6 @@
 """The memory limit binds: the whole process, with Python and the compiler, stays below it.
 
-Figures are kept when it ends a search.
+Statistics are kept when it ends a search.
 """
 
 from __future__ import annotations
@@ -85,15 +85,15 @@ table.places = storing.Places(table.shard_size)
 storing.PIECE = piece = 1 << 16
 for low in range(0, table.shard_size, piece):  # in pieces, \
 so that no large array but the table has existed
-    table.prints[low : low + piece] = np.arange(low, low + piece, dtype=np.uint64) << np.uint64(41)
-table.prints[::8] = 0
-table.count = int(np.count_nonzero(table.prints))
+    table.hashes[low : low + piece] = np.arange(low, low + piece, dtype=np.uint64) << np.uint64(41)
+table.hashes[::8] = 0
+table.count = int(np.count_nonzero(table.hashes))
 held = most()
-marks = table.prints[1::800].copy()
+marks = table.hashes[1::800].copy()
 table.room_for(1, lambda work: work(0))
 after = most()
-assert np.array_equal(np.sort(table.prints[table.prints != 0])[::700], \
-marks) and np.count_nonzero(table.prints) == table.count
+assert np.array_equal(np.sort(table.hashes[table.hashes != 0])[::700], \
+marks) and np.count_nonzero(table.hashes) == table.count
 print(json.dumps([held, after]))
 """)
     table = 8 << 23

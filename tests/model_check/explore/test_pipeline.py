@@ -1,4 +1,4 @@
-"""The list of searches, the way from one entry to the next, and the result that is built once."""
+"""The list of searches, the fallback to the next entry, and the result that is built once."""
 
 from dataclasses import replace
 

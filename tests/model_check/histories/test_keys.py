@@ -102,7 +102,7 @@ def test_what_cannot_be_a_key_is_only_named(tmp_path):
         (
             [{"key": "x", "op": op(1, "write", [1], 0, key="y")}],
             None,
-            '1: "key" stands in the event and beside it',
+            '1: "key" appears both inside and outside the event',
         ),
         (
             [op(1, "write", [1], 0, key=1), op(1, "write", [1], 2, key="1")],

@@ -7,7 +7,7 @@ import os
 import pytest
 
 from ionian import Scope, SpecError, check
-from tests.model_check.tlc import JAR, judge
+from tests.model_check.tlc import JAR, check_with_tlc
 
 DOORS = """
 from ionian import *
@@ -88,7 +88,7 @@ def test_the_verdict(load_spec, fairness, engine):
 )
 @pytest.mark.parametrize("fairness", VERDICTS)
 def test_tlc_gives_the_same(load_spec, fairness):
-    assert judge(doors(load_spec, fairness)(), counted=False).verdict == VERDICTS[fairness]
+    assert check_with_tlc(doors(load_spec, fairness)(), counted=False).verdict == VERDICTS[fairness]
 
 
 def test_an_action_that_is_switched_on_counts(load_spec):
@@ -113,7 +113,7 @@ def test_unfair_takes_out_each_entry_with_the_action(load_spec):
         ('(("left", "right"),)', 'with the comma, or ("one_action or another",)'),
         ('("left(n) or right",)', "`left(n) or right` names different parameters in its actions"),
         ('("left(n) or right(quickly)",)', "name parameters of the same types in each"),
-        ('("left or right", "right or left")', "`right or left` is there twice; remove one"),
+        ('("left or right", "right or left")', "`right or left` is listed twice; remove one"),
         ('("left(n, n)",)', "`left(n, n)` names a parameter twice"),
     ],
 )

@@ -1,4 +1,4 @@
-"""What must happen in the end: the search for fair loops against a naive one, both engines, and the
+"""Liveness: the search for fair loops against a naive one, both engines, and the
 two shipped specs.
 """
 
@@ -177,7 +177,7 @@ def test_the_search_finds_what_a_naive_one_finds() -> None:
             )
             assert (lasso is not None) == wrong, (seed, kind)
             assert lasso is None or is_right(graph, fairness, lasso), (seed, kind)
-            # The count of ends says whether the edge of the scope made the difference.
+            # The count of ends says whether the bounds of the scope made the difference.
             within = violated(
                 replace(graph, limits=graph.limits[:0]),
                 fairness,
@@ -224,9 +224,9 @@ def test_elections_that_collide_for_ever() -> None:
     out = io.StringIO()
     print_result(console(out), result)
     assert "↻  2  │  ●C   │   n2 starts an election\n" in out.getvalue()
-    assert "\n     then steps 2 to 4 repeat for ever\n" in out.getvalue()
+    assert "\n     then steps 2 to 4 repeat forever\n" in out.getvalue()
     assert (
-        "VIOLATED  an_entry_is_committed: after 1 step, steps 2 to 4 repeat for ever"
+        "VIOLATED  an_entry_is_committed: after 1 step, steps 2 to 4 repeat forever"
         in out.getvalue()
     )
 
@@ -266,13 +266,13 @@ class Hour(Ordered):
 
 
 class Clock(Protocol):
-    """Goes on for ever, but the scope does not."""
+    """Continues forever, but the scope does not."""
 
     default_scope = Scope(hour=3)
     weakly_fair = ("tick",)
 
     hour: Hour
-    """The present hour."""
+    """The current hour."""
 
     def init(self) -> None:
         """It is 0 o'clock."""
@@ -380,9 +380,7 @@ def test_reductions_do_not_go_with_it() -> None:
     assert "a_value_is_chosen" in twice.properties
     assert "liveness takes a second search" in twice.warnings[0]
     for options in ({"symmetry": True}, {"max_depth": 3}):
-        with pytest.raises(
-            IonianError, match="`a_value_is_chosen` is about endless behaviours, and --"
-        ):
+        with pytest.raises(IonianError, match="`a_value_is_chosen` is a liveness property, and --"):
             check(SMALL, engine="interpreter", properties=("a_value_is_chosen",), **options)
 
 
@@ -408,7 +406,7 @@ def test_a_forgotten_comma_is_an_error_of_check_and_export(monkeypatch) -> None:
 
 
 class Yesterday(Clock):
-    """A predicate has no value at first."""
+    """A predicate is undefined at first."""
 
     @eventually
     def it_was_early(self) -> bool:

@@ -27,7 +27,7 @@ from ionian.model_check.prove.houdini import suggest
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.prover import Limits, Prover
-from ionian.model_check.shared.running.trace import first_wrong_step
+from ionian.model_check.shared.running.trace import first_invalid_step
 from ionian.model_check.tla.module import Module
 from ionian.report.model_checking.bounded import print_bmc, print_induction
 from ionian.report.proofs.inference import print_inference
@@ -182,7 +182,7 @@ def test_cpython_alone_refutes_a_false_claim(load, prove, wrong_translation, cas
     found = prove(load(FALSE_CLAIMS[case]))
     assert (found.verdict, found.open) == ("violated", [])
     trace = found.cross_check.refutation.trace
-    assert first_wrong_step(trace.origin.protocol, trace) == ""
+    assert first_invalid_step(trace.origin.protocol, trace) == ""
     assert f"VIOLATED {trace.violates} after" in shown(print_proof, found)
     violation = json.loads(json.dumps(found.to_json()))["cross_check"]["violation"]
     assert len(violation["trace"]) == len(trace.states)

@@ -7,7 +7,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
 from ionian.model_check.rule_removal.fewer_actions import without_needless_steps
-from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.raft_family.any_raft import AnyRaft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
@@ -22,7 +22,7 @@ def test_the_run_belongs_to_the_whole_spec_and_names_its_bounds():
     result = run_experiment(AnyRaft, small, engine="interpreter").result
     assert (result.property, result.bounds.actions) == ("no_stale_read", known.actions)
     assert type(result.trace.origin.protocol) is AnyRaft
-    assert first_wrong_step(result.trace.origin.protocol, result.trace) == ""
+    assert first_invalid_step(result.trace.origin.protocol, result.trace) == ""
 
 
 def test_needless_steps_go():
@@ -37,7 +37,7 @@ def test_needless_steps_go():
         spec, Trace(Origin.of(spec), whole.initial, whole.steps, "leader_completeness")
     )
     assert (len(whole.steps), len(short.steps)) == (17, 14)
-    assert first_wrong_step(spec, short) == ""
+    assert first_invalid_step(spec, short) == ""
 
 
 def test_a_rule_that_is_switched_off_cannot_be_removed(capsys):
@@ -53,4 +53,4 @@ def test_every_rule_is_necessary(rule):
     assert (result.property == "no_stale_read") == bool(
         {"reads", "leases"} & BY_RULE[rule].scope.sizes.keys()
     )
-    assert first_wrong_step(DeployedRaft(result.trace.origin.scope), result.trace) != ""
+    assert first_invalid_step(DeployedRaft(result.trace.origin.scope), result.trace) != ""

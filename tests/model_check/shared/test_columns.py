@@ -1,4 +1,4 @@
-"""Counterexamples in lanes: one line a step, for the shipped protocols and for a user's own; and
+"""Counterexamples in columns: one line a step, for the shipped protocols and for a user's own; and
 the step at which a removed rule was needed.
 """
 
@@ -17,7 +17,7 @@ from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.rule_notes import rule_notes
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
-from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.report.counterexamples.counterexample import print_explanation, print_trace
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.language import Protocol, Scope, SpecError
@@ -114,7 +114,7 @@ def test_each_client_request_has_a_value_of_its_own() -> None:
     assert result.trace.origin.protocol is not None
     assert result.explanation is not None
     assert (result.origin.scope.sizes["value"], result.trace.origin.scope.sizes["value"]) == (1, 2)
-    assert first_wrong_step(result.trace.origin.protocol, result.trace) == ""
+    assert first_invalid_step(result.trace.origin.protocol, result.trace) == ""
     captions = [row.caption for row in diagram(result.trace.origin.protocol, result.trace).rows]
     assert [text for text in captions if re.search(r"\bv\d", text)] == [
         "client -> n1  v1 (term 1)",
@@ -215,7 +215,7 @@ def test_a_message_leads_back_to_the_step_that_sent_it() -> None:
 
 def test_a_protocol_without_captions_is_shown_by_its_calls_and_variables(load_spec) -> None:
     """Enumerations speak for themselves, other variables appear once they have changed; what
-    belongs to no process stands beside the call.
+    belongs to no process is shown beside the call.
     """
     protocol = load_spec(LOCK).Lock()
     trace = check(protocol, engine="interpreter").trace
@@ -238,7 +238,7 @@ def test_a_start_that_is_chosen_is_shown(load_spec) -> None:
     assert shown(trace, 100)[1] == "   0  outside tired  outside tired=False  all start"
 
 
-def test_a_protocol_without_nodes_has_no_lanes() -> None:
+def test_a_protocol_without_nodes_has_no_columns() -> None:
     trace = check(
         Consensus(Scope(value=2), without=("choose only once",)), engine="interpreter"
     ).trace

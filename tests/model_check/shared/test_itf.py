@@ -10,7 +10,7 @@ import pytest
 
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import successors
-from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.abstract.voting import Voting
@@ -50,7 +50,7 @@ def test_read_gives_what_was_written(protocol, seed):
     document = itf.parse(itf.write(trace))
     assert document.origin == trace.origin
     assert itf.read(document, protocol) == trace
-    assert first_wrong_step(protocol, itf.read(document, protocol)) == ""
+    assert first_invalid_step(protocol, itf.read(document, protocol)) == ""
     assert itf.write(itf.read(document, protocol)) == itf.write(trace)
 
 
@@ -204,14 +204,14 @@ def test_a_changed_file_is_no_behaviour():
     def start(data):
         del data["states"][0]
 
-    assert first_wrong_step(protocol, itf.read(changed(trace, forget), protocol)).startswith(
+    assert first_invalid_step(protocol, itf.read(changed(trace, forget), protocol)).startswith(
         "step 3 is not a step of the protocol: "
     )
-    assert "is not a step of the protocol" in first_wrong_step(
+    assert "is not a step of the protocol" in first_invalid_step(
         protocol, itf.read(changed(trace, jump), protocol)
     )
     assert (
-        first_wrong_step(protocol, itf.read(changed(trace, start), protocol))
+        first_invalid_step(protocol, itf.read(changed(trace, start), protocol))
         == "state 0 is not an initial state of the protocol"
     )
 

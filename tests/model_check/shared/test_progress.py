@@ -14,7 +14,7 @@ from ionian.model_check.shared.process.progress import doing, live, live_line
 
 
 def shows(out: Console, text: str) -> bool:
-    """Whether the console comes to show a text, within a time that is enough on any machine."""
+    """Whether the console comes to show a string, within a time that is enough on any machine."""
     assert isinstance(out.file, io.StringIO)
     ends = time.monotonic() + 60
     while text not in out.file.getvalue():
@@ -69,7 +69,9 @@ def test_a_short_run_says_nothing(terminal: bool, monkeypatch: pytest.MonkeyPatc
     assert out.file.getvalue() == ""
 
 
-def test_a_known_verdict_is_printed_once_while_the_work_goes_on(out: Console, monkeypatch) -> None:
+def test_a_known_verdict_is_printed_once_while_the_work_continues(
+    out: Console, monkeypatch
+) -> None:
     monkeypatch.setattr(progress, "BLINK", 0.0)
     with live_line(out, "exploring") as show:
         progress.verdict_is_known("not_linearizable", "[red]file")

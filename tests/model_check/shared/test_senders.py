@@ -44,7 +44,7 @@ class Post(Protocol):
         self.net.receive(n)
 
 
-def test_lanes_link_each_receipt_to_its_sender():
+def test_columns_link_each_receipt_to_its_sender():
     protocol, chance = Post(Scope(node=1, channel_slot=4)), random.Random(0)
     trace, queue, expected = Trace(Origin.of(protocol), protocol.initial_state()), [], {}
     for number in range(1, 200):

@@ -1,4 +1,4 @@
-"""A spec and the files that it imports are read from their present text, and each only once."""
+"""A spec and the files that it imports are read from their current text, and each only once."""
 
 from __future__ import annotations
 

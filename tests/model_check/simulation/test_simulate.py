@@ -123,7 +123,7 @@ def test_the_audit_finds_code_that_loses_steps(load_spec, monkeypatch):
     masks = Engine._masks
     monkeypatch.setattr(Engine, "_masks", lambda self: (0, *masks(self)[1:]))
     protocol = load_spec(CLIMB.replace("== 25", "== 1")).Climb(without=("hold on",))
-    with pytest.raises(AuditError, match="takes other steps"):
+    with pytest.raises(AuditError, match="take different steps"):
         simulate(protocol, walks=2)
 
 
@@ -142,7 +142,7 @@ def test_a_seed_gives_one_result_on_any_number_of_cores(claim, load_spec, monkey
 
 @pytest.mark.slow
 @pytest.mark.parametrize("engine", ["native", "interpreter"])
-def test_the_time_limit_is_green_only_without_a_number_of_walks(engine, load_spec, monkeypatch):
+def test_the_time_limit_passes_only_without_a_number_of_walks(engine, load_spec, monkeypatch):
     def end_after(limit, _):
         if next(looks) > 3:
             raise Stopped(time_is_up(limit))

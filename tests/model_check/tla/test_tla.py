@@ -77,7 +77,7 @@ def parses(cls: type[Protocol], *without: str) -> None:
     assert tla.parse(module).name == cls.__name__
 
 
-def test_the_parser_is_a_judge():
+def test_the_parser_rejects_invalid_modules():
     module, _ = export(Paxos())
     with pytest.raises(ValueError, match="Error while parsing"):
         tla.parse(module.replace("/\\ max_bal' =", "/\\ max_bal' = ="))
@@ -193,16 +193,16 @@ def rules_in_force(protocol):
 
 
 @pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
-def test_tlc_has_judged_every_rule(name):
+def test_tlc_has_checked_every_rule(name):
     """At one scope at least, and the whole protocol at two; each of its refinement
     mappings, too.
     """
-    judged = [e for e in entries() if e.spec == name]
-    assert {e.mapping() for e in judged if e.refines and not e.without} == set(
+    checked = [e for e in entries() if e.spec == name]
+    assert {e.mapping() for e in checked if e.refines and not e.without} == set(
         find_protocol(name).ir.refinements
     )
-    assert {rule for e in judged for rule in e.without} == rules_in_force(find_protocol(name)())
-    assert len([e for e in judged if not e.without]) >= 2
+    assert {rule for e in checked for rule in e.without} == rules_in_force(find_protocol(name)())
+    assert len([e for e in checked if not e.without]) >= 2
 
 
 @pytest.mark.skipif(
@@ -225,7 +225,7 @@ def test_the_guide_shows_what_is_exported():
 
 
 @pytest.mark.slow
-def test_a_list_before_an_implication_stands_in_parentheses():
+def test_a_list_before_an_implication_is_in_parentheses():
     """Without them the implication would belong to the last item of the list."""
     module, _ = export(EtcdRaft())
     (text,) = re.findall(r"\none_vote_per_term ==\n(.*?)\n\n", module, re.DOTALL)
@@ -341,7 +341,7 @@ def test_a_loop_may_set_several_entries_in_one_pass(load_spec):
 def test_a_word_of_tla_is_refused(load_spec, name, word):
     """An action by any of its names, a field by a keyword."""
     with pytest.raises(
-        SpecError, match=rf"export to TLA\+: `{word}` is a word of TLA\+; rename it in the spec"
+        SpecError, match=rf"export to TLA\+: `{word}` is reserved in TLA\+; rename it in the spec"
     ):
         export(load_spec(WORDS.replace(name, word)).P())
 
@@ -364,7 +364,7 @@ def test_a_field_may_be_called_like_an_operator(load_spec):
 
 
 def test_a_parameter_gives_way_to_a_helper():
-    """TLA+ has no shadowing, and the helper stands before every action; nor may a name begin like a
+    """TLA+ has no shadowing, and the helper comes before every action; nor may a name begin like a
     fairness condition.
     """
     module, _ = export(MeetingNames())

@@ -21,7 +21,7 @@ from agreement import UNDEFINED, steps
 from random_counting import Counting
 from random_history import pairs
 from random_idioms import Idioms
-from random_liveness import Endless, make_fair
+from random_liveness import Temporal, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, COLOUR, NODE, TERM, written
 
@@ -31,7 +31,7 @@ from ionian.model_check.explore.search import interpreter
 from ionian.model_check.tla import export, expressions
 from ionian.model_check.tla.layout import atom
 from ionian.spec.language import IonianError, Protocol, Scope, SpecError
-from tests.model_check.tlc import JAR, judge
+from tests.model_check.tlc import JAR, check_with_tlc
 from tests.spec_files import load
 
 COUNT = 5
@@ -39,7 +39,7 @@ COUNT = 5
 DEPTH = 6
 """Protocols with longer behaviours are left out."""
 UNNOTICED = ("no element before", "no window", "+ 1")
-"""Parts of messages about expressions without a value that TLC may not notice
+"""Parts of messages about undefined expressions that TLC may not notice
 (docs/explanation/for-tla-users.md).
 """
 
@@ -51,8 +51,8 @@ pytestmark = pytest.mark.skipif(
 def protocols(
     loose: bool, folder: Path, kind: type[Generator] = Generator
 ) -> Iterator[tuple[Protocol, Outcome | str]]:
-    """Random protocols, each with what CPython finds: figures, or the message of an error that TLC
-    should notice.
+    """Random protocols, each with what CPython finds: statistics, or the message of an error that
+    TLC should notice.
     """
     for seed in range(1_000):
         try:
@@ -80,7 +80,7 @@ def protocols(
 
 
 def place_of_error(protocol: Protocol, output: str) -> str:
-    """The action or property in which TLC met an expression without a value."""
+    """The action or property in which TLC met an undefined expression."""
     line = int(re.findall(r"^0\. Line (\d+), column", output, re.MULTILINE)[-1])
     return re.findall(
         r"^(\w+)(?:\(.*\))? ==", "\n".join(export(protocol)[0].splitlines()[:line]), re.MULTILINE
@@ -96,7 +96,7 @@ def agree_on_some(loose: bool, folder: Path) -> None:
 def agree(protocol: Protocol, expected: Outcome | str) -> None:
     """TLC finds what CPython found."""
     if isinstance(expected, Outcome):
-        found = judge(protocol)
+        found = check_with_tlc(protocol)
         assert (found.verdict, found.distinct_states, found.depth) == (
             "holds",
             expected.distinct_states,
@@ -106,7 +106,7 @@ def agree(protocol: Protocol, expected: Outcome | str) -> None:
     with pytest.raises(
         AssertionError, match="The error occurred when TLC was evaluating"
     ) as raised:
-        judge(protocol)
+        check_with_tlc(protocol)
     # TLC may take the actions in another order.
     undefined = {
         step.action
@@ -192,7 +192,7 @@ def needing_fairness(folder: Path) -> Iterator[Protocol]:
     for seed in range(5_000):
         chance = random.Random(seed)
         try:
-            cls = load(Endless(chance).protocol(), folder).P
+            cls = load(Temporal(chance).protocol(), folder).P
             protocol = cls(Scope(**dict.fromkeys(cls.sort_names(), 2)))
             export(protocol)
             if (
@@ -211,7 +211,7 @@ def needing_fairness(folder: Path) -> Iterator[Protocol]:
 def test_tlc_agrees_on_liveness(tmp_path: Path) -> None:
     verdicts = []
     for protocol in islice(needing_fairness(tmp_path), 20):
-        verdicts.append(judge(protocol, counted=False).verdict)
+        verdicts.append(check_with_tlc(protocol, counted=False).verdict)
         ours = check(protocol)
         # A run that only the scope ends is no error for TLC, and leaves Ionian's verdict open.
         ended_by_scope = ours.verdict == "inconclusive" and ours.unjudged is not None

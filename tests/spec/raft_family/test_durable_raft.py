@@ -5,7 +5,7 @@ import pytest
 from ionian.model_check.checking.check import check
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
 from ionian.model_check.shared.explaining.columns import diagram
-from ionian.model_check.shared.running.trace import Origin, Trace, first_wrong_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.spec.abstract.replicated_log import Value
 from ionian.spec.language import Scope, Set
 from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
@@ -261,4 +261,4 @@ def test_a_search_shows_that_a_rule_is_necessary(rule):
         {"reads", "leases"} & {*experiment.scope.sizes}
     )
     whole = DurableRaft(result.trace.origin.scope, quorums=experiment.quorums)
-    assert first_wrong_step(whole, result.trace) != ""
+    assert first_invalid_step(whole, result.trace) != ""

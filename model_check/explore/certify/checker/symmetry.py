@@ -28,7 +28,7 @@ def demand_symmetric(claim: Claim, sorts: Sequence[SortType]) -> None:
             abstract, _ = abstraction(claim.protocol, claim.refinement.name)
             is_symmetric &= _is_symmetric(abstract, (), sort)
         if not is_symmetric:
-            raise Rejected(f"the spec tells the elements of {sort} apart")
+            raise Rejected(f"the spec is not symmetric in {sort}")
 
 
 def _is_symmetric(protocol: Protocol, conditions: Sequence[object], sort: SortType) -> bool:

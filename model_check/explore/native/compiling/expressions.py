@@ -198,7 +198,7 @@ class Expressions(Instructions):
         if function is runtime.part_of:
             return [element._replace(size=next(given).code)]
         target = element.code
-        if function is runtime.read_anew:
+        if function is runtime.volatile_read:
             return [Value(self.emit(f"load volatile i64, ptr {target}"))]
         if function is runtime.prefetch:
             self.lines.append(f"call void @llvm.prefetch.p0(ptr {target}, i32 0, i32 3, i32 1)")
@@ -215,7 +215,7 @@ class Expressions(Instructions):
             runtime.lowest_bit,
             runtime.count_bits,
             runtime.prefetch,
-            runtime.read_anew,
+            runtime.volatile_read,
             runtime.copy_words,
             runtime.part_of,
             runtime.call_at,

@@ -63,7 +63,7 @@ def prefetch(array: Array[Word] | FingerprintArray, i: Word) -> None:
     """Prefetch an element. Its index may be out of bounds."""
 
 
-def read_anew(array: Array[Word], i: Word) -> Word:
+def volatile_read(array: Array[Word], i: Word) -> Word:
     """An element that another thread may change. Compiled code reads it each time."""
     return array[i]
 

@@ -218,7 +218,7 @@ class Translator(Values):
             return
         with loop(f"for {local} in range({self.range_of(binder.domain)}):"):
             if self.writer.may_stop:
-                self.writer.when("read_anew(notes, UNDEFINED) == STOPPED", "break")
+                self.writer.when("volatile_read(notes, UNDEFINED) == STOPPED", "break")
             if isinstance(binder.domain, ir.QuorumDomain):
                 table = self.writer.table(
                     f"QUORUMS_{binder.domain.cls.__name__}", self.quorum_masks(binder.domain)

@@ -108,7 +108,7 @@ class Layout:
         self._decoded: dict[tuple[Type, int], Any] = {}
         spec, context = self.protocol.ir, self.protocol.context
         if place := too_much_room(spec, context):
-            raise self._too_large(f"the value at {short_path(str(place))} may lie far beyond it")
+            raise self._too_large(f"the value at {short_path(str(place))} may far exceed the scope")
         given, needed = self.coded, sizes_with_room(spec, context)
         try:
             self._place_with_room_for([a for a in spec.actions if _uses_room(spec, a)], given)

@@ -91,7 +91,7 @@ class _Ranges:
     def range_of(self, e: ir.Expr, names: Names) -> Range:
         """The range of a plain number. Also checks all parts of any expression."""
         if beyond_scope(self.layout, e):
-            raise _refusal(e, f"this {e.type} lies outside the scope")
+            raise _refusal(e, f"this {e.type} is outside the scope")
         match e:
             case ir.Call():
                 return self.range_of(e.helper.body, self._arguments(e.helper, e.arguments, names))

@@ -54,7 +54,7 @@ def symmetric_sorts(layout: Layout) -> list[SortType]:
     for sort in found:
         if not symmetric(layout.protocol.context.quorums[sort.cls], layout.size(sort)):
             raise ScopeError(
-                f"symmetry is unsound here: the quorum system tells the elements of {sort} apart; "
+                f"symmetry is unsound here: the quorum system of {sort} is not symmetric; "
                 "use --no-symmetry"
             )
     return sorted(found, key=lambda s: -layout.size(s))

@@ -40,7 +40,7 @@ from ionian.spec.language.types import (
     WindowType,
 )
 
-_FOR_A_SET = "build no set: go through its members with `any`, `all` or `sum`"
+_FOR_A_SET = "iterate over the set's members with `any`, `all` or `sum`"
 
 
 class Values:

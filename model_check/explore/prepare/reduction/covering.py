@@ -37,7 +37,7 @@ def obstacle(options: Options, on: str | None) -> str:
         return "a saved search keeps only fingerprints"
     if on:
         return f"a search on {on} keeps only fingerprints"
-    return "" if options.engine == "native" else "only the native engine has it"
+    return "" if options.engine == "native" else "only the native engine supports it"
 
 
 def covers(reduction: MessageReduction, state: State, other: State) -> bool:

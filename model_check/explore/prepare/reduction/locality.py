@@ -75,7 +75,7 @@ class Locality:
         self.joint = [owned for owned in self.actions if owned.foreign]
         changes = (ir.written(owned.action) for owned in self.actions if not owned.foreign)
         if not any(names & self.local and not names & self.shared for names in changes):
-            raise NotLocal("no action concerns one node alone")
+            raise NotLocal("no action is local to one node")
 
     @classmethod
     def of(cls, spec: ir.ProtocolIR, sent: frozenset[str]) -> Locality:

@@ -63,8 +63,8 @@ def obstacles(spec: ir.ProtocolIR, options: Options) -> Iterator[Obstacle]:
 def _in_action(action: ir.Action, options: Options) -> Iterator[Obstacle]:
     for item in ir.walk(action):
         if isinstance(item, ir.Store | ir.Remove):
-            found = f"`{action.name}` may take messages out of it"
-            instead = f"only add them, with `self.{item.variable} |= {{m}}`; none has to arrive"
+            found = f"`{action.name}` may remove messages from it"
+            instead = f"only add them, with `self.{item.variable} |= {{m}}`; delivery is optional"
             yield Obstacle(item.variable, item.place, found, instead)
     for statement in action.body:
         names = (
@@ -84,7 +84,7 @@ def _in_property(claim: ir.Property) -> Iterator[Obstacle]:
     if claim.kind == "constraint":
         found, instead = f"the constraint {name} reads it", "bound the variables of the nodes"
     elif claim.on_step:
-        found = f"{name} reads it, and is about a step"
+        found = f"{name} reads it, and relates two states"
         instead = "write a condition on one state, without `after`"
         instead += "" if claim.kind == "witness" else f"; or {_PROVABLE}"
     elif claim.kind == "witness":

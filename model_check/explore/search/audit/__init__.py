@@ -1,6 +1,6 @@
 """Cross-checks a search that finds no violation: CPython repeats a sample of it.
 
-The sample has the initial states of the search, and seeded picks from all later depths. It does not
+The sample has the first states of the search, and seeded picks from all later depths. It does not
 depend on the number of workers. Work is counted, not timed, so an audit is repeatable.
 
 - `sample.py`: picks the states, and keeps the budget.

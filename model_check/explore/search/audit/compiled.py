@@ -56,13 +56,15 @@ class CompiledAudit:
             if ours != theirs:
                 raise self._other_steps(state, {step.action for step in (ours, theirs) if step})
         if claimed.leaving != set(map(self._condition, steps.leaving)) - {-1}:
-            raise AuditError.at(state, "other fair steps leave the scope than compiled code says")
+            raise AuditError.at(
+                state, "compiled code and CPython differ on fair steps that leave the scope"
+            )
         ends = not steps.enabled and self.reference.checks.expands(state)
         if ends and self.reference.options.deadlock and is_deadlock(self.protocol, state):
             raise AuditError.at(state, "a state of the search is a deadlock")
         for after, fingerprint in claimed.fingerprints.items():
             if not self._alike(after, self._by_fingerprint.setdefault(fingerprint, after)):
-                raise AuditError.at(after, "the search takes two different states for one")
+                raise AuditError.at(after, "the search merges two different states")
 
     def compare_truth(self, state: State, claimed: list[int]) -> None:
         """Raise AuditError unless the predicates of liveness have these values (`Graph.truth`)."""
@@ -71,7 +73,9 @@ class CompiledAudit:
             self.reference.budget.spend(weight(state))
             premise, holds = predicate.truth(state)
             if 2 * premise + holds != truth:
-                raise AuditError.at(state, f"compiled code misjudges `{predicate.property.name}`")
+                raise AuditError.at(
+                    state, f"compiled code gives a wrong value for `{predicate.property.name}`"
+                )
 
     def _successors(self, state: State) -> list[Successor]:
         """The steps that the contract of the search takes."""
@@ -89,7 +93,7 @@ class CompiledAudit:
 
     def _other_steps(self, state: State, names: set[str]) -> IonianError:
         actions = " or ".join(f"`{name}`" for name in sorted(names))
-        return AuditError.at(state, f"compiled code takes {actions} otherwise than CPython")
+        return AuditError.at(state, f"compiled code takes {actions} differently from CPython")
 
     @cached_property
     def _permutations(self) -> list[Permutation]:

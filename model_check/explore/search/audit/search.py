@@ -60,7 +60,7 @@ def audit_sample(
             successors = set(reference.steps(state).enabled.values())
             reference.budget.spend(6 * weight(state) * len(successors))
             if steps_agree and not steps_agree(state, successors):
-                raise AuditError.at(state, "compiled code takes other steps than CPython")
+                raise AuditError.at(state, "compiled code and CPython take different steps")
         if reference.budget.spent:
             break
     outcome.sample = outcome.sample or list(audited)

@@ -20,7 +20,7 @@ MOST_ORDERS = 720
 def locality_of(protocol: Protocol, options: Options) -> Locality:
     """The split of the spec. Raises NotLocal if there is none, or if it exceeds a limit."""
     if options.constraints:
-        raise NotLocal("a constraint may cut a box in two")
+        raise NotLocal("a constraint may hold in only part of a box")
     spec, layout = protocol.ir, Layout(protocol)
     locality = Locality.of(spec, message_sets(protocol, options))
     if not 2 <= layout.size(locality.node) <= MOST_NODES:

@@ -1,4 +1,4 @@
-"""Runs a search over boxes: an over-approximate sweep if it may help, then an exact one if needed."""
+"""Runs a search over boxes: an over-approximate sweep if useful, then an exact one if needed."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ from ionian.spec.language import Protocol
 
 _EFFORTS = (50, 500, 5000)
 """The box budgets of successive path searches. A real path usually needs few boxes."""
-_UNDECIDED = "only single states can show whether a property fails, or an expression is undefined"
+_UNDECIDED = "only an explicit-state search can tell whether a property fails or is undefined"
 
 
 class BoxSearch:
@@ -129,7 +129,7 @@ class BoxSearch:
         while sweep.has_work and not self.real.keys() >= set(flags):
             self._round(sweep)
         if VIOLATION in self.real:
-            raise AuditError("loose boxes lack a violation that exact ones have")
+            raise AuditError("the over-approximation misses a violation that exact boxes have")
         if sweep.is_stuck:
             raise NotLocal(_UNDECIDED)
 

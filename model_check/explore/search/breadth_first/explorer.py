@@ -198,7 +198,7 @@ class Explorer(Engine):
         )
         return not fresh[0]
 
-    def _goes_on(self) -> bool:
+    def _has_work(self) -> bool:
         """Whether another level must be expanded."""
         out = self.outcome
         return (
@@ -209,7 +209,7 @@ class Explorer(Engine):
         )
 
     def _levels(self) -> None:
-        while self._goes_on():
+        while self._has_work():
             chunks, self.frontier = self.frontier, []
             for i, chunk in enumerate(chunks):
                 chunks[i] = Chunk(np.zeros(0, np.int64), np.zeros(1, np.int64))

@@ -80,7 +80,7 @@ class Resumable(DelayedExplorer):
         return self.earlier + super().seconds()
 
     def enter(self) -> None:
-        """Enter the initial states, then take over the newest checkpoint's statistics and frontier."""
+        """Enter the initial states, then load the newest checkpoint's statistics and frontier."""
         super().enter()
         self.first_fingerprints = np.sort(self.table.all())
         if self.options.save is None:

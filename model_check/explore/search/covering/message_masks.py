@@ -81,7 +81,7 @@ class CoverMasks:
         )
 
     def write(self, offset: int) -> None:
-        """Write `fill_cover_mask`: it makes the cover masks, and removes the dead messages that they show.
+        """Write `fill_cover_mask`: it builds the masks, and removes the dead messages in them.
 
         The notes will hold `table`, starting at `offset`.
         """

@@ -154,7 +154,7 @@ class Formulas(ActionTranslator):
                     case domain:
                         enter(self.cases(self.varies(domain)))
                         enter(self.each(binder, self.writer.block))
-                self.writer.when(f"{stop} or read_anew(H, At.FAILURE) != 0", "break")
+                self.writer.when(f"{stop} or volatile_read(H, At.FAILURE) != 0", "break")
                 for test in binder.filters:
                     enter(self.within(self.diagram(test)))
             yield
@@ -221,7 +221,9 @@ class Formulas(ActionTranslator):
     def row(self, e: ir.Read) -> Row:
         """The row of a shared variable. Ordinary code must never read another one."""
         if e.variable in self.local:
-            raise Unsuited(f"{short_path(str(e.place))}: they lack this use of `{e.variable}`")
+            raise Unsuited(
+                f"{short_path(str(e.place))}: they do not support this use of `{e.variable}`"
+            )
         return super().row(e)
 
     def _Read(self, e: ir.Read) -> str:

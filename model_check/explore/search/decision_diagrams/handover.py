@@ -83,15 +83,15 @@ class _PausingExplorer(Explorer):
     def end_level(self) -> None:
         super().end_level()
         is_due = self.outcome.distinct_states >= self.next_pause
-        self.is_paused = is_due and self._goes_on() and self._is_large()
+        self.is_paused = is_due and self._has_work() and self._is_large()
         self._began_before_pause: float = self.began
 
     def audit(self) -> None:
         if not self.is_paused:
             super().audit()
 
-    def _goes_on(self) -> bool:
-        return not self.is_paused and super()._goes_on()
+    def _has_work(self) -> bool:
+        return not self.is_paused and super()._has_work()
 
     def _is_large(self) -> bool:
         out = self.outcome

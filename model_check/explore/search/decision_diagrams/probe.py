@@ -77,7 +77,7 @@ class DiagramProbe:
         ours = Steps((step.action, tuple(rows[after])) for step, after in enabled.items())
         theirs = worker_pool.do(partial(_steps_of, holders[state], rows[state]))
         for action, _ in (ours - theirs) + (theirs - ours):
-            raise AuditError.at(state, f"the diagrams take `{action}` otherwise than CPython")
+            raise AuditError.at(state, f"the diagrams take `{action}` differently from CPython")
 
     def _holder(self, state: State, row: list[int]) -> States:
         states = self.sweep.reached.get(States.single(self.split, row).key)

@@ -24,7 +24,7 @@ from ionian.spec.language import Protocol, ir
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""
-_POSSIBLE_DEADLOCK = "only CPython can tell whether some states are deadlocks or ends of the scope"
+_POSSIBLE_DEADLOCK = "only CPython can tell whether some states at the scope's bounds are deadlocks"
 
 
 class Kind(enum.Enum):
@@ -57,7 +57,9 @@ class DiagramProgram:
         self.protocol, self.split = protocol, Split(protocol)
         self.layout, spec = self.split.layout, protocol.ir
         self.writer = Writer(self.layout)
-        self.topics = [Topic(Kind.UNDECIDED, "an expression may have no value, or history no room")]
+        self.topics = [
+            Topic(Kind.UNDECIDED, "an expression may be undefined, or history may exceed the scope")
+        ]
         checked = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
         check_ranges(self.layout, [*checked, *spec.of_kind("may_end")])
         write_type_invariant(self.writer)

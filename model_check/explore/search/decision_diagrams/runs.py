@@ -35,7 +35,7 @@ def shortest_violation(sweep: Sweep, first: list[State]) -> Violation:
         checks = Checks(program.protocol, (topic.name,), ())
         wrong = [n for n, after in enumerate(choices) if checks.step(state, after)]
         if not wrong:
-            raise AuditError.at(state, f"the diagrams misjudge `{topic.name}`")
+            raise AuditError.at(state, f"the diagrams give a wrong value for `{topic.name}`")
         path.append(wrong[0])
     return Violation(topic.name, tuple(path))
 

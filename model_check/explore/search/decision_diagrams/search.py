@@ -24,7 +24,7 @@ from ionian.model_check.explore.search.decision_diagrams.runs import shortest_vi
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep, WorkerPool
-from ionian.model_check.explore.search.decision_diagrams.task import ENDLESS, DiagramEngine
+from ionian.model_check.explore.search.decision_diagrams.task import UNLIMITED, DiagramEngine
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
 from ionian.spec.language import Protocol
@@ -37,13 +37,13 @@ _LOOK_SECONDS = 0.01
 class DiagramSearch:
     """One search. It raises Unsuited if the explicit-state search must answer instead."""
 
-    def __init__(self, protocol: Protocol, options: Options, free_work: int = ENDLESS) -> None:
+    def __init__(self, protocol: Protocol, options: Options, free_work: int = UNLIMITED) -> None:
         self.created = time.perf_counter()
         self.protocol, self.options, self.free_work = protocol, options, free_work
         with guarded(protocol, "init", None):
             self.first = list(options.start or protocol.initial_states())
         if not self.first or not all(well_typed(protocol, state) for state in self.first):
-            raise Unsuited("there is no first state within the scope")
+            raise Unsuited("there is no initial state within the scope")
         try:
             self.engine = DiagramEngine(protocol)
         except NotCompilable as error:
@@ -86,7 +86,7 @@ class DiagramSearch:
     def _find_run(self) -> None:
         out, name = self.outcome, self.engine.program.topics[min(self.sweep.examples)].name
         # This warning stays if a limit ends the search.
-        out.warnings.append(f"`{name}` seems violated, but the search for its run has not ended")
+        out.warnings.append(f"`{name}` seems violated, but no counterexample was built in time")
         self.free_work += self.sweep.credit
         self.sweep = self._new_sweep(saturates=False)
         self.sweep.run()

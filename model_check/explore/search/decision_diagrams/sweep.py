@@ -13,8 +13,8 @@ from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.task import (
-    ENDLESS,
     SLOWER,
+    UNLIMITED,
     DiagramEngine,
     Heap,
     Orders,
@@ -95,7 +95,7 @@ class Sweep:
         free_work: int,
     ) -> None:
         self.worker_pool, self.saturates, self.free_work = worker_pool, saturates, free_work
-        self.wanted = dict.fromkeys(topics, ENDLESS)
+        self.wanted = dict.fromkeys(topics, UNLIMITED)
         self.waiting = defaultdict[bytes, list[States]](list)
         for states in first:
             self.waiting[states.key].append(states)
@@ -127,7 +127,7 @@ class Sweep:
     @property
     def credit(self) -> int:
         """The work that may still be done without a new state."""
-        return min(self.free_work + WORK_PER_STATE * self.states - self.work, ENDLESS)
+        return min(self.free_work + WORK_PER_STATE * self.states - self.work, UNLIMITED)
 
     def _add(self, report: Report) -> None:
         for number in report.counts:

@@ -38,8 +38,8 @@ from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.spec.language import Protocol
 
-ENDLESS = 1 << 62
-SLOWER = "they were slower than single states"
+UNLIMITED = 1 << 62
+SLOWER = "they were slower than the explicit-state search"
 _SPARE_WORDS = 1 << 24
 _WORK_OF_PYTHON = 50_000
 _PRIMES = tuple(2**31 - gap for gap in (1, 19, 61, 69, 85, 99, 105, 151, 159))
@@ -72,7 +72,7 @@ class Orders:
 
     saturates: bool
     wanted: Mapping[int, int]
-    most_work: int = ENDLESS
+    most_work: int = UNLIMITED
 
 
 @dataclass
@@ -101,7 +101,7 @@ class Heap:
         try:
             self.words = words = reserved(1 << ADDRESS_BITS, Area.END)
         except MemoryError as error:
-            raise Unsuited("this process may not reserve enough addresses") from error
+            raise Unsuited("this process cannot reserve enough address space") from error
         words[[EMPTY, FULL]] = MOST_LEVELS
         words[At.LEVELS], words[At.WORDS] = self.split.levels, self.split.layout.fixed_words
         words[At.LIMIT] = words.size - _SPARE_WORDS
@@ -224,7 +224,7 @@ class Heap:
     def _counts(self) -> list[int]:
         """The number of new states, then the answer to each query."""
         most = math.prod(self.words[Area.SIZES :][: self.split.levels].tolist())
-        if most < ENDLESS:
+        if most < UNLIMITED:
             return self._remainders(0)
         # The Chinese remainder theorem, one prime after the other.
         counts, modulus = self._remainders(_PRIMES[0]), _PRIMES[0]

@@ -27,7 +27,7 @@ _SLICES = 4
 
 
 class BoxWorkerGroup(search.WorkerGroup, typing.Protocol):
-    """A worker group of `BoxPart`s, which need not wait for each other."""
+    """A group of `BoxPart`s, which need not wait for each other."""
 
     def call_one(self, number: int, method: str, seconds: float, *arguments: object) -> Any:
         """Call a method of one part. Raises `WorkerLost` as `call` does."""

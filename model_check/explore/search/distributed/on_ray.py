@@ -1,4 +1,4 @@
-"""A worker group of Ray actors, on this machine or on the cluster that `RAY_ADDRESS` names."""
+"""A group of Ray actors, on this machine or on the cluster that `RAY_ADDRESS` names."""
 
 from __future__ import annotations
 

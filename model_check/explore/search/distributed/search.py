@@ -67,14 +67,14 @@ class PartsSearch(Resumable):
     def _levels(self) -> None:
         save = Save(self.options.save.folder.absolute()) if self.options.save else None
         options = replace(self.options, save=save, start=None, max_time=None, progress=None)
-        while self._goes_on():
+        while self._has_work():
             try:
                 self._with_group(options)
             except WorkerLost as lost:
                 self.losses += 1
                 if self.checkpoints is None:
                     raise Stopped(
-                        f"{lost}; with --save DIR, the others would have gone on"
+                        f"{lost}; with --save DIR, the others would have continued"
                     ) from None
                 if self.losses == _MOST_LOSSES:
                     held = (
@@ -108,7 +108,7 @@ class PartsSearch(Resumable):
                 self.seconds(),
             )
             self.began += time.perf_counter() - paused
-            while self._goes_on():
+            while self._has_work():
                 self._level()
                 self.losses = 0
 
@@ -161,7 +161,7 @@ class PartsSearch(Resumable):
             self.checkpoints.seal(
                 (file for share in shares for file in share.files), self.figures()
             )
-        if self._goes_on():
+        if self._has_work():
             end_after(self.options.max_time, time.perf_counter() - self.began)
 
     def _expand_parts(self) -> None:

@@ -64,7 +64,7 @@ class Program:
         if len(self.protocol.ir.actions) > kernel.MOST_ACTIONS:
             raise NotCompilable(
                 f"{self.protocol.ir.name} has more than {kernel.MOST_ACTIONS} actions, "
-                "the most for the native engine"
+                "the limit of the native engine"
             )
         self.writer = Writer(layout)
         self.options = options

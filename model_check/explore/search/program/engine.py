@@ -127,7 +127,7 @@ class Engine:
     def rows_of(self, states: Sequence[State]) -> tuple[Words, Words]:
         """The states' rows in one array, and their offsets (one more than states)."""
         if not all(well_typed(self.protocol, state) for state in states):
-            raise NotCompilable("a first state has a value outside the scope")
+            raise NotCompilable("an initial state has a value outside the scope")
         rows = [self.layout.pack(s) for s in states]
         return np.array([w for r in rows for w in r], np.int64), np.cumsum(
             [0, *map(len, rows)], dtype=np.int64
@@ -170,7 +170,7 @@ class Engine:
         if notes[kernel.POSITION] > kernel.MOST_SUCCESSORS:
             raise NotCompilable(
                 f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, "
-                "the most for the native engine"
+                "the limit of the native engine"
             )
 
     def interpret(self, states: tuple[State, ...], depth: int) -> None:
@@ -194,10 +194,10 @@ class Engine:
         """The error for an undefined expression that CPython did not find."""
         place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
         if self.layout.tight:
-            found = "the native engine has no room for this value beyond the scope"
+            found = "the native engine cannot represent this value beyond the scope"
             return NotCompilable(f"{short_path(str(place))}: {found}")
         return NotCompilable(
-            f"{short_path(str(place))}: the native engine finds no value here, but CPython does"
+            f"{short_path(str(place))}: undefined in the native engine, but not in CPython"
         )
 
     def witnesses(self, reached: Words) -> dict[str, int | None]:

@@ -98,7 +98,7 @@ class OnDisk:
         except OSError as error:
             raise IonianError(f"cannot read {self.path}: {error.strerror}; try --resume") from None
         if len(items) < self.count:
-            raise IonianError(f"{self.path} is shorter than it was written; try --resume")
+            raise IonianError(f"{self.path} is truncated; try --resume")
         return items
 
 

@@ -164,7 +164,7 @@ class Checkpoints:
         about, asked = save.about, {"format": FORMAT, **asked}
         if save.resume and not about.exists():
             raise IonianError(
-                f"{self.folder} has no saved search; begin one with --save {self.folder}"
+                f"{self.folder} has no saved search; start one with --save {self.folder}"
             )
         # A search that was killed before it wrote `search.json` has left nothing of value.
         if (
@@ -173,8 +173,8 @@ class Checkpoints:
             and set(os.listdir(self.folder)) - {"lock", "search.new"}
         ):
             raise IonianError(
-                f"{self.folder} is not empty; if it has this search, go on with --resume "
-                f"{self.folder}, else name another folder"
+                f"{self.folder} is not empty; if it has this search, continue with --resume "
+                f"{self.folder}, or else name another folder"
             )
         _require_locks()
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -256,12 +256,12 @@ class Checkpoints:
         if before is None:
             raise IonianError(
                 f"{self.folder / 'search.json'} is damaged, or from another version of Ionian; "
-                "begin again with --save and another folder"
+                "start again with --save and another folder"
             )
         for name, now in json.loads(json.dumps(asked)).items():
             if before.get(name) != now:
                 fix = (
-                    "go on with the command that began it, the same spec and the same "
+                    "resume with the command that started it, the same spec and the same "
                     "version of Ionian"
                 )
                 raise IonianError(
@@ -294,10 +294,10 @@ class Checkpoints:
         """The error for a file of the checkpoint after those that are loaded."""
         checkpoint, fix = (
             self.folder / path.parent.name,
-            "restore the file, or begin again with --save and another folder",
+            "restore the file, or start again with --save and another folder",
         )
         if self.sealed and all(file.intact() for file in self.sealed[-1]):
-            fix = f"delete {checkpoint}, and --resume goes on from depth {self.figures['depth']}"
+            fix = f"delete {checkpoint}, and --resume continues from depth {self.figures['depth']}"
         return IonianError(f"{checkpoint / path.name} is damaged; {fix}")
 
 
@@ -365,7 +365,7 @@ def _locked(path: Path) -> BinaryIO:
         except OSError:
             lock.close()
             raise IonianError(
-                f"{path.parent} is in use by another search; end that one first"
+                f"{path.parent} is in use by another search; stop that one first"
             ) from None
     else:
         import fcntl  # noqa: PLC0415  # Windows has none
@@ -376,7 +376,7 @@ def _locked(path: Path) -> BinaryIO:
             lock.close()
             raise IonianError(
                 f"{path.parent} is in use by another search, "
-                f"process {path.read_text(encoding='utf-8')}; end that one first"
+                f"process {path.read_text(encoding='utf-8')}; stop that one first"
             ) from None
     lock.truncate(0)
     lock.write(f"{os.getpid()} on {socket.gethostname()}".encode())

@@ -28,7 +28,7 @@ def asked_formerly(save: Save) -> dict[str, Any]:
 
 
 class Upgrade:
-    """The statistics of an old folder, and the new folder (`save`) in which its search goes on.
+    """The statistics of an old folder, and the new folder (`save`) in which its search resumes.
 
     Raises IonianError if the old folder is in use, is damaged, or has other options than `asked`.
     """
@@ -48,8 +48,8 @@ class Upgrade:
     def note(self) -> str:
         """What the user should know."""
         return (
-            f"an earlier version of Ionian saved {self.folder}; its levels are computed once more "
-            f"and compared, and the search goes on in {self.save.folder}"
+            f"an earlier version of Ionian saved {self.folder}; its levels are recomputed "
+            f"and compared, and the search continues in {self.save.folder}"
         )
 
     def compare(self, outcome: Outcome, states: int, violated: bool) -> None:
@@ -66,8 +66,8 @@ class Upgrade:
         else:
             return
         raise OtherSpec(
-            f"{self.folder} has a search with {difference}; go on with the spec that began it, "
-            "or begin again with --save and another folder"
+            f"{self.folder} has a search with {difference}; resume with the spec that started it, "
+            "or start again with --save and another folder"
         )
 
 

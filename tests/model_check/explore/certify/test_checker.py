@@ -170,8 +170,8 @@ def test_a_spec_that_is_not_symmetric_is_not_renamed(load_spec):
     certificate = of_boxes(spec())
     assert not objection(spec(), certificate)
     dictator = spec(quorums={"node": lambda size: (frozenset({0}),)})
-    assert "elements of Node apart" in objection(dictator, certificate)
-    assert "of Round apart" in objection(spec(), replace(certificate, sorts=spec.ir.sorts))
+    assert "not symmetric in Node" in objection(dictator, certificate)
+    assert "not symmetric in Round" in objection(spec(), replace(certificate, sorts=spec.ir.sorts))
 
 
 @pytest.mark.parametrize(

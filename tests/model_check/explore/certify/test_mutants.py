@@ -32,7 +32,7 @@ from tests.model_check.explore.search.boxes.random_clusters import (
 from tests.model_check.explore.search.boxes.small_clusters import CASES, HEAR, SWITCH, TICK, safe
 from tests.model_check.explore.search.boxes.test_box_mutants import LOSING, mutate
 from tests.model_check.explore.search.covering.covering_specs import kept_offsets
-from tests.model_check.explore.search.covering.test_covering_mutants import IN_THE_PROGRAM, plant
+from tests.model_check.explore.search.covering.test_covering_mutants import IN_THE_PROGRAM, inject
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]
 
@@ -139,7 +139,7 @@ IN_COVERING = {
     "messages are not compared": "choice",
     "live messages count as dead": "election",
     "every step only sends": "finish",
-    "a sibling stands for all": "pick",
+    "a sibling subsumes all": "pick",
     "a new state retires its whole core": "pick",
     "a worker overlooks a successor": "choice",
 }
@@ -210,5 +210,5 @@ def test_reductions_and_boxes(name, load_spec, monkeypatch):
 
 @pytest.mark.parametrize("name", IN_COVERING)
 def test_covering(name, load_spec, monkeypatch):
-    plant(monkeypatch, *IN_THE_PROGRAM[name])
+    inject(monkeypatch, *IN_THE_PROGRAM[name])
     assert_rejected(SPECS[IN_COVERING[name]], False, load_spec)

@@ -101,7 +101,7 @@ def test_an_unfinished_check_is_inconclusive(error, election, monkeypatch):
     monkeypatch.setattr(Checker, "run", raising(error))
     result = check(election, boxes=True)
     assert (result.verdict, result.certified) == ("inconclusive", False)
-    assert "certification has not ended" in result.so_far()
+    assert "certification did not finish" in result.so_far()
 
 
 def test_beyond_a_limit_of_the_checker_the_verdict_is_not_certified(election, monkeypatch):
@@ -127,7 +127,7 @@ def test_the_audit_tests_the_generated_code_that_the_checker_trusts(load_spec, m
     monkeypatch.setattr(ActionTranslator, "_Store", lambda *_: None)
     result = check(load_spec(CASES["pair"]).Cluster, boxes=True)
     assert result.verdict == "violated"
-    assert "compiled code takes other steps than CPython" in result.warnings[0]
+    assert "compiled code and CPython take different steps" in result.warnings[0]
 
 
 @pytest.mark.long

@@ -1,4 +1,4 @@
-"""A spec with an expression that has no value in its initial state."""
+"""A spec with an expression that is undefined in its initial state."""
 
 from __future__ import annotations
 

@@ -1,5 +1,5 @@
 """Protocols in which CPython and compiled code could come apart: what is evaluated last, and what
-None may stand for.
+None may represent.
 """
 
 from __future__ import annotations
@@ -165,7 +165,7 @@ class Climb(Protocol):
 
 
 class LeavesInLoop(Climb):
-    """The first turn leaves the scope wherever the second has no value."""
+    """The first turn leaves the scope wherever the second is undefined."""
 
     @action
     def turns(self) -> None:
@@ -188,7 +188,7 @@ class LeavesInLaterTurn(Climb):
 
 
 class FailsInInnerLoop(Climb):
-    """A guard fails in an inner loop; the outer one would go on to what is undefined."""
+    """A guard fails in an inner loop; the outer one would continue to what is undefined."""
 
     @action
     def turns(self) -> None:
@@ -302,7 +302,7 @@ class LargeSets(Protocol):
 
 
 class LargerSets(LargeSets):
-    """Their members lie in the tail."""
+    """Their members are in the tail."""
 
     default_scope = Scope(node=2, level=70)
 

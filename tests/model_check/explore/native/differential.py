@@ -58,13 +58,13 @@ def figures(outcome: Outcome) -> dict[str, object]:
 
 
 def result(find: Callable[[], dict[str, object]]) -> dict[str, object]:
-    """What an engine finds: figures, or the place of an undefined expression."""
+    """What an engine finds: statistics, or the place of an undefined expression."""
     try:
         with np.errstate(over="ignore"):
             return find()
     except ScopeError as error:
         # For a user, the interpreter would answer. Here, these two are faults of the engine.
-        if "but CPython does" in str(error) or "cannot compile" in str(error):
+        if "but not in CPython" in str(error) or "cannot compile" in str(error):
             return {"fault": str(error)}
         raise
     except IonianError as error:

@@ -93,7 +93,7 @@ def _last_not_first(original: Callable[..., str]) -> Callable[..., str]:
     return first
 
 
-def _goes_on_after_failing(self: Writer) -> None:
+def _continues_after_failing(self: Writer) -> None:
     if self.loops:
         self.leaves = True
     self.line("leaves = True" if self.loops else "continue")
@@ -151,19 +151,19 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "windows are dropped": (Translator, "_joined", _splice_keeps_one_more(Translator._joined)),
     "and, or are eager": (Translator, "_Junction", _eager),
     "elements keep their names": (Orbit, "_rename", _elements_stay(Orbit._rename)),
-    "a tail may hold twins": (runtime, "tail_insert", _inserts_twice),
+    "a tail may hold duplicates": (runtime, "tail_insert", _inserts_twice),
     "any set is a quorum": (Translator, "_IsQuorum", _no_quorum),
     "half is a majority": (Translator, "_IsMajority", _half_is_a_majority(Translator._IsMajority)),
-    "a large set made anew keeps what it held": (runtime, "tail_clear", _forgets_nothing),
-    "a large set is made anew in place": (
+    "a large set rebuilt keeps what it held": (runtime, "tail_clear", _forgets_nothing),
+    "a large set is rebuilt in place": (
         actions.ActionTranslator,
         "_store_large",
         _changes_while_it_looks,
     ),
     "first is last": (Translator, "_First", _last_not_first(Translator._First)),
     "nothing leaves the scope": (actions.ActionTranslator, "_Within", lambda self, s: None),
-    "a failing loop goes on": (Writer, "leave", _goes_on_after_failing),
-    "guards stand above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
+    "a failing loop continues": (Writer, "leave", _continues_after_failing),
+    "guards are hoisted above empty sets": (actions, "_split", _hoists_over_empty(actions._split)),
     "actions do not see their own writes": (
         actions.ActionTranslator,
         "_copy",
@@ -182,7 +182,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
         "_text",
         _text_with("reached[i] <= depth", "reached[i] < 1 << 62"),
     ),
-    "a walk's bad step goes on": (
+    "a walk's bad step continues": (
         Program,
         "_text",
         _text_with(
@@ -206,7 +206,7 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
 }
 
 NAMES = tuple(_MUTANTS)
-CORNERS = ("a failing loop goes on", "guards stand above empty sets")
+CORNERS = ("a failing loop continues", "guards are hoisted above empty sets")
 """Those that random protocols seldom show: `corners.py` does."""
 COUNTING = ("a sum forgets its filter", "one sequence hides the next")
 """Those that show only in protocols that count."""

@@ -28,7 +28,7 @@ from random_types import (
 
 @dataclass
 class Scene:
-    """Where an expression stands: names in view, and what it may do."""
+    """Where an expression is: names in view, and what it may do."""
 
     locals: list[tuple[str, Kind]] = field(default_factory=list)
     reads: str = "self"

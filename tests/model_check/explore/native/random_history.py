@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
-from random_liveness import Endless, make_fair
+from random_liveness import Temporal, make_fair
 from random_protocols import Generator, at_scope
 from random_types import BOOL, NODE, TERM
 
@@ -32,7 +32,7 @@ def marked(lines: Iterable[str]) -> list[str]:
 
 
 class Recording(Generator):
-    """Updates of history stand between the statements."""
+    """Updates of history are placed between the statements."""
 
     def declarations(self) -> list[str]:
         note = ["    def note(self, t: Term) -> None:", "        self.trail = self.trail.append(t)"]
@@ -66,14 +66,14 @@ class Recording(Generator):
         return [*marked(self.pick(ways)), *(super().statement(depth, loop) or ["pass"])]
 
 
-class EndlessRecording(Recording, Endless):
+class TemporalRecording(Recording, Temporal):
     """The same with temporal properties."""
 
 
 def pairs(seeds: Iterable[int], folder: Path) -> Iterator[tuple[Protocol, Protocol]]:
     """Small protocols without and with their history."""
     for seed in seeds:
-        text = (EndlessRecording if seed % 2 else Recording)(random.Random(seed)).protocol()
+        text = (TemporalRecording if seed % 2 else Recording)(random.Random(seed)).protocol()
         try:
             plain = _protocol(re.sub(r".*# history\n", "", text), seed, folder)
         except SpecError:

@@ -10,7 +10,7 @@ from random_types import BOOL
 from ionian.spec.language import Protocol, ir
 
 
-class Endless(Generator):
+class Temporal(Generator):
     """All properties are temporal ones, some for each node. The protocol may end anywhere."""
 
     def property(self, i: int) -> list[str]:

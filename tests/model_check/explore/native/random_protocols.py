@@ -19,7 +19,7 @@ from ionian.spec.language import Protocol, Scope
 
 
 class Generator(Expressions):
-    """Writes one protocol: statements, and what they stand in."""
+    """Writes one protocol: statements, and the definitions around them."""
 
     def __init__(self, chance: random.Random, loose: bool = False, width: int = 2) -> None:
         super().__init__(chance)

@@ -18,13 +18,13 @@ from ionian.model_check.explore.common.contract import Options
 
 @pytest.mark.slow
 def test_both_engines_agree():
-    """The same figures, or the same undefined expression."""
+    """The same statistics, or the same undefined expression."""
     uncompiled("corner", *corners.DEFINED, *corners.UNDEFINED)
 
 
 @pytest.mark.slow
 def test_whichever_part_fails_first_decides():
-    """An expression without a value and a step out of the scope, in both orders in
+    """An undefined expression and a step out of the scope, in both orders in
     every construct.
     """
     uncompiled("order")

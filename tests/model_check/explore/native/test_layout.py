@@ -86,7 +86,7 @@ def test_a_row_holds_its_state(chance):
 @MANY
 @given(CHANCES)
 def test_codes(chance):
-    """Codes go back to their values, lie within their type's range, and compare as
+    """Codes go back to their values, are within their type's range, and compare as
     `sort_key` does.
     """
     layout = _some_layout(chance)

@@ -1,5 +1,5 @@
-"""A saved search that ended early goes on, and gives what a search without an end gives: figures,
-verdict, counterexample.
+"""A saved search that ended early resumes, and gives what a search without an end gives:
+statistics, verdict, counterexample.
 """
 
 from __future__ import annotations
@@ -64,7 +64,7 @@ def ends_after(slices: int) -> Any:
 @pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PAXOS, WITHOUT], ids=["holds", "violated"])
 @pytest.mark.parametrize("slices", [0, 3, 10, 17])
-def test_it_goes_on_as_if_it_had_not_ended(protocol: Paxos, slices: int, tmp_path: Path) -> None:
+def test_it_continues_as_if_it_had_not_ended(protocol: Paxos, slices: int, tmp_path: Path) -> None:
     folder = tmp_path / "search"
     ended = explore(protocol, Options(save=Save(folder), progress=ends_after(slices)))
     assert ended.stopped == "interrupted"
@@ -244,7 +244,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
             IonianError,
             match=(
                 r"has a search with (scope|rules removed) .* not .*; "
-                r"go on with the command that began it"
+                r"resume with the command that started it"
             ),
         ):
             explore(protocol, Options(save=Save(tmp_path, resume=True)))
@@ -262,7 +262,7 @@ def test_a_damaged_file_is_named(damage: Any, tmp_path: Path) -> None:
     resumed = Options(save=Save(tmp_path, resume=True))
     fixes = {
         "0003/*": "restore the file",
-        "0005/*.rows": "delete .*0005, and --resume goes on from depth 4",
+        "0005/*.rows": "delete .*0005, and --resume continues from depth 4",
     }
     for pattern, fix in fixes.items():
         files = list(tmp_path.glob(pattern))
@@ -318,7 +318,7 @@ def test_one_search_at_a_time(tmp_path: Path) -> None:
     first.close()
     saved.Checkpoints(Save(tmp_path, resume=True), {}).close()
     with pytest.raises(
-        IonianError, match="is not empty; if it has this search, go on with --resume"
+        IonianError, match="is not empty; if it has this search, continue with --resume"
     ):
         saved.Checkpoints(Save(tmp_path), {})
 
@@ -341,7 +341,7 @@ COMMAND = [
 @pytest.mark.slow
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows has no limit for files")
 def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
-    """A limit for files stands for the disk: the system's own error, in the middle of a write."""
+    """A limit for files represents the disk: the system's own error, in the middle of a write."""
     limited = (
         "import resource, sys; resource.setrlimit(resource.RLIMIT_FSIZE, (300_000,) * 2); "
         "from ionian.cli.main import run; sys.exit(run(sys.argv[1:]))"

@@ -1,4 +1,4 @@
-"""The shipped protocols: both engines find the same figures, verdicts, counterexamples, coverage
+"""The shipped protocols: both engines find the same statistics, verdicts, counterexamples, coverage
 and witnesses.
 """
 

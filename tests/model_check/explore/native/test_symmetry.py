@@ -42,7 +42,7 @@ def test_orbits_long(seed):
 
 def test_refused_where_quorums_tell_members_apart():
     weighted = {"acceptor": lambda size: [frozenset({0})]}
-    with pytest.raises(IonianError, match="tells the elements of Acceptor apart"):
+    with pytest.raises(IonianError, match="of Acceptor is not symmetric"):
         native.explore(
             Paxos(Scope(acceptor=3, ballot=2, value=2), quorums=weighted), Options(symmetry=True)
         )

@@ -1,4 +1,4 @@
-"""A saved search belongs to its spec, not to the generated code. Folders of format 2 go on."""
+"""A saved search belongs to its spec, not to the generated code. Folders of format 2 resume."""
 
 import shutil
 from pathlib import Path
@@ -21,16 +21,16 @@ def options(folder=None, resume=True, **more):
 
 
 @pytest.mark.parametrize(("name", "search"), [("halfway", in_parts), ("finished", explore)])
-def test_an_old_folder_goes_on_with_its_spec_only(name, search, load_spec, tmp_path):
+def test_an_old_folder_continues_with_its_spec_only(name, search, load_spec, tmp_path):
     folder = shutil.copytree(OLD / name, tmp_path / name)
     for change in CHANGES.values():
         changed = load_spec(TEXT.replace(*change)).Counter()
-        with pytest.raises(IonianError, match="at depth 3.*; go on with the spec that began it"):
+        with pytest.raises(IonianError, match="at depth 3.*; resume with the spec that started it"):
             search(changed, options(folder))
     protocol = load_spec(TEXT).Counter()
     with pytest.raises(IonianError, match="steps deep already"):
         search(protocol, options(folder, max_depth=2))
-    assert "computed once more" in search(protocol, options(folder, max_time=1e-9)).warnings[0]
+    assert "recomputed" in search(protocol, options(folder, max_time=1e-9)).warnings[0]
     for _ in range(2):
         assert answer(search(protocol, options(folder))) == answer(explore(protocol, options()))
 

@@ -41,7 +41,7 @@ def test_raft():
 
 
 def test_long_walks_and_many_states():
-    """More steps than the way has room for at first, more states than the table has."""
+    """More steps than the path has room for at first, more states than the table has."""
     compare_walks(Paxos(PAXOS), Task(1, walks=1, steps=1000))
     found = native.walk(
         Paxos(Scope(acceptor=3, ballot=3, value=2)), Task(1, walks=20_000, steps=1000)

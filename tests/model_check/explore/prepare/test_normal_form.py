@@ -1,4 +1,4 @@
-"""However a spec spells a large set, it is compiled, and takes the steps that CPython takes."""
+"""However a spec writes a large set, it is compiled, and takes the steps that CPython takes."""
 
 import pytest
 
@@ -134,4 +134,4 @@ def test_a_lost_compiler_is_announced_with_its_line_before_the_search(
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(interpreter, "explore", explore)
     assert run(["check", "post.py"]) == 3
-    assert f"much slower. At post.py:{len(text.splitlines())}, build no set" in said[0]
+    assert f"much slower. At post.py:{len(text.splitlines())}, iterate over" in said[0]

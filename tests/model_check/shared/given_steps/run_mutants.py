@@ -1,4 +1,4 @@
-"""Ways to break what takes given steps, one mistake each: the agreement tests must catch
+"""Ways to break what takes given steps, one bug each: the agreement tests must catch
 every one.
 """
 
@@ -103,7 +103,7 @@ NAMES = tuple(_MUTANTS)
 
 @contextmanager
 def applied(name: str) -> Iterator[None]:
-    """The engine with one mistake."""
+    """The engine with one bug."""
     owner, attribute, value = _MUTANTS[name]
     with mock.patch.object(owner, attribute, value):
         yield

@@ -1,5 +1,5 @@
 """Steps over values that change in place are the steps from whole states: enabled alike, the same
-states, undone in full; mistakes show.
+states, undone in full; bugs show.
 """
 
 import random
@@ -77,7 +77,7 @@ def test_values_that_could_share_a_place():
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*corners.DEFINED, *corners.UNDEFINED])
 def test_corners(name):
-    """What is evaluated last, and what None may stand for."""
+    """What is evaluated last, and what None may represent."""
     for seed in range(4):
         agree_along(getattr(corners, name)(), random.Random(seed), 8, limit=10)
 
@@ -95,8 +95,8 @@ def test_many_random_protocols(start, tmp_path):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", run_mutants.NAMES)
-def test_mistakes_show(name, tmp_path):
-    """Each planted mistake makes a comparison fail, or the run itself."""
+def test_bugs_show(name, tmp_path):
+    """Each injected bug makes a comparison fail, or the run itself."""
 
     def compare() -> None:
         agree_in_places()

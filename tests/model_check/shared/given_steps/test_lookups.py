@@ -83,11 +83,11 @@ def test_steps_are_those_of_cpython():
 
 
 def _any_part(parts, wanted):
-    """The mistake: comparisons that are not the first ones are looked up, too."""
+    """The bug: comparisons that are not the first ones are looked up, too."""
     return filter(parts, wanted)
 
 
-def test_a_mistake_shows(monkeypatch):
+def test_a_bug_shows(monkeypatch):
     with_lookups.cache_clear()
     monkeypatch.setattr(lookups, "takewhile", _any_part)
     with pytest.raises((AssertionError, pytest.fail.Exception)):

@@ -21,7 +21,7 @@ from differential import random_state, uncompiled
 from ionian import SpecError, check
 from ionian.model_check.bounded.circuit import Solver
 from ionian.model_check.bounded.steps import Encoder
-from tests.model_check.tlc import JAR, judge
+from tests.model_check.tlc import JAR, check_with_tlc
 
 SPEC = """
 from __future__ import annotations
@@ -446,7 +446,7 @@ def test_the_explorers_find_the_same_states(load_spec):
 @pytest.mark.parametrize("name", WORKING)
 def test_tlc_finds_the_same(load_spec, name):
     protocol = load_spec(WORKING[name].text()).P()
-    theirs, whole = judge(protocol), check(protocol, engine="interpreter", properties=())
+    theirs, whole = check_with_tlc(protocol), check(protocol, engine="interpreter", properties=())
     assert (theirs.verdict, theirs.distinct_states, theirs.depth) == (
         check(protocol, engine="interpreter").verdict,
         whole.distinct_states,

@@ -10,7 +10,7 @@ MOST_WORDS = 128
 MOST_VIEWS = 62
 """The maximum number of views of one node that a joint step tells apart. Each has a bit."""
 MOST_ITEMS = 1 << 20
-"""The maximum number of items of a list, and the maximum number of combinations that a property or a step tries in a box."""
+"""The limit on a list's length, and on the combinations that a property or step tries in a box."""
 MOST_COUNTED = 384
 """The maximum number of messages that a step gets at once.
 

@@ -96,7 +96,7 @@ class Author(random.Random):
 
 
 def protocol_with(invariants, load_spec):
-    """There are more rounds than nodes, so that a round cannot be mistaken for a node."""
+    """There are more rounds than nodes, so that a round cannot be bugn for a node."""
     claims = (claim("invariant", f"p{i}", text) for i, text in enumerate(invariants))
     return load_spec(cluster(*STEPS, WITH_WINNERS, *claims, rounds=3)).Rounds()
 

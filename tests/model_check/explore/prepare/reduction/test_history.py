@@ -13,7 +13,7 @@ import pytest
 from ionian import Scope, check, refine
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import ENGINES
-from ionian.model_check.shared.running.trace import first_wrong_step
+from ionian.model_check.shared.running.trace import first_invalid_step
 from tests.model_check import token_history
 from tests.model_check.token_history import BlinkingLift, Counted, Fuse, Lift, LoggedLift, Token
 
@@ -39,7 +39,7 @@ def test_a_property_keeps_what_flows_into_it_and_its_counterexample_has_all_hist
         "never_back",
         2,
     )
-    assert first_wrong_step(Token(), result.trace) == ""
+    assert first_invalid_step(Token(), result.trace) == ""
 
 
 @pytest.mark.parametrize("engine", ENGINES)
@@ -63,7 +63,7 @@ def test_the_history_of_a_counterexample_may_exceed_the_scope(engine, floors, na
     protocol = LoggedLift(Scope(floor=floors, index=2))
     result = check(protocol, engine=engine, properties=(name,))
     assert (result.property, result.ignored) == (name, ("log", "balance"))
-    assert first_wrong_step(protocol, result.trace) == ""
+    assert first_invalid_step(protocol, result.trace) == ""
 
 
 def test_a_full_counter_does_not_hide_a_deadlock():
@@ -99,7 +99,7 @@ def test_random_protocols_with_history(seeds, tmp_path):
         result, compiled = (check(recording, engine=engine) for engine in reversed(ENGINES))
         assert (result.trace, figures(result)) == (compiled.trace, figures(compiled))
         assert (result.property, figures(result)) == (expected.property, figures(expected))
-        assert result.trace is None or first_wrong_step(recording, result.trace) == ""
+        assert result.trace is None or first_invalid_step(recording, result.trace) == ""
         met["lasso" if result.lasso else result.verdict] += 1
     assert set(met) >= ({"holds", "violated", "lasso"} if len(seeds) > 100 else {"holds"}), met
 

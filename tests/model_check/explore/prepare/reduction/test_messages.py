@@ -231,7 +231,7 @@ def test_refinement_is_checked_too() -> None:
 def reductions(
     protocol: Protocol, symmetry: bool | None, eager_too: bool | None, max_depth: int | None
 ) -> tuple[bool, bool]:
-    """Symmetry and eager, as the command line settles them."""
+    """Symmetry and eager, as the command line chooses them."""
     found = settings_of(
         protocol,
         {
@@ -284,7 +284,7 @@ def test_a_depth_limit_does_not_go_with_it(capsys: pytest.CaptureFixture[str]) -
 
 
 def test_the_report_says_so(capsys: pytest.CaptureFixture[str], tmp_path: Path) -> None:
-    """The reduction stands in the report and in the JSON."""
+    """The reduction appears in the report and in the JSON."""
     rule, report = "leader needs a majority of votes", tmp_path / "report.json"
     scope = ["--nodes", "2", "--terms", "1", "--index", "1", "--values", "1"]
     assert (

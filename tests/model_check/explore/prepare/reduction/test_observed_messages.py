@@ -81,7 +81,7 @@ def test_no_dropped_message_is_needed(protocol):
     assert not hidden(protocol)
 
 
-MISTAKES = {
+MUTANTS = {
     "a change of state needs a send": (findings.Cases, "_needs_send", lambda *_: True),
     "a count needs no message": (findings.Cases, "_counted", lambda *_: ()),
     "nothing is ever sent": (observed_messages._UntilSent, "_needs", lambda *_: ()),
@@ -90,9 +90,9 @@ MISTAKES = {
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("mistake", MISTAKES)
-def test_a_planted_mistake_is_found(mistake, load_spec, monkeypatch):
-    monkeypatch.setattr(*MISTAKES[mistake])
+@pytest.mark.parametrize("bug", MUTANTS)
+def test_an_injected_bug_is_found(bug, load_spec, monkeypatch):
+    monkeypatch.setattr(*MUTANTS[bug])
     assert hidden(load_spec(cluster(*STEPS, *CLAIMS)).Cluster())
 
 
@@ -135,12 +135,12 @@ def test_raft_with_an_invariant_over_pairs(load_spec):
             "a further message could make `p` true again",
         ),
         (claim("witness", "p", "len(self.asks) == 1"), "a further message could make `p` false"),
-        (claim("action_property", "p", "self.asks == after.asks"), "is about a step"),
-        (action("p", "m: Ask", ["m in self.asks"], ["self.asks -= {m}"]), "take messages out"),
+        (claim("action_property", "p", "self.asks == after.asks"), "relates two states"),
+        (action("p", "m: Ask", ["m in self.asks"], ["self.asks -= {m}"]), "remove messages"),
         (action("p", "n: Node", ["not self.asks"], []), "the absence of a message"),
         (
             action("p", "n: Node, m: Ask", ["m in self.asks", "self.on[n] == self.on[m.node]"], []),
-            "no boxes",
+            "boxes cannot be used",
         ),
     ],
 )

@@ -28,7 +28,7 @@ from tests.spec_files import load
 
 MOST_STATES = 200
 STEPS, OF_A_TEXT = 6, 10
-"""To save compiling, a text has six actions. Ten protocols take different choices of them."""
+"""To save compiling, a string has six actions. Ten protocols take different choices of them."""
 HEAD = """
 from __future__ import annotations
 from ionian.spec.language import *
@@ -68,7 +68,7 @@ class Cluster(Protocol):
     def is_late(self, k: Node) -> bool:
         return self.round[k] > 0
 """
-# In these parts, N stands for a node.
+# In these parts, N represents a node.
 OF_NODE = (
     "self.on[N]",
     "not self.on[N]",
@@ -252,9 +252,9 @@ def cores_of(search, states):
     return {tuple(value for name, value in s.items() if name not in sent) for s in states}
 
 
-def mismatch(search, truth, loose=()):
+def mismatch(search, truth, relaxed=()):
     """Run a search. Returns how it differs from the truth; empty if it does not."""
-    found = search.run(loose)
+    found = search.run(relaxed)
     if (found.violation is not None) != truth.is_violated:
         return "the verdict"
     if found.violation is not None:
@@ -290,21 +290,26 @@ def small_protocols(author, folder):
 
 
 def compare(seed, folder):
-    """Compare exact and loose searches with the truth. Yields a word for each protocol."""
+    """Compare exact and over-approximate searches with the truth.
+
+    Yields a word for each protocol.
+    """
     author = Author(seed)
     symmetry = author.random() < 0.6
     for protocol, truth in itertools.islice(small_protocols(author, folder), OF_A_TEXT):
         search = box_search(protocol, symmetry=symmetry, certify=author.random() < 0.3)
-        loose = [
+        relaxed = [
             name for name in relaxation_choices(search.engine.program) if author.random() < 0.7
         ]
-        for chosen in ((), loose):
+        for chosen in ((), relaxed):
             difference = mismatch(search, truth, chosen)
-            assert not difference, f"{difference}: seed {seed}, {protocol.without}, loose {chosen}"
+            assert not difference, (
+                f"{difference}: seed {seed}, {protocol.without}, relaxed {chosen}"
+            )
         if search.options.certify and not truth.is_violated:
             claimed = Claim(protocol, search.engine.first, protocol.ir.safety_properties)
             Checker(claimed, certificate_of_boxes(search)).run()
-        yield "violated" if truth.is_violated else "loose" if search.outcome.loose else "exact"
+        yield "violated" if truth.is_violated else "relaxed" if search.outcome.loose else "exact"
 
 
 if __name__ == "__main__":

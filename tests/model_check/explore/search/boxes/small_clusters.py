@@ -30,17 +30,17 @@ CHOOSE = action(
     ["not self.done"],
     ["self.done = True", "self.replies |= {Reply(p, True)}"],
 )
-_IN_THE_END = ["self.chief = None", "self.done = True"]
+_FINAL_UPDATES = ["self.chief = None", "self.done = True"]
 TWO_WAYS = (
-    action("finish", "n: Node", ["self.chief is None", "not self.done"], _IN_THE_END),
+    action("finish", "n: Node", ["self.chief is None", "not self.done"], _FINAL_UPDATES),
     action("lead", "n: Node", ["not self.done"], ["self.chief = n"]),
     action("tick", "n: Node", ["self.chief == n"], ["self.round[n] = self.round[n] + 1"]),
-    action("resign", "n: Node", ["self.chief == n"], _IN_THE_END),
+    action("resign", "n: Node", ["self.chief == n"], _FINAL_UPDATES),
 )
 """Both ways end with the same samples. The longer one has larger sets."""
 PAIRS = "for n in Node for p in Node if n != p"
 VOTES_FOLLOW_REQUESTS = f"all(self.peer[n] != p or self.on[p] {PAIRS})"
-"""True, but not if `asks` are loose."""
+"""True, but not if `asks` are relaxed."""
 
 
 def safe(body):

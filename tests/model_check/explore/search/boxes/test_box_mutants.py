@@ -1,7 +1,7 @@
-"""Mistakes planted in the search over boxes.
+"""Bugs injected in the search over boxes.
 
 The comparison with CPython finds each. The certificate of each that loses something is
-rejected. The loops run under CPython here, so that nothing is compiled for a mistake.
+rejected. The loops run under CPython here, so that nothing is compiled for a bug.
 """
 
 import inspect
@@ -80,7 +80,7 @@ LOSING = {
 ADDING = {
     "every send is eager": ("false witness", closure.end_exits, "Long.ROOTS", "Long.ZEROS"),
     "other nodes keep all states": ("follow", joint.narrowed, "count_bits(mask) ==", "0 <"),
-    "loose flags count": (
+    "relaxed flags count": (
         "false witness",
         search.BoxSearch._round,
         "not sweep.relaxation.adds_states",
@@ -97,25 +97,25 @@ def mutate(monkeypatch, function, right, wrong):
 
 
 @pytest.fixture
-def planted(load_spec, monkeypatch):
+def injected(load_spec, monkeypatch):
     monkeypatch.setenv("IONIAN_PROGRAM", "python")
 
-    def plant(case, function, right, wrong):
+    def inject(case, function, right, wrong):
         mutate(monkeypatch, function, right, wrong)
         return load_spec(CASES[case]).Cluster()
 
-    return plant
+    return inject
 
 
 @pytest.mark.parametrize("name", LOSING)
-def test_a_mistake_that_loses_something(name, planted):
-    protocol = planted(*LOSING[name])
+def test_a_bug_that_loses_something(name, injected):
+    protocol = injected(*LOSING[name])
     found = box_search(protocol, certify=True)
     assert mismatch(found, Truth(protocol, 1000))
     assert objection(protocol, certificate_of_boxes(found))
 
 
 @pytest.mark.parametrize("name", ADDING)
-def test_a_mistake_that_adds_states(name, planted):
-    protocol = planted(*ADDING[name])
-    assert mismatch(box_search(protocol), Truth(protocol, 1000), ["asks"] * ("loose" in name))
+def test_a_bug_that_adds_states(name, injected):
+    protocol = injected(*ADDING[name])
+    assert mismatch(box_search(protocol), Truth(protocol, 1000), ["asks"] * ("relaxed" in name))

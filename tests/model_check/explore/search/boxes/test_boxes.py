@@ -35,7 +35,7 @@ SMALL_RAFT = Scope(node=2, term=2, index=1, value=1)
 
 
 @pytest.mark.parametrize("name", small.CASES)
-def test_exact_and_loose_boxes_agree_with_cpython(name, load_spec):
+def test_exact_and_relaxed_boxes_agree_with_cpython(name, load_spec):
     protocol = load_spec(small.CASES[name]).Cluster()
     found, truth = box_search(protocol, symmetry=True), Truth(protocol, 1000)
     assert truth.is_known
@@ -51,22 +51,22 @@ def test_exact_and_loose_boxes_agree_with_cpython(name, load_spec):
     ],
 )
 def test_random_protocols(seeds, tmp_path):
-    assert {case for seed in seeds for case in compare(seed, tmp_path)} >= {"violated", "loose"}
+    assert {case for seed in seeds for case in compare(seed, tmp_path)} >= {"violated", "relaxed"}
 
 
-def test_a_witness_of_loose_boxes_alone_is_not_reached(load_spec):
+def test_a_witness_of_relaxed_boxes_alone_is_not_reached(load_spec):
     found = box_search(load_spec(small.CASES["false witness"]).Cluster(), symmetry=True)
     assert found.run(["asks"]).witnesses == {"seen": None}
     assert found.sweep.flags & found.engine.program.witness_flags["seen"]
 
 
-def test_a_spec_without_a_step_is_not_green(load_spec):
+def test_a_spec_without_a_step_does_not_pass(load_spec):
     stuck = action("stuck", "n: Node", ["self.on[n]"], ["self.on[n] = False"])
     found = check(load_spec(cluster(stuck, small.safe("True"))).Cluster(), boxes=True)
     assert (found.verdict, found.boxes) == ("inconclusive", True)
 
 
-def test_a_step_of_loose_boxes_alone_is_neither_taken_nor_blocked_by_the_scope(load_spec):
+def test_a_step_of_relaxed_boxes_alone_is_neither_taken_nor_blocked_by_the_scope(load_spec):
     stuck = action("stuck", "n: Node", ["self.on[n]"], ["self.on[n] = False"])
     effects = ["self.round[n] = self.round[n] + 1", "self.done = True"]
     follow = action("follow", "n: Node", ["any(self.on[p] for p in Node)"], effects)
@@ -87,7 +87,7 @@ def test_a_violation_behind_a_sum_is_found(default_rounds, load_spec):
     assert found.property == "safe"
 
 
-def test_exact_boxes_decide_what_no_scout_finds(load_spec, monkeypatch):
+def test_exact_boxes_decide_what_no_path_search_finds(load_spec, monkeypatch):
     monkeypatch.setattr(search, "_EFFORTS", ())
     text = cluster(*small.ELECTION, claim("witness", "seen", "self.chief is not None"))
     assert box_search(load_spec(text).Cluster()).run(["asks"]).witnesses == {"seen": 3}

@@ -1,4 +1,4 @@
-"""Threads, a saved search and a fleet all do the same tasks, and give the same answer."""
+"""Threads, a saved search and a worker group all do the same tasks, and give the same answer."""
 
 import itertools
 import pickle
@@ -33,12 +33,12 @@ def small_slices(monkeypatch):
     monkeypatch.setattr(worker, "SLICE_SECONDS", 0)
 
 
-def searched(protocol, loose=(), **options):
-    return answer(BoxSearch(protocol, replace(OPTIONS, **options)).run(loose))
+def searched(protocol, relaxed=(), **options):
+    return answer(BoxSearch(protocol, replace(OPTIONS, **options)).run(relaxed))
 
 
 @pytest.mark.parametrize(
-    ("protocol", "loose"),
+    ("protocol", "relaxed"),
     [
         (Raft(SCOPE), ["append_requests"]),
         (BROKEN, []),
@@ -46,15 +46,15 @@ def searched(protocol, loose=(), **options):
         pytest.param(Raft(SCOPE.replace(term=3, index=2)), None, marks=pytest.mark.long),
     ],
 )
-def test_any_number_of_workers(protocol, loose, monkeypatch):
-    alone = searched(protocol, loose)
-    assert searched(protocol, loose, workers=2) == alone
+def test_any_number_of_workers(protocol, relaxed, monkeypatch):
+    alone = searched(protocol, relaxed)
+    assert searched(protocol, relaxed, workers=2) == alone
     monkeypatch.setattr(worker, "FIRST_CAPACITY", 1)  # so that heaps are replaced within tasks
-    assert searched(protocol, loose, workers=5) == alone
+    assert searched(protocol, relaxed, workers=5) == alone
 
 
 @pytest.mark.parametrize("protocol", [Raft(SCOPE), BROKEN])
-def test_a_search_goes_on_after_each_stop(protocol, tmp_path, monkeypatch):
+def test_a_search_continues_after_each_stop(protocol, tmp_path, monkeypatch):
     whole, looks = searched(protocol, ["append_requests"]), itertools.count(1)
 
     def stop_now_and_then(limit, seconds):
@@ -87,7 +87,7 @@ def test_a_folder_with_another_search_or_a_damaged_file(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(("name", "count"), [("0.2.0", "292 states"), ("boxes-1", "60 boxes")])
-def test_a_stored_search_of_raft_goes_on(name, count, tmp_path, capsys):
+def test_a_stored_search_of_raft_continues(name, count, tmp_path, capsys):
     stored = Path(__file__).parents[4] / "data" / "halfway-raft" / name
     folder = shutil.copytree(stored, tmp_path / name)
     assert run(["check", "raft", "--nodes", "2", "--index", "1", "--resume", str(folder)]) == 0
@@ -95,7 +95,7 @@ def test_a_stored_search_of_raft_goes_on(name, count, tmp_path, capsys):
 
 
 class Elsewhere:
-    """A fleet whose parts share no objects. Part i is lost after `lives[i]` answers."""
+    """A worker group whose parts share no objects. Part i is lost after `lives[i]` answers."""
 
     def __init__(self, lives, options):
         self.size, self.lives = len(lives), list(lives)
@@ -116,11 +116,11 @@ class Elsewhere:
 
 
 @pytest.mark.parametrize("lives", [(3, 1000), (8,)])
-def test_a_fleet_that_loses_workers(lives):
+def test_a_worker_group_that_loses_workers(lives):
     assert answer(explore_boxes(BROKEN, OPTIONS, partial(Elsewhere, lives))) == searched(BROKEN)
 
 
-def test_a_fleet_that_gets_nothing_done():
+def test_a_worker_group_that_gets_nothing_done():
     found = explore_boxes(BROKEN, OPTIONS, partial(Elsewhere, [1]))
     assert found.stopped == "all workers were lost, 3 times"
 

@@ -115,7 +115,7 @@ def test_any_other_guard_keeps_the_votes_in_the_state(guard, load_spec):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("terms", [1, 600], ids=["as bits", "as words"])
-def test_exact_and_loose_boxes_agree_with_cpython(terms, load_spec):
+def test_exact_and_relaxed_boxes_agree_with_cpython(terms, load_spec):
     spec = load_spec(counting(RISING[0]).replace("term=1", f"term={terms}")).Election
     for without in ((), ("vote once",)):
         truth = Truth(spec(without=without), 5000)

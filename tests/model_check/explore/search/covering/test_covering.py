@@ -16,7 +16,7 @@ from ionian.model_check.explore.prepare.reduction.messages import message_sets, 
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.covering import loops, message_masks, search, store
 from ionian.model_check.explore.search.program import engine
-from ionian.model_check.shared.running.trace import first_wrong_step
+from ionian.model_check.shared.running.trace import first_invalid_step
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.raft import Raft
@@ -47,7 +47,7 @@ def long(*values):
 def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypatch):
     compared = 0
     for seed in seeds:
-        # Messages lie in one word, in several or in the tail; masks or single look-ups; crowds.
+        # Messages are in one word, in several or in the tail; masks or single lookups; full keys.
         monkeypatch.setattr(layout, "BITSET_LIMIT", (504, 504, 12, 7, 504)[seed % 5])
         monkeypatch.setattr(message_masks, "MOST_LOOKUPS", (128, 128, 128, 128, 3)[seed % 5])
         monkeypatch.setattr(loops, "MOST_PER_KEY", 64 if seed % 7 else 1)
@@ -132,12 +132,12 @@ def test_a_removed_rule_shows_without_needless_sends(rule):
     scope = SMALL.replace(term=4) if rule.startswith("commit-only") else SMALL
     protocol = Raft(scope, without=(rule,))
     trace = check(protocol, symmetry=True, cover=True).trace
-    assert first_wrong_step(protocol, trace) == ""
+    assert first_invalid_step(protocol, trace) == ""
     for i, (state, (_, after)) in enumerate(zip(trace.states, trace.steps, strict=False)):
         if only_sends(message_sets(protocol, COVER), state, after):
             for step, _ in trace.steps[i + 1 :]:
                 state = state and step in protocol.enabled(state) and protocol.step(state, step)
-            assert not state, f"step {i + 1} sends in vain"
+            assert not state, f"step {i + 1} sends an unused message"
 
 
 def test_refinement():
@@ -247,7 +247,11 @@ def test_the_command_line(tmp_path, capsys):
         )
         found, printed = json.loads(report.read_text()), " ".join(capsys.readouterr().out.split())
         assert ("dropped, covering" in printed) == found["cover"]
-        return found["cover"], found["distinct_states"], "warning: no covering" in printed
+        return (
+            found["cover"],
+            found["distinct_states"],
+            "warning: --cover cannot be used" in printed,
+        )
 
     cover, states, warned = result("--no-cover")
     assert (cover, warned) == (False, False)

@@ -26,7 +26,7 @@ IN_THE_PROGRAM = {
     "messages keep their names": returns("renamed_rank_0", "r"),
     "every step only sends": returns("same_core", True),
     "live messages count as dead": (r"dead = ~live0", "dead = ~(live0 & live0 - 1)"),
-    "a sibling stands for all": returns("has_all", True),
+    "a sibling subsumes all": returns("has_all", True),
     "a new state retires its whole core": (
         r"(if cover_bit_count\(kept, old\))",
         r"if True or cover_bit_count(kept, old)",
@@ -44,7 +44,7 @@ def protocol(load_spec):
     return load_spec(letters()).Letters()
 
 
-def plant(monkeypatch, pattern, replacement):
+def inject(monkeypatch, pattern, replacement):
     right = CoveringProgram._text
 
     def wrong(program):
@@ -59,14 +59,14 @@ def caught(protocol):
     assert objection(protocol, of_states(protocol))
 
 
-def test_without_a_mistake(protocol):
+def test_without_a_bug(protocol):
     assert not mismatch(protocol, whole(protocol), symmetry=True)
     assert not objection(protocol, of_states(protocol))
 
 
 @pytest.mark.parametrize("name", IN_THE_PROGRAM)
 def test_in_the_program(name, protocol, monkeypatch):
-    plant(monkeypatch, *IN_THE_PROGRAM[name])
+    inject(monkeypatch, *IN_THE_PROGRAM[name])
     if name == "messages keep their names":  # this one drops states whose true cover comes later
         assert is_valid(protocol, of_states(protocol))
     else:
@@ -88,7 +88,7 @@ def test_an_answer_is_not_awaited(monkeypatch):
 
 
 def test_an_invariant_is_not_checked(load_spec, monkeypatch):
-    plant(monkeypatch, *returns("invariant_fine", True))
+    inject(monkeypatch, *returns("invariant_fine", True))
     found = check(load_spec(letters(invariant="self.now < 2")).Letters(), cover=True)
     assert found.verdict == "violated"
     assert "rejected: one of its states violates a property" in found.warnings[0]

@@ -1,7 +1,7 @@
-"""Compares the search over diagrams with CPython's search over single states, on random specs.
+"""Compares the search over decision diagrams with CPython's explicit-state search, on random specs.
 
-`python -m tests.model_check.explore.search.decision_diagrams.random_specs FIRST LAST` takes a range of
-seeds.
+`python -m tests.model_check.explore.search.decision_diagrams.random_specs FIRST LAST` takes a range
+of seeds.
 """
 
 import itertools

@@ -1,4 +1,4 @@
-"""Mistakes are planted in the search over diagrams, and the audit must find each."""
+"""Bugs are injected in the search over decision diagrams, and the audit must find each."""
 
 import inspect
 import textwrap
@@ -19,10 +19,10 @@ STEPS = (
 )
 NOT_ALL = claim("invariant", "safe", "not all(self.on[n] for n in Node)")
 STAYS = claim("action_property", "safe", "all(after.on[n] == self.on[n] for n in Node)")
-MISTAKES = {
-    "a leap falls short": (STEPS, steps.spread, "H[move + Move.NEXT]", "0"),
+MUTANTS = {
+    "saturation stops early": (STEPS, steps.spread, "H[move + Move.NEXT]", "0"),
     "local states stay unknown": (STEPS, steps.add_moves, "range(1, size)", "range(1, 2)"),
-    "no parcel leaves": (STEPS, commands.depart, "packed_set != 0", "False"),
+    "no packed set is sent": (STEPS, commands.depart, "packed_set != 0", "False"),
     "a case is lost": (STEPS, cases.decide, "minus(H, states, condition)", "EMPTY"),
     "a guard is ignored": (STEPS, cases.narrow, "STATES], guard)", "STATES], FULL)"),
     "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "guard == FULL", "True"),
@@ -36,10 +36,10 @@ MISTAKES = {
 }
 
 
-@pytest.mark.parametrize("name", MISTAKES)
-def test_the_audit_finds_a_mistake(name, load_spec, monkeypatch):
+@pytest.mark.parametrize("name", MUTANTS)
+def test_the_audit_finds_a_bug(name, load_spec, monkeypatch):
     monkeypatch.setenv("IONIAN_PROGRAM", "python")
-    parts, function, right, wrong = MISTAKES[name]
+    parts, function, right, wrong = MUTANTS[name]
     protocol, options = load_spec(cluster(*parts)).Cluster(), Options(audit=True, deadlock=True)
     assert DiagramSearch(protocol, options).run().found_nothing == (parts == STEPS)
     text, names = textwrap.dedent(inspect.getsource(function)), {}

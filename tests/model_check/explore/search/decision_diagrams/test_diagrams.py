@@ -1,4 +1,4 @@
-"""The search over diagrams finds what the search over single states finds."""
+"""The search over decision diagrams finds what the explicit-state search finds."""
 
 import json
 import threading
@@ -72,7 +72,7 @@ def test_ends(load_spec):
     assert both(load_spec(cluster(START, TRUE, meant)).Cluster()) == "holds"
 
 
-def test_a_guard_after_the_edge_of_the_scope_hides_no_deadlock(load_spec):
+def test_a_guard_after_the_bounds_of_the_scope_hides_no_deadlock(load_spec):
     effects = ["self.round[n] = self.round[n] + 1", "require(not self.on[n])", "self.on[n] = True"]
     spec = load_spec(cluster(action("once", "n: Node", [], effects), TRUE)).Cluster
     assert check(spec, diagrams=True).property == "deadlock"
@@ -138,7 +138,7 @@ def test_a_small_search_stays_with_single_states():
     assert (found.diagrams, found.no_diagrams) == (False, "")
 
 
-def test_the_search_goes_on_if_diagrams_are_slower(monkeypatch):
+def test_the_search_continues_if_diagrams_are_slower(monkeypatch):
     monkeypatch.setattr(handover, "LARGE", 1000)
     monkeypatch.setattr(handover, "_LEAST_FOR_AN_ESTIMATE", 10)
     found = check(Paxos(SMALL), diagrams=None)
@@ -153,7 +153,7 @@ def test_a_limit_ends_all_tasks(limit):
     assert not [thread for thread in threading.enumerate() if thread.name.startswith("diagrams")]
 
 
-def test_a_full_heap_is_never_green(monkeypatch):
+def test_a_full_heap_never_passes(monkeypatch):
     make, ends = Heap.__init__, set()
     for room in (10, 4500, 6000, 7500, 9000, 100_000):
 

@@ -35,8 +35,8 @@ MACHINE = {"num_cpus": 1, "object_store_memory": 100 << 20}
 
 
 class Machines:
-    """Two nodes of a Ray cluster on the loopback address, and the sizes of the fleets that a test
-    has used.
+    """Two nodes of a Ray cluster on the loopback address, and the sizes of the worker groups that a
+    test has used.
     """
 
     def __init__(self) -> None:
@@ -64,7 +64,7 @@ class Machines:
         fault: Callable[[list[int]], object],
         patience: float | None = None,
     ) -> None:
-        """After some calls of the fleet, hand the processes of its workers to `fault`.
+        """After some calls of the worker group, hand the processes of its workers to `fault`.
 
         The next call waits `patience` seconds.
         """
@@ -215,22 +215,22 @@ def test_timing_a_machine(
 HEAD_DIES = """
 import contextlib, itertools, psutil
 from ionian import __main__ as ionian
-from ionian.model_check.explore.search.distributed.on_ray import RayFleet
+from ionian.model_check.explore.search.distributed.on_ray import RayWorkerGroup
 
-def call(*arguments, calls=itertools.count(), call=RayFleet.call):
+def call(*arguments, calls=itertools.count(), call=RayWorkerGroup.call):
     if next(calls) == 40:
         for process in psutil.Process().children(recursive=True):
             with contextlib.suppress(psutil.NoSuchProcess):
                 process.kill()
     return call(*arguments)
 
-RayFleet.call = call
+RayWorkerGroup.call = call
 ionian.main()
 """
 
 
 def test_timing_the_head_dies(tmp_path: Path) -> None:
-    """Ray itself ends the command, after a minute. The folder has what is needed to go on."""
+    """Ray itself ends the command, after a minute. The folder has what is needed to resume."""
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
     command = [
         sys.executable,

@@ -1,4 +1,4 @@
-"""A search in parts gives what one explorer gives: figures, coverage, witnesses, counterexample."""
+"""A distributed search agrees with a local one: statistics, coverage, witnesses, counterexample."""
 
 from __future__ import annotations
 
@@ -91,7 +91,10 @@ def test_a_first_state_may_violate_a_property(load_spec) -> None:
 def test_a_lost_worker_costs_one_level(
     name: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    """The answer to each kind of call is lost at some time. Each new fleet has another size."""
+    """The answer to each kind of call is lost at some time.
+
+    Each new worker group has another size.
+    """
     protocol, options = SEARCHES[name]
     monkeypatch.setattr(part, "_TURN", 10_000)
     sizes, lives, expanded = (
@@ -152,7 +155,7 @@ def test_a_worker_that_hangs_again_and_again_ends_the_search(
     assert found.stopped.startswith("no answer, 3 times at depth 3; the largest worker held ")
     assert waited == [10_000, 40_000, 160_000]
     unsaved = in_parts(Paxos(PAXOS), Options(), group=Hanging)
-    assert unsaved.stopped == "no answer; with --save DIR, the others would have gone on"
+    assert unsaved.stopped == "no answer; with --save DIR, the others would have continued"
     assert unsaved.distinct_states == found.distinct_states == sum(expected("holds")["levels"][:4])
 
 

@@ -1,4 +1,4 @@
-"""Random walks get a share of a long search, and find what lies too deep for it."""
+"""Random walks get a share of a long search, and find what is too deep for it."""
 
 import json
 
