@@ -112,7 +112,7 @@ class ThoroughResult(EngineResult):
             *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),
             property=self.property or None,
             untested_rules=self.scope_list.rules_without_scope,
-            entries=entries,
+            rungs=entries,
         )
 
 

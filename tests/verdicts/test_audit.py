@@ -78,7 +78,7 @@ def test_a_wrong_row_of_a_table(monkeypatch, caught):
     table = Writer.table
     # The memory after a table may hold anything. Here, all bits are set.
     monkeypatch.setattr(Writer, "table", lambda self, name, rows: table(self, name, [*rows, 15]))
-    caught("check beyond_table.py", 1, "takes `act` otherwise")
+    caught("check beyond_table.py", 1, "takes `act` differently")
 
 
 def test_two_tables_with_one_name(monkeypatch, caught):
@@ -179,7 +179,7 @@ def test_a_state_that_is_lost(miscompile, caught):
 def test_a_fault_that_shows_only_deep_in_a_search(miscompile, caught):
     last = len(Paxos.ir.actions) - 1
     miscompile(f"\n    act_{last}_", f"\n    pass  # act_{last}_")
-    caught("check paxos", 4, f"`{Paxos.ir.actions[last].name}` otherwise")
+    caught("check paxos", 4, f"`{Paxos.ir.actions[last].name}` differently")
 
 
 def test_a_wrong_predicate_of_liveness(monkeypatch, caught):
