@@ -16,8 +16,8 @@ Also in this folder:
 
 - `monitor/`: the cross-check of a VALID verdict. It checks Raft's safety on the lines alone.
 - `validate.py`: detects the format and runs its checker.
-- `typed_fields.py`: typed fields. In the folder of each format, `logged.py` removes what a logger
-  has added.
+- `typed_fields.py`: typed fields. In the folder of each format, `logger_output.py` removes what a
+  logger has added.
 - `log_shortening.py`: makes the cost independent of the size of indexes.
 - `verdict.py`, `reasons.py`: the result, and shared sentences of reports.
 """
