@@ -18,7 +18,6 @@ Also in this folder:
 
 - `server.py`, `pages/`: routes, templates and style.
 - `view.py`, `cluster.py`: the page of a state, and what a node shows.
-- `../report/shared/size_labels.py`: the labels for the sizes of a scope.
 - `steps.py`: which steps are possible, and why others are not.
 - `levels.py`, `play.py`: the levels of the game, and their pages.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.

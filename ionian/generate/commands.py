@@ -31,7 +31,7 @@ class Row:
 
     @property
     def summary(self) -> str:
-        """The first sentence. Commands share an option if its name and summary are equal."""
+        """The first sentence. Commands share an option if its usage and summary are equal."""
         return re.split(r"(?<=\.) ", self.meaning)[0]
 
 
@@ -55,13 +55,13 @@ def _rows(command: click.Command) -> Iterator[Row]:
 
 
 def _shared_rows() -> dict[str, Row]:
-    """The options of several commands, by name, with the text that all their uses have."""
+    """The options of several commands, by usage, with the text that all their uses have."""
     uses: dict[tuple[str, str], list[Row]] = {}
     for _, command in commands():
         for row in _rows(command):
-            uses.setdefault((row.name, row.summary), []).append(row)
+            uses.setdefault((row.usage, row.summary), []).append(row)
     return {
-        row.name: row if set(others) == {row} else replace(row, meaning=row.summary)
+        row.usage: row if set(others) == {row} else replace(row, meaning=row.summary)
         for row, *others in uses.values()
         if others
     }
@@ -89,8 +89,8 @@ def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> It
     yield from _description(command)
     own, names = [], []
     for row in _rows(command):
-        if row.name in shared and row.summary == shared[row.name].summary:
-            extra = row.meaning.removeprefix(shared[row.name].meaning).strip(" .")
+        if row.usage in shared and row.summary == shared[row.usage].summary:
+            extra = row.meaning.removeprefix(shared[row.usage].meaning).strip(" .")
             extra = extra.replace(". [", "; ").strip("[]")
             names.append(
                 f"`{row.name}` ({extra[0].lower()}{extra[1:]})" if extra else f"`{row.name}`"

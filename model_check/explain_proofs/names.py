@@ -6,7 +6,6 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from difflib import SequenceMatcher, get_close_matches
-from shlex import quote
 from typing import Literal
 
 from ionian.former.names.lemmas import present_name
@@ -96,7 +95,7 @@ class Names:
             if is_one:
                 kind, name = found[0].kind, found[0].name
                 what = f"only a rule or a lemma can be removed, not the {kind} `{name}`"
-                raise SpecError(f"{what}; to explain it, write --why {quote(name)}") from None
+                raise SpecError(f"{what}; to explain it, use `ionian why`") from None
             lemmas = [meaning.name for meaning in self.all if meaning.kind == "lemma"]
             if "_" in text and (nearest := did_you_mean(text, lemmas)):
                 raise SpecError(f"{self.proof.ir.name} has no lemma `{text}`{nearest}") from None

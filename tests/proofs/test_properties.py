@@ -242,7 +242,7 @@ def test_a_proof_without_a_lemma(load_spec):
     [
         (
             "--without Agreement",
-            "not the property `agreement`; to explain it, write --why agreement",
+            "not the property `agreement`; to explain it, use `ionian why`",
         ),
         ("--why Agree-mnt", "safety property `Agree-mnt`; did you mean `agreement`?"),
         ("--without shows_safe", "not the definition `shows_safe`"),

@@ -68,3 +68,9 @@ def test_assert_conforms_takes_both_keywords(keyword, monkeypatch):
     monkeypatch.setattr(own_raft, "runs_of", runs_of)
     with pytest.raises(LookupError, match="True"):
         ionian.assert_conforms("adapter.py:Node", **{keyword: True})
+
+
+@pytest.mark.parametrize("names", ["transfer,contention,permanent", "hand-over,crowd,lasting"])
+def test_virtual_faults_keep_their_former_names(names):
+    context = COMMANDS["run"].make_context("run", ["raft", "--faults", names, "--virtual"])
+    assert context.params["faults"] == ("hand-over", "crowd", "lasting")

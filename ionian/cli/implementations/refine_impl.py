@@ -154,7 +154,7 @@ def refine_impl(
     differs, the proof, and the changed lines that nothing has reached.
 
     \b
-    ionian refine impl raft --against HEAD           checks your uncommitted change
+    ionian refine impl raft --against HEAD           checks uncommitted changes
     ionian refine impl raft                          takes about a minute
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 

@@ -13,7 +13,7 @@ import click
 from click.core import ParameterSource
 from rich.text import Text
 
-from ionian.cli.implementations.run_real import run_real
+from ionian.cli.implementations.run_real import FAULT_NAMES, run_real
 from ionian.cli.implementations.run_simulated import FAULT_KINDS, MEMBERS, simulate_run
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
@@ -34,24 +34,25 @@ from ionian.spec.language import IonianError
 
 _MORE = 10
 """The next command suggests this many times the number of runs."""
+_VIRTUAL_KINDS = {FAULT_NAMES.get(kind, kind): kind for kind in virtual_run.KINDS}
 
 
 def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str, ...]:
     """Callback of `--faults`."""
-    kinds = real_run.KINDS if ctx.params.get("real") is True else FAULT_KINDS
+    is_real = ctx.params.get("real") is True
+    kinds: dict[str, str] = {kind: kind for kind in (real_run.KINDS if is_real else FAULT_KINDS)}
     if ctx.params.get("virtual") is True:
-        kinds = virtual_run.KINDS
-    names = {"all": kinds, "none": ()}.get(value, tuple(value.split(",")))
-    for name in names:
-        if name not in kinds and name in virtual_run.KINDS and kinds is FAULT_KINDS:
+        kinds = _VIRTUAL_KINDS
+    names = {"all": list(kinds), "none": []}.get(value, value.split(","))
+    found = tuple(kinds.get(name, name) for name in names)
+    for name in found:
+        if name in kinds.values():
+            continue
+        if not is_real and name in (*_VIRTUAL_KINDS, *virtual_run.KINDS):
             raise click.BadParameter(f"the fault `{name}` needs --virtual", ctx, param)
-        if name not in kinds:
-            raise click.BadParameter(
-                f"unknown kind of fault `{name}`; write all, none, or some of {', '.join(kinds)}",
-                ctx,
-                param,
-            )
-    return names
+        fix = f"write all, none, or some of {', '.join(kinds)}"
+        raise click.BadParameter(f"unknown kind of fault `{name}`; {fix}", ctx, param)
+    return found
 
 
 @click.command("run", cls=GroupedCommand)
@@ -148,7 +149,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     is_flag=True,
     is_eager=True,
     help="Run whole replicas on a simulated network and disk (raft only). "
-    f"Faults: {', '.join(virtual_run.KINDS)}.",
+    f"Faults: {', '.join(_VIRTUAL_KINDS)}.",
 )
 @click.option(
     "--kills",

@@ -82,12 +82,7 @@ def break_rules(
     Exit status: 0 if each removal violates a property, 1 if one does
     not or if SPEC is violated with all its rules, 3 if a search was stopped.
     """
-    if html_file is not None and len(rules) != 1:
-        raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
-    if broken_lemmas and not rules:
-        raise click.UsageError(
-            "--broken-lemmas follows the run of a rule; choose one with --rule RULE"
-        )
+    _check_options(rules, html_file, broken_lemmas)
     protocol = find_protocol(spec)
     chosen = _chosen(protocol, rules)
     cover = cover_of(cover, boxes)
@@ -121,6 +116,17 @@ def break_rules(
     else:
         _sum_up(removals)
     return EXIT_STATUS[removals.verdict]
+
+
+def _check_options(
+    rules: tuple[str, ...], html_file: Path | None, broken_lemmas: bool | None
+) -> None:
+    if html_file is not None and len(rules) != 1:
+        raise click.UsageError("--html shows the run of one rule; choose the rule with --rule RULE")
+    if broken_lemmas and not rules:
+        raise click.UsageError(
+            "--broken-lemmas follows the run of a rule; choose one with --rule RULE"
+        )
 
 
 def _reduced(

@@ -176,9 +176,7 @@ def prove(
     write_json(json_file, proof.to_json())
     if graph_file is not None or smt_folder is not None:
         _write_files(proof, graph_file, smt_folder)
-    print_proof(console(), proof, stats)
-    if proof.cross_check is not None and proof.cross_check.refutation is not None:
-        show_broken_lemmas(proof.cross_check.refutation.trace, None)
+    _print_report(proof, stats)
     return EXIT_STATUS[proof.verdict]
 
 
@@ -196,6 +194,12 @@ def _prove_safety(
             jobs=jobs,
             progress=_counting(show, more_may_follow),
         )
+
+
+def _print_report(proof: Proof, stats: bool) -> None:
+    print_proof(console(), proof, stats)
+    if proof.cross_check is not None and proof.cross_check.refutation is not None:
+        show_broken_lemmas(proof.cross_check.refutation.trace, None)
 
 
 def _check_options(asked: Mapping[str, object]) -> None:

@@ -18,6 +18,7 @@ from ionian.model_check.shared.running.trace import (
     scope_option,
     switch_option,
 )
+from ionian.report.shared.size_labels import size_label
 from ionian.spec.language import Protocol, Scope, ScopeError
 from ionian.spec.language.declarations.scope_sizes import kind_names
 from ionian.spec.language.declarations.switches import switches_for
@@ -160,7 +161,7 @@ def scope_options(protocol: type[Protocol]) -> list[click.Option]:
     """One option for each sort and each constant, under its name and its plural."""
     default, sorts = (protocol.default_scope or Scope()).sizes, protocol.sort_names()
     found: list[click.Option] = []
-    meanings = {name: f"Number of {sort} elements" for name, sort in sorts.items()}
+    meanings = {name: f"Number of {size_label(protocol, name)}" for name in sorts}
     meanings |= {
         name: doc.removesuffix(".") or "A constant of the spec"
         for name, doc in protocol.ir.constants

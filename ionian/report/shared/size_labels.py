@@ -1,4 +1,4 @@
-"""The labels for the sizes of a scope, in the form that changes them."""
+"""The labels for the sizes of a scope, in the help and in the explorer."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from ionian.spec.language import Protocol
 from ionian.spec.language.types import SeqType
 
 
-def size_label(protocol: Protocol, name: str) -> str:
+def size_label(protocol: Protocol | type[Protocol], name: str) -> str:
     """What a size counts: "nodes" for the sort `node`, "log entries" for the positions of `log`."""
     sort = protocol.sort_names().get(name)
     if sort is None:  # a constant or a switch

@@ -205,7 +205,7 @@ def test_help_of_a_spec_shows_its_scope(capsys):
         "  --nodes N",
         "  --index N",
         "  --terms N",
-        "default 2",
+        "Number of log entries (default 2)",
         "--without",
         "--symmetry",
     ):

@@ -84,7 +84,7 @@ def test_the_drawing_follows_the_steps_and_the_graph_leads_to_a_violation(
         "c1 → store write with token 1",
     ]
     look(page, "graph")
-    follow(page.get_by_role("link", name="Step through this path"))
+    follow(page.get_by_role("link", name="Follow this path"))
     assert (
         "Step 9: c1 → store write with token 1 (sent in step 3)"
         in page.locator(".causes").inner_text()

@@ -3,8 +3,10 @@
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.prove_liveness.parsing import selected
 from ionian.proofs import find_proof
 from ionian.shipped_proofs.properties import names_of
+from tests.model_check.prove_liveness import fair_locks
 
 
 @pytest.fixture
@@ -79,3 +81,11 @@ def test_a_name_chooses_the_liveness_proof(why):
     assert "next: ionian why choice --spec paxos --liveness" in why("paxos", "--liveness")
     assert "proofs/paxos/liveness.py:" in why("choice", "--liveness")
     assert "did you mean `choice`" in why("choise", "--liveness", status=2)
+
+
+@pytest.mark.slow
+def test_an_open_liveness_proof_says_so_before_the_answer_is_cut(why):
+    name, spec = selected(fair_locks.Lock)[0].name, f"{fair_locks.__file__}:Lock"
+    answer = why(name, "--liveness", "--spec", spec, status=3)
+    assert "is not proved" in answer
+    assert len(answer.splitlines()) <= 22

@@ -18,12 +18,14 @@ def help_of(name, capsys):
 
 
 @pytest.mark.parametrize("name", COMMANDS)
-def test_help_shows_each_option_once_and_in_a_group(name, capsys):
+def test_help_shows_each_option_once_and_in_a_group(name, capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "80")
     text = help_of(name, capsys)
     options = [o for o in COMMANDS[name].params if isinstance(o, click.Option) and not o.hidden]
     titles = re.findall(r"^(\w[\w ]*):$", text, flags=re.MULTILINE)
     listed = re.findall(r"^  (-[\w-]+)", text.partition(f"\n{titles[0]}:\n")[2], flags=re.MULTILINE)
     assert sorted(listed) == sorted(["-h", *(option.opts[0] for option in options)])
+    assert max(map(len, text.splitlines())) <= 80
     assert UNGROUPED not in titles
     assert titles[0] == ("Common options" if len(listed) > MOST_WITHOUT_GROUPS else "Options")
     assert "Engine" not in titles[:-1]
@@ -41,6 +43,7 @@ def test_the_reference_describes_a_shared_option_once():
         assert len(re.findall(rf"^- `--{name}[ `]", shared, flags=re.MULTILINE)) == 1
         assert not re.search(rf"^- `--{name}[ `]", commands_part, flags=re.MULTILINE)
     assert "`--max-time` (only with --suggest; default: 360)" in commands_part
+    assert commands_part.count("- `--format [") == 2, "each command has its own formats"
 
 
 CLOCK = """

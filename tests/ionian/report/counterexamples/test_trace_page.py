@@ -4,6 +4,7 @@ trace.
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 from pathlib import Path
@@ -139,3 +140,11 @@ def test_a_trace_of_etcd_has_a_page(
     assert (reason["name"] if isinstance(reason, dict) else reason) == name
     assert isinstance(rows, list)
     assert len(rows) > 100
+
+
+def test_an_invalid_line_is_shown_in_its_own_script(tmp_path, capsys):
+    trace = gzip.decompress(Path("tests/data/consul/stale-commit.ndjson.gz").read_bytes())
+    file = tmp_path / "trace.ndjson"
+    file.write_bytes(trace.replace(b'"a"', '"Узел"'.encode()))
+    assert run(["trace", "validate", str(file)]) == 1
+    assert '"to": "Узел"' in " ".join(capsys.readouterr().out.split())
