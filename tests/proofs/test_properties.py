@@ -161,7 +161,7 @@ def test_the_json_of_a_property_has_the_record_beside_the_lists(capsys, tmp_path
 @pytest.mark.usefixtures("no_solver")
 def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(capsys):
     text = says(capsys, "raft", "--why", "choosable_is_in_later_leaders")
-    assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] all start" in text
+    assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] initial state" in text
     assert "a state (" not in text
     assert "depends on the rule: candidate's log must be up to date" in text
     assert text.endswith("in the argument for: leader_completeness (claim 4)")

@@ -123,7 +123,7 @@ class Columns:
         rows = [
             Row(
                 0,
-                "all start" if starts else "some time later",
+                "initial state" if starts else "some time later",
                 self.cells(trace.initial, trace.initial),
             )
         ]

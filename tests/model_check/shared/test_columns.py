@@ -82,7 +82,7 @@ def test_raft_reads_like_the_paper() -> None:
     assert trace is not None
     assert shown(trace) == [
         "step  n1     n2     n3     what happens",
-        "   0  F0 []  F0 []  F0 []  all start",
+        "   0  F0 []  F0 []  F0 []  initial state",
         "   1 ●C1 []  │      │      n1 starts an election in term 1",
         "   2  │     ●C1 []  │      n2 starts an election in term 1",
         "   3 ●│      │      │      n2 -> n1  RequestVote, term 1",
@@ -222,7 +222,7 @@ def test_a_protocol_without_captions_is_shown_by_its_calls_and_variables(load_sp
     assert trace is not None
     assert shown(trace, 100) == [
         "step  p1            p2            what happens",
-        "   0  outside       outside       all start",
+        "   0  outside       outside       initial state",
         "   1 ●inside tired  │             enter(p=p1)  holder: None -> p1",
         "   2  │            ●inside tired  enter(p=p2)  holder: p1 -> p2",
     ]
@@ -235,7 +235,7 @@ def test_a_start_that_is_chosen_is_shown(load_spec) -> None:
     )
     trace = check(load_spec(text).Lock(), engine="interpreter").trace
     assert trace is not None
-    assert shown(trace, 100)[1] == "   0  outside tired  outside tired=False  all start"
+    assert shown(trace, 100)[1] == "   0  outside tired  outside tired=False  initial state"
 
 
 def test_a_protocol_without_nodes_has_no_columns() -> None:
