@@ -23,7 +23,7 @@ when the read arrived (Raft: dissertation, section 6.4; Multi-Paxos: `impl/multi
 **Progress** (`liveness.py`). At the end of most runs, the faults stop, except a few. A cluster that
 then does not serve its clients is stuck. This test stands in for liveness properties.
 The judge is that of `impl/liveness_oracle`. `permanent_faults.py` has the faults, `liveness_adapter.py` lets time pass
-in them, and `cluster_interface.py` lists what that needs of a cluster.
+in them, and `driven_cluster.py` lists what that needs of a cluster.
 
 What is found is a record of `violation.py`. `describe.py` puts events in words, `views.py` nodes,
 and `elections.py` their timeouts.

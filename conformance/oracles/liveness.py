@@ -14,7 +14,7 @@ from dataclasses import replace
 from random import Random
 from typing import Protocol
 
-from ionian.conformance.oracles.cluster_interface import DrivenCluster
+from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import ClusterAdapter, leader_of, leadership
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee

@@ -6,7 +6,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import Any
 
-from ionian.conformance.oracles.cluster_interface import DrivenCluster
+from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.oracles.views import describe_node
 from ionian.impl.liveness_oracle.adapter import Leadership, Request

@@ -7,7 +7,7 @@ from dataclasses import replace
 from itertools import combinations
 from typing import Protocol
 
-from ionian.conformance.oracles.cluster_interface import DrivenCluster
+from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.own_raft.host import Host

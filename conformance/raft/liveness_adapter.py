@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Protocol
 
-from ionian.conformance.oracles.cluster_interface import DrivenCluster
+from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.impl.host import RaftHost

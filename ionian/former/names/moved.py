@@ -52,7 +52,7 @@ MOVES: dict[str, dict[str, str]] = {
     },
     "conformance.judges": {
         "conformance.oracles": (
-            "driven=cluster_interface sampling=invariant_sampling ending=liveness "
+            "driven=driven_cluster sampling=invariant_sampling ending=liveness "
             "subject=liveness_adapter world=permanent_faults"
         )
     },

@@ -22,7 +22,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "conformance.multi_paxos": {"": "Cluster=MultiPaxosCluster"},
     "conformance.multi_paxos.checker": {"conformance.multi_paxos.mapping": "vote=proposal"},
     "conformance.multi_paxos.cluster": {"": "Cluster=MultiPaxosCluster"},
-    "conformance.oracles.cluster_interface": {"": "Cluster=DrivenCluster"},
+    "conformance.oracles.driven_cluster": {"": "Cluster=DrivenCluster"},
     "conformance.oracles.liveness": {
         "": (
             "JudgedCluster=AdaptableCluster demand_progress=demand_liveness "
