@@ -27,9 +27,9 @@ from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 from ionian.folders import path_of
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
 from ionian.model_check.shared.process.worker_pool import WorkerDied, in_order
-from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of
+from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.verdict import BaseResult
-from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
 from ionian.spec.language.errors import IonianError
@@ -137,8 +137,7 @@ class Campaign(BaseResult):
     @property
     def objection(self) -> str:
         """Why runs without a failure do not conform; empty if they do."""
-        found = obstacle(caveats_of(self._grounds()))
-        return "" if found is None else found.statement
+        return objection(self._grounds())
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
@@ -217,8 +216,14 @@ class Campaign(BaseResult):
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to the first failure or until interrupted."""
-        with self.system.surroundings():
-            self._run(seeds)
+        start = time.perf_counter()
+        try:
+            with self.system.surroundings():
+                self._run(seeds, start)
+                self.shorten_failure()
+        except KeyboardInterrupt:
+            self.stopped = "interrupted"
+        self.seconds = time.perf_counter() - start
         if self.failure is None and not self.stopped:
             self.system.refuse_unjudged(self.covered)
 
@@ -242,35 +247,21 @@ class Campaign(BaseResult):
         failure = outcome.failure or seen
         return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
 
-    def _outcomes(self, seeds: Iterable[int]) -> Generator[tuple[int, Outcome], None, None]:
+    def _run(self, seeds: Iterable[int], start: float) -> None:
         def work(seed: int) -> tuple[int, Outcome]:
             return seed, self.system.run(seed, self.nodes_of(seed)).portable()
 
-        if self.workers is None or len(seeds := [*seeds]) == 1:
-            yield from ((seed, self.run_here(seed)) for seed in seeds)
-            return
-        with closing(self.in_workers(work, [*seeds])) as results:
+        is_local = self.workers is None or len(seeds := [*seeds]) == 1
+        local = ((seed, self.run_here(seed)) for seed in seeds)
+        with closing(local if is_local else self.in_workers(work, [*seeds])) as results:
             for seed, outcome in results:
                 if outcome.failure is not None:
-                    results.close()
-                yield seed, self.run_here(seed, outcome.failure) if outcome.failure else outcome
-
-    def _run(self, seeds: Iterable[int]) -> None:
-        start = time.perf_counter()
-        try:
-            with closing(self._outcomes(seeds)) as outcomes:
-                for seed, outcome in outcomes:
-                    self.count(outcome, seed)
-                    self.seconds = time.perf_counter() - start
-                    if self.progress is not None:
-                        self.progress(self)
-                    if self.failure is not None:
-                        break
-            self.shorten_failure()
-        except KeyboardInterrupt:
-            self.stopped = "interrupted"
-        finally:
-            self.seconds = time.perf_counter() - start
+                    results.close()  # this stops the workers, and ends the loop
+                    outcome = outcome if is_local else self.run_here(seed, outcome.failure)
+                self.count(outcome, seed)
+                self.seconds = time.perf_counter() - start
+                if self.progress is not None:
+                    self.progress(self)
 
     def to_json(self) -> dict[str, object]:
         """The whole result."""
@@ -298,9 +289,9 @@ class Campaign(BaseResult):
             found["invariant"] = {"runs": self.covered[HELD], "failures": self.invariant_failures}
         if self.failure is None:
             found["checks_off"] = self.checks_off
-        if self.failure is None and self.objection:
-            found["objection"] = self.objection
-        if self.failure is not None:
+            if self.objection:
+                found["objection"] = self.objection
+        else:
             error = self.failure.error
             found["seed"] = self.seed
             found["length"] = len(self.failure.play.moves)

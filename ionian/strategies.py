@@ -28,7 +28,6 @@ from ionian.conformance.scenarios.random_runs.generator import (
     draw_action,
     weights_of,
 )
-from ionian.conformance.scenarios.random_runs.situations import stabilize
 from ionian.impl.host import Host
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.host.host import CommandLog, StateMachine
@@ -136,7 +135,7 @@ class ClusterRun:
     def play(self, cluster: ScriptedCluster) -> None:
         """Elect a leader, and play the actions. Call this within `limits_restored`."""
         player = Player(cluster, IMPLEMENTATIONS[self.protocol].actions, self.schedule.seed)
-        stabilize(cluster)
+        cluster.stabilize()
         for action in self.schedule.actions:
             player.play(action)
 

@@ -57,8 +57,7 @@ def reason_of(d: RefinementViolation) -> str:
     """Why the implementation diverges."""
     if d.note:
         return name_nodes(d.note)
-    refusal = decisive_refusal(d)
-    if refusal is not None:
+    if refusal := decisive_refusal(d):
         return _sentence(refusal, d.words)
     if d.reason is not None:
         return name_nodes(_in_words(d.reason.why, d.words))
@@ -96,13 +95,9 @@ def _in_words(text: str, words: Mapping[str, str]) -> str:
     return re.sub(r"\bv\d+\b", lambda found: words.get(found[0], found[0]), text)
 
 
-def _rule(r: Refusal) -> str:
-    """The key of a guard in `SENTENCES`."""
-    return f"{r.step.action}: {rule_of(r) or r.conjunct}"
-
-
 def _sentence(r: Refusal, words: Mapping[str, str]) -> str:
     """The sentence for a guard, with its values; empty if there is none."""
+    key = f"{r.step.action}: {rule_of(r) or r.conjunct}"
     arguments = dict(r.step.arguments)
     read = {name.removeprefix("self.").partition("[")[0]: value for name, value in r.values}
 
@@ -116,6 +111,6 @@ def _sentence(r: Refusal, words: Mapping[str, str]) -> str:
         )
 
     try:
-        return name_nodes(re.sub(r"\{([\w.]+)\}", value_of, SENTENCES.get(_rule(r), "")))
+        return name_nodes(re.sub(r"\{([\w.]+)\}", value_of, SENTENCES.get(key, "")))
     except (KeyError, AttributeError):  # the guard is that of another action
         return ""

@@ -22,8 +22,9 @@ from itertools import chain
 from random import Random
 from typing import Any, NamedTuple, TypeAlias
 
+from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.scenarios.limits import limits_restored
-from ionian.conformance.scenarios.replay import Move, Play
+from ionian.conformance.scenarios.replay import Play
 
 MOST_TICKS = 25
 """A timer that has not expired after so many ticks is not running."""
@@ -62,6 +63,7 @@ class Repetition:
         self._names: dict[int, Name] = {}
         self._counts: Counter[tuple[int, int, int, type]] = Counter()
         self._named = 0
+        self._timers = {"resend": self._output, "expire": self._election_state}
 
     @limits_restored()
     def record(self, moves: list[Move]) -> list[Step]:
@@ -70,22 +72,10 @@ class Repetition:
         with suppress(Exception):  # the failure that this run is about
             for number, move in enumerate(moves):
                 name, n, *rest = move
-                if name in ("deliver", "lose"):
-                    move = (
-                        name,
-                        n,
-                        rest[0],
-                        self._waiting(n, rest[0])[rest[1] if rest[1:] else 0],
-                        any(rest[2:]),
-                    )
-                elif name == "redeliver":
-                    move = (name, n, rest[0], self._ever_sent(n, rest[0])[rest[1]])
+                if (message := c.message_of(move)) is not None:
+                    move = name, n, rest[0], *self._names_of([message]), *rest[2:]
                 self._begin(Step(number, move))
-                timers = (
-                    {"resend": self._output, "expire": self._election_state}
-                    if name == "tick"
-                    else {}
-                )
+                timers = self._timers if name == "tick" else {}
                 before = {timer: effect(n) for timer, effect in timers.items()}
                 getattr(c, name)(n, *rest)
                 for timer, effect in timers.items():
@@ -108,26 +98,19 @@ class Repetition:
     def _make(self, step: Step) -> None:
         c = self.cluster
         match step.move:
-            case ("deliver" | "lose" as name, sender, receiver, wanted, again):
-                if name == "deliver":
-                    self._write(sender, lambda: _has(self._waiting(sender, receiver), wanted))
-                waiting = self._waiting(sender, receiver)
-                if found := _nearest(waiting, wanted):
-                    self._begin(Step(step.number, (name, sender, receiver, found, again)))
-                    getattr(c, name)(
-                        sender, receiver, waiting.index(found), *([again] if again else [])
-                    )
-            case ("redeliver", sender, receiver, wanted):
-                self._write(sender, lambda: _has(self._ever_sent(sender, receiver), wanted))
-                sent = self._ever_sent(sender, receiver)
-                if found := _nearest(sent, wanted):
-                    self._begin(Step(step.number, ("redeliver", sender, receiver, found)))
-                    c.redeliver(sender, receiver, sent.index(found))
+            case ("deliver" | "redeliver" | "lose" as name, sender, receiver, wanted, *again):
+                link = (c.history if name == "redeliver" else c.links)[sender, receiver]
+                if name != "lose":
+                    self._write(sender, lambda: _has(self._names_of(link), wanted))
+                names = self._names_of(link)
+                if found := _nearest(names, wanted):
+                    self._begin(Step(step.number, (name, sender, receiver, found, *again)))
+                    getattr(c, name)(sender, receiver, names.index(found), *filter(None, again))
             case ("expire" | "resend" as timer, n):
                 if timer == "resend":
                     self._write(n, lambda: not c.hosts[n].has_work())
                 self._begin(step)
-                effect = self._election_state if timer == "expire" else self._output
+                effect = self._timers[timer]
                 before = effect(n)
                 for _ in range(MOST_TICKS):
                     c.tick(n)
@@ -150,17 +133,14 @@ class Repetition:
             return "restart", n
         if random.random() < 0.75:
             self._write(n, lambda: False)
-            waiting = [
-                (name, receiver) for receiver in c.hosts for name in self._waiting(n, receiver)
-            ]
+            waiting = [(name, to) for to in c.hosts for name in self._names_of(c.links[n, to])]
             if waiting:
                 name, receiver = max(random.choices(waiting, k=2), key=lambda found: found[0][1])
                 return "deliver", n, receiver, name, random.random() < 0.2
         if c.role(n) not in ("", "leader") and random.random() < 0.7:
             return "expire", n
-        return random.choice(
-            ["resend", *(name for name in {**c.weights, **c.optional_events()} if hasattr(c, name))]
-        ), n
+        methods = [name for name in {**c.weights, **c.optional_events()} if hasattr(c, name)]
+        return random.choice(["resend", *methods]), n
 
     def _begin(self, step: Step) -> None:
         """Note a step that is about to happen."""
@@ -180,13 +160,9 @@ class Repetition:
                 return
             (c.finish if n in c.writing else c.begin)(n)
 
-    def _waiting(self, sender: int, receiver: int) -> list[Name]:
+    def _names_of(self, messages: list[Any]) -> list[Name]:
         self._name_messages()
-        return [self._names[id(m)] for m in self.cluster.links[sender, receiver]]
-
-    def _ever_sent(self, sender: int, receiver: int) -> list[Name]:
-        self._name_messages()
-        return [self._names[id(m)] for m in self.cluster.history[sender, receiver]]
+        return [self._names[id(m)] for m in messages]
 
     def _name_messages(self) -> None:
         for m in self.cluster.sent[self._named :]:

@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.counterexamples.delta_debugging import shrink
 from ionian.conformance.counterexamples.repeat import WRITES, Repetition, Step, renamed
+from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.search import brief_searches
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
@@ -28,7 +29,7 @@ from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
-from ionian.conformance.scenarios.replay import Move, Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 
 _PATIENCE = 100
@@ -83,12 +84,8 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
         for play in reversed(search.found):
             error, moves = play.replay()
             if type(error) is kind:
-                failure = Failure(
-                    error,
-                    replace(play, moves=moves),
-                    failure.length,
-                    finished and play is search.found[-1],
-                )
+                is_minimal = finished and play is search.found[-1]
+                failure = Failure(error, replace(play, moves=moves), failure.length, is_minimal)
                 break
         if failure.minimal or not finished:
             break
@@ -151,11 +148,8 @@ class _Search:
             repetition = Repetition(run.play)
         except Exception:  # settings that do not go together
             return None
-        return (
-            _Run(repetition.cluster.play(), repetition.steps)
-            if self._fails(repetition.cluster, lambda: repetition.run(run.steps))
-            else None
-        )
+        fails = self._fails(repetition.cluster, lambda: repetition.run(run.steps))
+        return _Run(repetition.cluster.play(), repetition.steps) if fails else None
 
     @limits_restored()
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
@@ -299,8 +293,7 @@ class _Search:
             if self._runs.situations and len(cluster.hosts) > 1 and random.random() < 0.5:
                 chaos.situation()
                 chaos.situation()
-            for _ in range(min(_LONG, 3 * len(shortest.moves)) - len(cluster.moves)):
-                chaos.event()
+            chaos.events(min(_LONG, 3 * len(shortest.moves)) - len(cluster.moves))
 
         return _recorded(cluster.play()) if self._fails(cluster, go) else None
 
@@ -319,9 +312,5 @@ def _settings_without(settings: dict[str, Any], gone: int) -> dict[str, Any]:
     weighted = settings.get("quorums")
     if not isinstance(weighted, Weighted):
         return settings
-    return {
-        **settings,
-        "quorums": Weighted(
-            weighted.weights[: gone - 1] + weighted.weights[gone:], weighted.listed
-        ),
-    }
+    weights = weighted.weights[: gone - 1] + weighted.weights[gone:]
+    return settings | {"quorums": replace(weighted, weights=weights)}

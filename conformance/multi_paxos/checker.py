@@ -66,6 +66,7 @@ class Checker(PaxosChecker):
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
+        self._hosts_by_acceptor = {translation.acceptor(n): host for n, host in hosts.items()}
         self._has_leases = any(host.config.lease_ticks for host in hosts.values())
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
         self._leases = Leases(hosts, self.search, translation) if self._has_leases else None
@@ -268,38 +269,26 @@ class Checker(PaxosChecker):
 
     def _grant(self, m: LeaseGrant) -> bool:
         assert self._leases is not None, "only a node with leases votes for one"
-        known = self._leases.earliest[self._host_of(m.acceptor).id]
+        known = self._leases.earliest[self._hosts_by_acceptor[m.acceptor].id]
         earliest = min(known, self.run.peek("true_time"))  # a late reply goes back in time
         # The disk does not show the promise if the same write has replaced it by a higher one.
         self.run.take(PROMISE, m.acceptor, Prepare(m.ballot))
         return self.search.take(_GRANT, m.acceptor, m.ballot, m.until, earliest)
-
-    def _host_of(self, a: Acceptor) -> CheckedNode:
-        return next(host for n, host in self.hosts.items() if self.translation.acceptor(n) == a)
 
     def _is_late(self, a: Acceptor, step: Step) -> bool:
         """A lease vote may be late if another one has replaced it on the disk."""
         ballot, action, m = step
         if action != _GRANT:
             return super()._is_late(a, step)
-        disk = stored(self._host_of(a), a, self.translation, [])
+        disk = stored(self._hosts_by_acceptor[a], a, self.translation, [])
         return (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
 
     def _take_earlier(self, a: Acceptor, step: Step) -> bool:
         """Take a late lease vote before the acceptor's first step that rules it out."""
-        run, (_, action, m) = self.run, step
+        _, action, m = step
         if action != _GRANT:
             return super()._take_earlier(a, step)
-        position = next((i for i, other in enumerate(run.steps) if _rules_out(other, m)), None)
-        if position is None:
-            return False
-        start = run.marks()[position]
-        later = self.undo(start)
-        if self._grant(m) and run.take_all(later):
-            return True
-        run.back(start)
-        run.take_all(later)
-        return False
+        return self._insert(lambda: self._grant(m), lambda other: _rules_out(other, m), [])
 
 
 def _rules_out(step: TakenStep, m: LeaseGrant) -> bool:

@@ -7,7 +7,7 @@ from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.multi_paxos.checker import Checker
-from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
+from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
@@ -17,7 +17,11 @@ _ROOM = 1_000
 """Steady writes need so many open slots. They fill them while a leader waits for its lease."""
 
 
-class _Adapter(ClusterAdapter):
+MOST_TICKS = 100
+"""A correct node becomes candidate after a few ticks, and needs at most two elections."""
+
+
+class _Adapter(RunAdapter):
     def _promise(self) -> LivenessGuarantee:
         return LivenessGuarantee(
             self.config.election_ticks,
@@ -67,7 +71,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             event.now = round(self._time * 8) / 8 + self._offsets[event.host]
         super()._handle(event)
 
-    def subject(self) -> ClusterAdapter:
+    def subject(self) -> RunAdapter:
         """The cluster as the judge of progress sees it."""
         return _Adapter(self)
 
@@ -95,3 +99,29 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         if host.node is None:
             self._note("resume", n)
             self._handle(events.Resume(n))
+
+    def ask(self, n: int, other: int) -> None:
+        """A node's messages reach another node, and its replies arrive."""
+        self.tell(n, other)
+        self.tell(other, n)
+
+    def lead(self, n: int, follower: int) -> None:
+        """A node stands for election until it leads, with the promise of one follower."""
+        for _ in range(MOST_TICKS):
+            if self.role(n) in ("", "leader"):
+                return
+            self.tick(n)
+            if self.role(n) == "candidate":
+                self.ask(n, follower)
+        rule = "A candidate chooses a ballot above all that it knows of."
+        self.demand(
+            False,
+            f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, "
+            f"but n{n} does not lead",
+            rule,
+        )
+
+    def choose(self, leader: int, follower: int) -> None:
+        """A command arrives at a leader, and one follower votes for it."""
+        self.propose(leader)
+        self.ask(leader, follower)

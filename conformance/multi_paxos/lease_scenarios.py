@@ -6,9 +6,6 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
-from ionian.conformance.multi_paxos.moves import ask, lead
-from ionian.conformance.scenarios.contract import demand
-from ionian.conformance.scenarios.random_runs.situations import reboot, tell
 from ionian.conformance.scenarios.runs import with_settings
 
 _LEASE, _ERROR = 12, 2
@@ -30,14 +27,9 @@ def draw_leases(random: Random, _nodes: int) -> dict[str, Any]:
 
 def _hold(c: MultiPaxosCluster, n: int, voter: int) -> None:
     """A node leads, and asks one voter for a lease."""
-    lead(c, n, voter)
+    c.lead(n, voter)
     c.tick(n)
-    ask(c, n, voter)
-
-
-def _read(c: MultiPaxosCluster, n: int) -> None:
-    c.read(n)
-    c.work(n)
+    c.ask(n, voter)
 
 
 @_leased
@@ -46,18 +38,17 @@ def holder_reads_alone(c: MultiPaxosCluster) -> None:
     _hold(c, 1, 2)
     for reads in range(1, 2 * _LEASE):
         c.propose(1)
-        tell(c, 1, 2)
+        c.tell(1, 2)
         c.deliver_all(2, 1)  # the command is committed, and not yet applied
-        _read(c, 1)
-        demand(
-            c,
+        c.submit_read(1)
+        c.demand(
             len(c.hosts[1].answered) == reads,
             "n1 leads and hears a quorum, but does not answer a read alone",
             "A leader keeps its lease, and reads by it.",
         )
         c.pause(1)
         c.tick(1)
-        ask(c, 1, 2)
+        c.ask(1, 2)
 
 
 @_leased
@@ -66,19 +57,19 @@ def lease_runs_out(c: MultiPaxosCluster) -> None:
     _hold(c, 1, 2)
     for n in c.hosts:
         c.skew(n, n != 1)
-    lead(c, 3, 2)
+    c.lead(3, 2)
     c.propose(3)
     for _ in range(_SURELY_OVER):
         c.pause(1)
         _hold(c, 3, 2)
-        _read(c, 1)
+        c.submit_read(1)
 
 
 @_leased
 def voter_restarts(c: MultiPaxosCluster) -> None:
     """The only node that two quorums share restarts while its lease vote runs."""
     _hold(c, 1, 2)
-    reboot(c, 2)
+    c.reboot(2)
     _hold(c, 3, 2)
 
 
@@ -86,13 +77,12 @@ def voter_restarts(c: MultiPaxosCluster) -> None:
 def successor_reads_early(c: MultiPaxosCluster) -> None:
     """A new leader has its lease, but not yet the command that its predecessor has committed."""
     _hold(c, 1, 2)
-    c.propose(1)
-    ask(c, 1, 2)
+    c.choose(1, 2)
     c.pause(_SURELY_OVER)
-    lead(c, 3, 2)
+    c.lead(3, 2)
     for _ in range(3):
-        ask(c, 3, 2)
-        _read(c, 3)
+        c.ask(3, 2)
+        c.submit_read(3)
 
 
 @_leased

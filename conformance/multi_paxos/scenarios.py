@@ -9,14 +9,13 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.multi_paxos.cluster import MOST_TICKS, MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
-from ionian.conformance.multi_paxos.moves import MOST_TICKS, ask, lead
-from ionian.conformance.multi_paxos.timers import RESTARTS
+from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
-from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand, demand_backpressure
+from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpressure
 from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
-from ionian.conformance.scenarios.random_runs.situations import SITUATIONS, pass_time, reboot, tell
+from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
@@ -29,45 +28,40 @@ def late_vote(c: MultiPaxosCluster) -> None:
 
     By then it proposes another command for the same slot, in a later ballot.
     """
-    lead(c, 1, 2)
-    tell(c, 1, 2)
+    c.lead(1, 2)
+    c.tell(1, 2)
     c.propose(1)
     c.begin(1)
-    c.deliver_all(1, 2)
-    c.work(2)  # its vote is on the way, and the leader's own is lost
+    c.receive(1, 2)  # its vote is on the way, and the leader's own is lost
     c.cut(1, 3)
-    reboot(c, 1)
-    lead(c, 1, 3)
-    c.propose(1)
-    c.work(1)
-    c.deliver_all(2, 1)
-    c.work(1)
+    c.reboot(1)
+    c.lead(1, 3)
+    c.submit(1)
+    c.receive(2, 1)
 
 
 def late_promise(c: MultiPaxosCluster) -> None:
     """A candidate receives a promise for its ballot from before a restart."""
-    lead(c, 1, 2)
-    tell(c, 1, 3)
-    reboot(c, 1)
-    pass_time(c, [1], 2 * SETTINGS["election_ticks"])
-    tell(c, 3, 1)
-    c.propose(1)
-    c.work(1)
+    c.lead(1, 2)
+    c.tell(1, 3)
+    c.reboot(1)
+    c.pass_time([1], 2 * SETTINGS["election_ticks"])
+    c.tell(3, 1)
+    c.submit(1)
 
 
 def gap(c: MultiPaxosCluster) -> None:
     """A new leader learns of a vote in slot 2, but not of the one in slot 1."""
-    lead(c, 1, 2)
-    tell(c, 1, 2)
-    c.propose(1)
-    c.work(1)
+    c.lead(1, 2)
+    c.tell(1, 2)
+    c.submit(1)
     c.cut(1, 2)
     c.propose(1)
-    tell(c, 1, 2)
+    c.tell(1, 2)
     c.isolate(1)
-    lead(c, 2, 3)
+    c.lead(2, 3)
     c.propose(2)
-    tell(c, 2, 3)
+    c.tell(2, 3)
 
 
 def forgotten_proposal(c: MultiPaxosCluster) -> None:
@@ -75,15 +69,13 @@ def forgotten_proposal(c: MultiPaxosCluster) -> None:
 
     Only n3 votes for them, and n1 crashes before it has written its own votes. Then n2 leads.
     """
-    lead(c, 1, 2)
-    c.propose(1)
-    c.propose(1)
+    c.lead(1, 2)
+    c.propose_many(1, 2)
     c.begin(1)
-    c.deliver_all(1, 3)
-    c.work(3)
-    reboot(c, 1)
+    c.receive(1, 3)
+    c.reboot(1)
     c.isolate(3)
-    lead(c, 2, 1)
+    c.lead(2, 1)
     c.propose(2)
 
 
@@ -104,7 +96,7 @@ def two_votes(c: MultiPaxosCluster) -> None:
     forgotten_proposal(c)
     c.work(2)
     c.isolate(2)
-    lead(c, 3, 2)
+    c.lead(3, 2)
     c.work(3)
 
 
@@ -114,25 +106,23 @@ def vote_for_a_former_leader(c: MultiPaxosCluster) -> None:
     Before and after that slot, it has votes in the leader's ballot.
     """
     forgotten_proposal(c)
-    tell(c, 2, 3)
-    ask(c, 2, 1)
-    c.propose(2)
-    ask(c, 2, 1)
+    c.tell(2, 3)
+    c.ask(2, 1)
+    c.choose(2, 1)
     c.cut(2, 3)
     c.propose(2)
-    tell(c, 2, 3)
+    c.tell(2, 3)
 
 
 def catching_up(c: MultiPaxosCluster) -> None:
     """A follower has missed two commands. The leader sends them again."""
-    lead(c, 1, 2)
+    c.lead(1, 2)
     for _ in range(2):
-        c.propose(1)
-        ask(c, 1, 2)
+        c.choose(1, 2)
     c.cut(1, 3)
     for _ in range(2 * SETTINGS["heartbeat_ticks"]):
         c.tick(1)
-        ask(c, 1, 3)
+        c.ask(1, 3)
 
 
 def late_request(c: MultiPaxosCluster) -> None:
@@ -143,14 +133,13 @@ def late_request(c: MultiPaxosCluster) -> None:
             break
     c.work(1)
     c.deliver(1, 2, again=True)
-    tell(c, 2, 1)
-    c.propose(1)
-    c.work(1)
+    c.tell(2, 1)
+    c.submit(1)
     while len(c.links[1, 2]) > 1:
         c.deliver(1, 2, 1)
     c.work(2)
-    reboot(c, 2)
-    tell(c, 1, 2)
+    c.reboot(2)
+    c.tell(1, 2)
 
 
 def many_slots(c: MultiPaxosCluster) -> None:
@@ -158,12 +147,12 @@ def many_slots(c: MultiPaxosCluster) -> None:
 
     All of them must be applied, and then the next one.
     """
-    lead(c, 1, 2)
+    c.lead(1, 2)
     c.propose_batch(1, 4_100)
-    ask(c, 1, 2)
+    c.ask(1, 2)
     c.propose(1)
     for _ in range(3):
-        ask(c, 1, 2)
+        c.ask(1, 2)
 
 
 def unknown_commit(c: MultiPaxosCluster) -> None:
@@ -171,44 +160,37 @@ def unknown_commit(c: MultiPaxosCluster) -> None:
 
     This node does not know that the command is chosen.
     """
-    lead(c, 1, 2)
-    c.propose(1)
-    ask(c, 1, 2)
+    c.lead(1, 2)
+    c.choose(1, 2)
     c.isolate(1)
     for reader, other in ((3, 2), (2, 3)):
         c.read(reader)
-        ask(c, reader, other)
+        c.ask(reader, other)
 
 
 def read_at_a_former_leader(c: MultiPaxosCluster) -> None:
     """A leader that is cut off receives a read, after another leader has chosen more commands."""
-    lead(c, 1, 2)
-    c.propose(1)
-    ask(c, 1, 2)
+    c.lead(1, 2)
+    c.choose(1, 2)
     c.isolate(1)
-    lead(c, 2, 3)
+    c.lead(2, 3)
     for _ in range(2):
-        c.propose(2)
-        ask(c, 2, 3)
+        c.choose(2, 3)
     c.cut(2, 1)
-    c.read(1)
-    c.work(1)
-    ask(c, 1, 3)
+    c.submit_read(1)
+    c.ask(1, 3)
     c.work(1)
 
 
 def answer_from_before_a_restart(c: MultiPaxosCluster) -> None:
     """The reply to a read arrives when the reader has restarted and waits for another read."""
-    lead(c, 1, 2)
+    c.lead(1, 2)
     c.read(3)
-    tell(c, 3, 2)
-    reboot(c, 3)
-    c.propose(1)
-    ask(c, 1, 2)
-    c.read(3)
-    c.work(3)
-    c.deliver_all(2, 3)
-    c.work(3)
+    c.tell(3, 2)
+    c.reboot(3)
+    c.choose(1, 2)
+    c.submit_read(3)
+    c.receive(2, 3)
 
 
 def ballot_before_a_restart(c: MultiPaxosCluster) -> None:
@@ -216,15 +198,13 @@ def ballot_before_a_restart(c: MultiPaxosCluster) -> None:
 
     It must not propose another one in the same ballot.
     """
-    lead(c, 1, 2)
+    c.lead(1, 2)
     c.propose(1)
     c.begin(1)
-    c.deliver_all(1, 3)
-    c.work(3)
-    reboot(c, 1)
-    lead(c, 1, 2)
-    c.propose(1)
-    ask(c, 1, 2)
+    c.receive(1, 3)
+    c.reboot(1)
+    c.lead(1, 2)
+    c.choose(1, 2)
 
 
 def state_machine_survives(c: MultiPaxosCluster) -> None:
@@ -233,8 +213,7 @@ def state_machine_survives(c: MultiPaxosCluster) -> None:
     One has written a later commit index than it has applied.
     """
     catching_up(c)
-    c.propose(1)
-    ask(c, 1, 2)
+    c.choose(1, 2)
     c.deliver_all(1, 2)
     for n in c.hosts:
         c.begin(n)
@@ -251,14 +230,14 @@ def silent_followers(c: MultiPaxosCluster) -> None:
 
 def idle_leader(c: MultiPaxosCluster) -> None:
     """No client writes, and a refusal of the leader's first ballot arrives again."""
-    lead(c, 2, 3)
-    lead(c, 1, 3)
+    c.lead(2, 3)
+    c.lead(1, 3)
     c.redeliver(3, 1, 0)
     for _ in range(3):
         c.calm(2)
-        pass_time(c, [1], SETTINGS["heartbeat_ticks"])
+        c.pass_time([1], SETTINGS["heartbeat_ticks"])
         rule = "A leader sends to every member at least every heartbeat_ticks."
-        demand(c, c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", rule)
+        c.demand(c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", rule)
 
 
 SCENARIOS = {

@@ -14,6 +14,7 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 from __future__ import annotations
 
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.elections import TimerBounds
 from ionian.impl.host import events
 from ionian.impl.multi_paxos import Config, Node, Role, messages
 from ionian.impl.multi_paxos.contact import ROLL_CALL
@@ -23,31 +24,17 @@ MUST = "A follower that has voted for its leader waits for an election timeout."
 CHECK_QUORUM = "With check_quorum, a leader steps down if it hears no quorum."
 STAYS = "A leader stays until it learns of a higher ballot, or check_quorum finds no quorum."
 
-RESTARTS = "restarts of the election timer"
-"""The check that needs `_elapsed`."""
 
 _OF_LEADERS = (messages.Accept, messages.Commit, messages.LeaseRequest)
 
 
-class ElectionTimer:
-    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks."""
+class ElectionTimer(TimerBounds):
+    """The rules above, for one incarnation of a node."""
 
     def __init__(self, config: Config, node: Node, shown: set[str]) -> None:
-        self._config = config
-        self._node = node
-        self._shown = shown
-        self._name = f"n{config.id}"
+        super().__init__(config, node, shown)
         self._role, self._promised = node.role, node.max_bal
-        self._now = 0
-        self._allowed = 0
-        """When the timer was last allowed to restart."""
-        self._required = 0
-        """When it last had to restart."""
         self._last_ready = 0
-        self._heard: dict[int, int] = {}
-        """When the node last heard each other one."""
-        self._answers: dict[int, int] = {}
-        """When each last voted in its ballot, or answered its roll call."""
 
     def observe(self, event: events.Event) -> None:
         """Follow an event. Raises WrongEvent if the timer breaks a rule."""
@@ -64,9 +51,9 @@ class ElectionTimer:
             self._role, self._allowed = role, self._now
             self._answers = dict.fromkeys(self._config.members, self._now)
         elif role is Role.FOLLOWER:
-            self._check_follower()
+            self._check_delay("_elapsed", "heard no leader and gave no new promise", MUST_NOT)
         elif role is Role.LEADER and type(event) is events.Tick:
-            self._check_leader()
+            self._check_quorum(self._config.is_quorum, CHECK_QUORUM)
 
     def hands_out(self, has_votes: bool) -> None:
         """Follow a Ready. A node may ignore a message; only a vote shows that it has not."""
@@ -75,7 +62,7 @@ class ElectionTimer:
         self._last_ready = self._now
 
     def _receive(self, m: messages.Message) -> None:
-        self._heard[m.sender] = self._now
+        self._messages[m.sender] = self._now
         is_vote = type(m) is messages.Accepted and m.ballot == self._promised
         if is_vote or (type(m) is messages.VotedUpTo and m.context == ROLL_CALL):
             self._answers[m.sender] = self._now
@@ -91,8 +78,8 @@ class ElectionTimer:
         ballot = getattr(m, "promised", None) or getattr(m, "ballot", None)
         if ballot is not None and ballot > self._promised:
             return
-        heard = [n for n, time in self._answers.items() if self._now - time < config.election_ticks]
-        if not config.check_quorum or config.is_quorum(frozenset([config.id, *heard])):
+        heard = self._heard_within(self._shortest, self._answers)
+        if not config.check_quorum or config.is_quorum(heard):
             why = "it has just heard a quorum" if config.check_quorum else "check_quorum is off"
             raise WrongEvent(f"{self._name} steps down, but {why}", STAYS)
 
@@ -101,26 +88,3 @@ class ElectionTimer:
         if waited < least:
             wrong = f"{self._name} stands for election after {waited} of {least} election_ticks"
             raise WrongEvent(wrong, MUST)
-
-    def _check_follower(self) -> None:
-        waited = self._now - self._allowed
-        if waited > 2 * self._config.election_ticks:
-            wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
-            raise WrongEvent(wrong, MUST_NOT)
-        elapsed = getattr(self._node, "_elapsed", None)
-        if type(elapsed) is not int:
-            return
-        self._shown.add(RESTARTS)
-        if elapsed < waited:
-            wrong = f"{self._name} restarted its election timer"
-            raise WrongEvent(f"{wrong}, but heard no leader and gave no new promise", MUST_NOT)
-
-    def _check_leader(self) -> None:
-        config = self._config
-        ticks = 2 * config.election_ticks + 1
-        if not config.check_quorum or self._now - self._allowed < ticks:
-            return
-        heard = [peer for peer, time in self._heard.items() if self._now - time < ticks]
-        if not config.is_quorum(frozenset([config.id, *heard])):
-            wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
-            raise WrongEvent(wrong, CHECK_QUORUM)

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
-from importlib import import_module
 from typing import Any, TypeAlias
 
 from ionian.conformance.oracles.describe import describe_event
@@ -98,10 +97,6 @@ class RefinementChecker(ABC):
     def covered(self) -> Collection[str]:
         """The optional checks that this run has had."""
         return ()
-
-    def abstract_state(self) -> object:
-        """A hashable summary of the spec's state, for programs of earlier releases."""
-        return import_module("ionian.former.checkers").abstract_state(self)
 
     def undo(self, mark: int) -> list[Step]:
         """Take the run back to a mark; the steps taken since."""

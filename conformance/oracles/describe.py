@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import traceback
 from collections.abc import Iterable, Sequence
 from dataclasses import fields
 from typing import Any
@@ -14,6 +15,7 @@ from ionian.impl.raft import Entries, Members, Snapshot
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.latency import SECOND
 from ionian.model_check.shared.words.wording import abridged, listed
+from ionian.spec.language.errors import shown_place
 
 _MOST_NAMED = 4
 _ADDRESS = ("sender", "receiver")
@@ -186,6 +188,12 @@ def name_nodes(text: str) -> str:
 def capitalized(sentence: str) -> str:
     """A sentence with a capital first letter, unless it starts with a node's name or bytes."""
     return sentence if re.match(r"n\d|b'", sentence) else sentence[0].upper() + sentence[1:]
+
+
+def place_of(error: BaseException) -> str:
+    """The file and line at which an error was raised."""
+    frame = traceback.extract_tb(error.__traceback__)[-1]
+    return shown_place(frame.filename, frame.lineno or 0)
 
 
 def _range(first: int, last: int) -> str:

@@ -3,8 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Callable
 from itertools import pairwise
+from typing import Any
 
+from ionian.conformance.oracles.checker import WrongEvent
+
+RESTARTS = "restarts of the election timer"
+"""The check that needs a node to expose its timer."""
 _MANY, _SHOWN = 8, 4
 
 
@@ -39,3 +45,49 @@ class Elections:
         last = ", ".join(f"n{n} {self.timeouts(n)[-_SHOWN:]}" for n in sorted(self._ticks))
         failed = sum(map(len, self._starts.values()))
         return f"{failed:,} elections failed; the last timeouts in ticks were {last}"
+
+
+class TimerBounds:
+    """The bounds on the election timer of one incarnation of a node. Times are in its ticks.
+
+    A subclass has the rules of a protocol. RESTARTS is added to `shown` if the timer is readable.
+    """
+
+    def __init__(self, config: Any, node: Any, shown: set[str]) -> None:
+        self._config, self._node, self._shown = config, node, shown
+        self._name = f"n{config.id}"
+        self._shortest: int = config.election_ticks
+        self._now = 0
+        self._allowed = 0
+        """When the timer was last allowed to restart."""
+        self._required = 0
+        """When the timer last had to restart."""
+        self._messages: dict[int, int] = {}
+        """When the node last received any message from each peer."""
+        self._answers: dict[int, int] = {}
+        """When it last received a reply that confirms its leadership."""
+
+    def _heard_within(self, ticks: int, last: dict[int, int]) -> frozenset[int]:
+        recent = [peer for peer, time in last.items() if self._now - time < ticks]
+        return frozenset([self._config.id, *recent])
+
+    def _check_quorum(self, is_quorum: Callable[[frozenset[int]], bool], rule: str) -> None:
+        ticks = 2 * self._shortest + 1
+        is_due = self._config.check_quorum and self._now - self._allowed >= ticks
+        if is_due and not is_quorum(self._heard_within(ticks, self._messages)):
+            wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
+            raise WrongEvent(wrong, rule)
+
+    def _check_delay(self, attribute: str, without: str, rule: str) -> int:
+        """Reject a late election or a needless restart. Returns the timer; 0 if unreadable."""
+        waited = self._now - self._allowed
+        if waited > 2 * self._shortest:
+            wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
+            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", rule)
+        elapsed = getattr(self._node, attribute, None)
+        if type(elapsed) is not int:
+            return 0
+        self._shown.add(RESTARTS)
+        if elapsed < waited:
+            raise WrongEvent(f"{self._name} restarted its election timer, but {without}", rule)
+        return elapsed

@@ -12,10 +12,9 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from random import Random
-from typing import Protocol
 
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
-from ionian.conformance.oracles.liveness_adapter import ClusterAdapter, leader_of, leadership
+from ionian.conformance.oracles.liveness_adapter import RunAdapter, leader_of, leadership
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee
 from ionian.impl.liveness_oracle.membership_changes import Operator
@@ -41,11 +40,12 @@ In a correct cluster, it waits for at most a fifth.
 _CHANGES_IN_A_ROW = 3
 
 
-class AdaptableCluster(DrivenCluster, Protocol):
-    """A cluster that can show itself to the judge."""
+class AdaptableCluster(DrivenCluster):
+    """A cluster that the liveness oracle can check."""
 
-    def subject(self) -> ClusterAdapter:
-        """The cluster as the judge sees it."""
+    def subject(self) -> RunAdapter:
+        """The adapter for the oracle."""
+        return RunAdapter(self)
 
 
 # --- Worlds

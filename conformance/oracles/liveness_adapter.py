@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import replace
+from types import SimpleNamespace
 from typing import Any
 
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
@@ -25,7 +26,7 @@ _MISSED = 8
 """A slow clock misses one tick of so many."""
 
 
-class ClusterAdapter:
+class RunAdapter:
     """A cluster with fixed members and without transfers. Protocols with more extend it."""
 
     def __init__(self, cluster: DrivenCluster) -> None:
@@ -91,11 +92,30 @@ class ClusterAdapter:
 
     def commands(self, count: int) -> Request:
         """New commands."""
-        return _Commands(self, [self.new_request(b"command") for _ in range(count)])
+        commands = [self.new_request(b"command") for _ in range(count)]
+
+        def missing(n: int) -> list[bytes]:
+            applied = self.applied(n)
+            return [command for command in commands if command not in applied]
+
+        def ask(n: int) -> bool:
+            accepted = [self.cluster.propose(n, command) for command in missing(n)]
+            return all(accepted)
+
+        return SimpleNamespace(ask=ask, has_ended=lambda n: not missing(n))
 
     def read(self) -> Request:
         """A new read."""
-        return _Read(self)
+        contexts: list[bytes] = []
+
+        def ask(n: int) -> bool:
+            contexts.append(self.new_request(b"read"))
+            return self.cluster.read(n, contexts[-1])
+
+        def has_ended(n: int) -> bool:
+            return any(context in self.cluster.hosts[n].answered for context in contexts)
+
+        return SimpleNamespace(ask=ask, has_ended=has_ended)
 
     def transfer(self, leader: int, target: int) -> None:
         """The leader stays."""
@@ -108,9 +128,7 @@ class ClusterAdapter:
         """All nodes."""
         return self._all
 
-    def applied_members(self, n: int) -> Members:
-        """All nodes."""
-        return self._all
+    applied_members = members
 
     def is_member(self, n: int) -> bool:
         """Every node is a member."""
@@ -201,37 +219,6 @@ class ClusterAdapter:
                 c.deliver(*link)
                 self._repeated.discard(id(message))
             c.arrived(message, arrives)
-
-
-class _Commands:
-    def __init__(self, adapter: ClusterAdapter, commands: list[bytes]) -> None:
-        self._adapter = adapter
-        self._commands = commands
-
-    def ask(self, n: int) -> bool:
-        accepted = [self._adapter.cluster.propose(n, command) for command in self._missing(n)]
-        return all(accepted)
-
-    def has_ended(self, n: int) -> bool:
-        return not self._missing(n)
-
-    def _missing(self, n: int) -> list[bytes]:
-        applied = self._adapter.applied(n)
-        return [command for command in self._commands if command not in applied]
-
-
-class _Read:
-    def __init__(self, adapter: ClusterAdapter) -> None:
-        self._adapter = adapter
-        self._contexts: set[bytes] = set()
-
-    def ask(self, n: int) -> bool:
-        context = self._adapter.new_request(b"read")
-        self._contexts.add(context)
-        return self._adapter.cluster.read(n, context)
-
-    def has_ended(self, n: int) -> bool:
-        return not self._contexts.isdisjoint(self._adapter.cluster.hosts[n].answered)
 
 
 def leadership(cluster: DrivenCluster) -> Leadership | None:

@@ -18,23 +18,19 @@ from ionian.impl.paxos import Phase
 def describe_node(n: int, host: Host) -> list[str]:
     """The state of a node, and a line for each follower or vote that it waits for."""
     try:
-        return _described(n, host)
+        match host.node:
+            case None:
+                return [f"n{n} is down"]
+            case raft.Raft() if isinstance(host, LogHost):
+                return _raft(n, host.node, host.applied_index)
+            case multi_paxos.Node() if isinstance(host, LogHost):
+                return _multi_paxos(n, host.node, host.applied_index)
+            case PaxosNode():
+                return _paxos(n, host.node)
+            case _:
+                return [f"n{n} is up"]
     except AttributeError as error:  # the report may read more of a node than the checker does
         return [f"n{n} is up; its state is not shown, because it has no `{error.name}`"]
-
-
-def _described(n: int, host: Host) -> list[str]:
-    match host.node:
-        case None:
-            return [f"n{n} is down"]
-        case raft.Raft() if isinstance(host, LogHost):
-            return _raft(n, host.node, host.applied_index)
-        case multi_paxos.Node() if isinstance(host, LogHost):
-            return _multi_paxos(n, host.node, host.applied_index)
-        case PaxosNode():
-            return _paxos(n, host.node)
-        case _:
-            return [f"n{n} is up"]
 
 
 def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
+from itertools import product
 from typing import Any
 
 from ionian.conformance.oracles.search import CloseStep
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.traces.reasons import Reason, wrong_fields
-from ionian.spec.abstract.voting import Ballot
 from ionian.spec.language.values import show
 
 NO_MESSAGE = "no such message"
@@ -31,48 +31,31 @@ class Difference:
 
     def sentence(self, words: Mapping[str, str]) -> str:
         """What the implementation did wrong. `words` translates the ballots of the spec."""
+        label, wanted, found = self.columns()
         if self.spec == NO_MESSAGE:
-            return (
-                f"the implementation sent {_shown(self.implementation)}; "
-                "the spec does not send it here"
-            )
+            return f"the implementation sent {found}; the spec does not send it here"
         if self.implementation == NOT_SENT:
-            return f"the implementation did not send {_shown(self.spec)}; the spec sends it here"
+            return f"the implementation did not send {wanted}; the spec sends it here"
+        is_stored = self.variable in ("max_bal", "max_vote", "log")
         verb = (
-            "has"
-            if isinstance(self.implementation, str)
-            else "on disk is"
-            if self.variable in ("max_bal", "max_vote", "log")
-            else "is"
+            "has" if isinstance(self.implementation, str) else "on disk is" if is_stored else "is"
         )
-        found, wanted = (
-            words.get(f"ballot={value}", show(value))
-            if isinstance(value, Ballot)
-            else _shown(value)
-            for value in (self.implementation, self.spec)
-        )
-        return f"after the last event, {self._label} {verb} {found}; the spec requires {wanted}"
+        if self.variable in ("max_bal", "bound_to"):
+            found, wanted = (words.get(f"ballot={ballot}", ballot) for ballot in (found, wanted))
+        return f"after the last event, {label} {verb} {found}; the spec requires {wanted}"
 
     def columns(self) -> tuple[str, str, str]:
         """The variable, its value in the spec, and its value in the implementation."""
-        return self._label, _shown(self.spec), _shown(self.implementation)
-
-    @property
-    def _label(self) -> str:
-        return f"{self.variable}[{self.key}]" if self.key else self.variable
+        label = f"{self.variable}[{self.key}]" if self.key else self.variable
+        return label, _shown(self.spec), _shown(self.implementation)
 
     def __str__(self) -> str:
+        label, spec, code = self.columns()
         if self.spec == NO_MESSAGE:
-            return (
-                f"{self.variable}: the implementation sent {_shown(self.implementation)}, "
-                "the spec did not"
-            )
+            return f"{label}: the implementation sent {code}, the spec did not"
         if self.implementation == NOT_SENT:
-            return f"{self.variable}: the spec sent {_shown(self.spec)}, the implementation did not"
-        return (
-            f"{self._label}: the spec has {_shown(self.spec)}, the implementation "
-            f"{_shown(self.implementation)}"
-        )
+            return f"{label}: the spec sent {spec}, the implementation did not"
+        return f"{label}: the spec has {spec}, the implementation {code}"
 
 
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
@@ -80,24 +63,13 @@ def wrong_message(name: str, differences: Sequence[Difference]) -> str:
 
     The text is empty unless the spec sends a message of the same kind.
     """
-    for sent in differences:
-        wanted = next(
-            (
-                d.spec
-                for d in differences
-                if d.variable == sent.variable and d.implementation == NOT_SENT
-            ),
-            None,
-        )
-        if sent.spec == NO_MESSAGE and wanted is not None:
-            pairs = [
-                (f.name, getattr(wanted, f.name), getattr(sent.implementation, f.name))
-                for f in fields(wanted)  # type: ignore[arg-type]  # a record
-            ]
-            return wrong_fields(
-                f"{name}'s {type(wanted).__name__}",
-                [(name, show(a), show(b)) for name, a, b in pairs if a != b],
-            )
+    for sent, wanted in product(differences, repeat=2):
+        is_pair = sent.spec == NO_MESSAGE and wanted.implementation == NOT_SENT
+        if is_pair and sent.variable == wanted.variable:
+            names = [f.name for f in fields(wanted.spec)]  # type: ignore[arg-type]  # a record
+            values = [(n, getattr(wanted.spec, n), getattr(sent.implementation, n)) for n in names]
+            wrong = [(n, show(a), show(b)) for n, a, b in values if a != b]
+            return wrong_fields(f"{name}'s {type(wanted.spec).__name__}", wrong)
     return ""
 
 

@@ -26,6 +26,7 @@ from ionian.model_check.traces.ionian.checker import TraceChecker
 from ionian.model_check.traces.reasons import Reason
 from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.language.errors import IonianError
+from ionian.spec.language.values.context import activate
 
 
 class Checker:
@@ -45,6 +46,7 @@ class Checker:
 
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event. RefinementViolation if it breaks a rule of Raft."""
+        activate(self.run.protocol.context)  # another cluster may have run since the last event
         self.events += 1
         if not isinstance(event, events.Crash):
             self._follow(event)

@@ -6,8 +6,8 @@ import gc
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 
+from ionian.conformance.own_raft.limits import events_bounded
 from ionian.conformance.own_raft.output import output_kept
-from ionian.conformance.own_raft.watchdog import events_bounded
 
 _ends: list[ExitStack] = []
 """What ends the present run; empty outside `one_run_at_a_time`."""

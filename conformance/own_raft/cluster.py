@@ -2,22 +2,25 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from itertools import combinations
 from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.oracles.describe import node_names
 from ionian.conformance.oracles.liveness import Stuck, World, draw_world
+from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.own_raft.applied import refuse_rewritten
 from ionian.conformance.own_raft.checker import Checker
 from ionian.conformance.own_raft.cleanup import begin_run
 from ionian.conformance.own_raft.host import ConnectionChanged, Host
-from ionian.conformance.own_raft.liveness_adapter import Flooded, OwnRaftAdapter
 from ionian.conformance.own_raft.loading import load
 from ionian.conformance.own_raft.node import ConnectedNode
 from ionian.conformance.own_raft.output import Transcript
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
 from ionian.model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
@@ -36,6 +39,9 @@ Otherwise nodes that answer each reply could flood a run.
 """
 _MOST_EVENTS = 30_000
 """After so many events, it stays undecided whether the cluster is stuck."""
+_ELECTION_TICKS = 20
+"""The manual asks for election timeouts of at most about so many ticks."""
+_ROUNDS = 2
 
 
 class OwnRaftCluster(cluster.ScriptedCluster):
@@ -92,14 +98,11 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         for host in self.hosts.values():
             host.close()
 
-    def _observe(self, event: events.Event) -> None:
-        if type(event) is events.Propose:
-            self._proposed.add(event.command.decode())
-        super()._observe(event)
-
     # --- Events at a node. The messages that it returns are on their way at once.
 
     def _handle(self, event: events.Event) -> None:
+        if type(event) is events.Propose:
+            self._proposed.add(event.command.decode())
         super()._handle(event)
         self._leave(event.host)
 
@@ -171,21 +174,17 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def _serves(self, world: World) -> bool:
         try:
-            return self._serves_clients(world)
+            if self._checks_liveness:
+                return super()._serves(world) and self._applies()
+            # A shrunk run may have fewer nodes.
+            down = world.down if 2 * len(world.down) < len(self.hosts) else ()
+            return (not down or self._commits(down)) and self._commits(()) and self._applies()
+        except Flooded:
+            return False
         except Stuck:
             for host in self.hosts.values():
                 refuse_rewritten([] if host.node is None else host.log(), self._proposed)
             raise
-
-    def _serves_clients(self, world: World) -> bool:
-        if self._checks_liveness:
-            try:
-                return super()._serves(world) and self._applies()
-            except Flooded:
-                return False
-        # A shortened run may have fewer nodes.
-        down = world.down if 2 * len(world.down) < len(self.hosts) else ()
-        return (not down or self._commits(down)) and self._commits(()) and self._applies()
 
     def _applies(self) -> bool:
         """Clients send nothing more. Raises Stuck unless each node applies all it commits."""
@@ -286,3 +285,50 @@ class OwnRaftCluster(cluster.ScriptedCluster):
                 self.connected is None and all(other.data != m.data for other in waiting[_BUSY:])
             ):
                 self._send([m])
+
+
+class Flooded(Exception):
+    """The nodes send too many messages for the judge to wait until its bound."""
+
+
+class OwnRaftAdapter(RunAdapter):
+    """A node may have the attributes `pre_vote` and `check_quorum`. Both are true by default."""
+
+    cluster: OwnRaftCluster
+
+    def __init__(self, cluster: OwnRaftCluster, patience: int, most_events: int) -> None:
+        self._patience = patience
+        self._last_event = len(cluster.moves) + most_events
+        super().__init__(cluster)
+
+    def _promise(self) -> LivenessGuarantee:
+        defended = all(host.has_defences for host in self.cluster.hosts.values())
+        return LivenessGuarantee(
+            _ELECTION_TICKS, self._patience, bears_cuts=defended, forwards=False, reads=False
+        )
+
+    def enter(self, world: World) -> None:
+        """Nothing is slow, because the node's margins are unknown."""
+        super().enter(replace(world, bad_link=None, slow_disk=None, slow_clock=None))
+
+    async def suffer(self, outage: Outage) -> None:
+        """A connection needs both directions."""
+        await super().suffer(outage)
+        for n, peer in combinations(self.nodes, 2):
+            self.cluster.keep_connection(n, peer, peer in outage.partners(n, self.nodes))
+
+    def describe(self) -> list[str]:
+        """The state of the nodes that are up."""
+        return [host.describe() for host in self.cluster.hosts.values() if host.node is not None]
+
+    def applied(self, n: int) -> list[bytes]:
+        """The commands that a node knows to be committed."""
+        return self.cluster.hosts[n].committed
+
+    def _rounds_in_a_tick(self) -> int:
+        return _ROUNDS
+
+    def _round(self, up: Collection[int]) -> None:
+        if len(self.cluster.moves) > self._last_event:
+            raise Flooded
+        super()._round(up)

@@ -7,9 +7,10 @@ import logging
 import sys
 from collections import deque
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, redirect_stderr, redirect_stdout
+from contextlib import contextmanager
 from threading import local
-from typing import TextIO, cast
+from typing import TextIO
+from unittest.mock import patch
 
 _MOST_LINES = 1_000
 _LONGEST_LINE = 2_000
@@ -89,7 +90,7 @@ def _keeps(text: str) -> bool:
 @contextmanager
 def output_kept() -> Iterator[None]:
     """Outside this context, nodes print as usual, so a debugger works in a pasted run."""
-    call_handlers, unraisable = logging.Logger.callHandlers, sys.unraisablehook
+    call_handlers = logging.Logger.callHandlers
 
     def log(self: logging.Logger, record: logging.LogRecord) -> None:
         if not _keeps(f"{_text_of(record)}\n"):
@@ -98,19 +99,18 @@ def output_kept() -> Iterator[None]:
     def collecting(phase: str, _: object) -> None:
         _present.is_collecting = phase == "start"
 
-    out, err = cast("TextIO", _Stream(sys.stdout)), cast("TextIO", _Stream(sys.stderr))
-    logging.Logger.callHandlers = log  # type: ignore[method-assign]  # no filter sees all loggers
-    sys.unraisablehook = sys.__unraisablehook__  # it prints, whereas pytest's collects warnings
     gc.callbacks.append(collecting)
-    _present.is_kept = True
     try:
-        with redirect_stdout(out), redirect_stderr(err):
+        with (
+            patch.object(_present, "is_kept", True),
+            patch.object(logging.Logger, "callHandlers", log),  # no filter sees all loggers
+            patch.multiple(sys, stdout=_Stream(sys.stdout), stderr=_Stream(sys.stderr)),
+            # This hook prints, whereas that of pytest collects warnings.
+            patch.object(sys, "unraisablehook", sys.__unraisablehook__),
+        ):
             yield
     finally:
-        _present.is_kept = False
         gc.callbacks.remove(collecting)
-        sys.unraisablehook = unraisable
-        logging.Logger.callHandlers = call_handlers  # type: ignore[method-assign]  # as it was
 
 
 def _text_of(record: logging.LogRecord) -> str:

@@ -6,13 +6,8 @@ Nobody can make their batches small, so these take many entries.
 from __future__ import annotations
 
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
+from ionian.conformance.scenarios.cluster import MOST_TICKS
 from ionian.conformance.scenarios.random_runs import situations
-from ionian.conformance.scenarios.random_runs.situations import (
-    elect_among,
-    propose_many,
-    reboot,
-    rest,
-)
 
 _MANY = 12
 """More entries than fit into one message of small implementations."""
@@ -28,10 +23,10 @@ def lead(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
 
 def _depose(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
     """A leader restarts. In a run without crashes, enough others can elect a new one."""
-    reboot(c, leader)
+    c.reboot(leader)
     others = [n for n in group if n != leader]
     if c.role(leader) == "leader" and 2 * len(others) > len(c.hosts):
-        lead(c, elect_among(c, others), group)
+        lead(c, c.elect_among(others), group)
 
 
 def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
@@ -39,16 +34,16 @@ def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
 
     Later its refusals arrive together, so the next AppendEntries covers only entries before these.
     """
-    majority = rest(c, leader)
-    propose_many(c, leader, _MANY)
-    lead(c, leader, list(c.hosts))
-    propose_many(c, leader, _MANY)
+    majority = c.others(leader)
+    c.propose_many(leader, _MANY)
+    lead(c, leader, c.ids)
+    c.propose_many(leader, _MANY)
     for _ in range(2):  # the second leader does not know where the logs part
-        successor = elect_among(c, majority, other)
-        propose_many(c, successor, _MANY)
+        successor = c.elect_among(majority, other)
+        c.propose_many(successor, _MANY)
         lead(c, successor, majority)
         _depose(c, successor, majority)
-    successor = elect_among(c, majority, other)
+    successor = c.elect_among(majority, other)
     c.propose(successor)
     lead(c, successor, majority)
     for n in majority:
@@ -69,19 +64,19 @@ def acknowledgement_of_replaced_entries(c: OwnRaftCluster, leader: int, other: i
 
     The answer arrives when the leader leads again. It takes five nodes.
     """
-    propose_many(c, leader, _SOME)
+    c.propose_many(leader, _SOME)
     c.tick(leader)
     c.deliver_all(leader, other)
-    majority = rest(c, leader, other)
+    majority = c.others(leader, other)
     if len(majority) < 3:
         return
-    successor = elect_among(c, majority)
+    successor = c.elect_among(majority)
     c.propose(successor)
     lead(c, successor, majority)
     lead(c, successor, [successor, leader])
-    reboot(c, successor)
-    elect_among(c, rest(c, other), leader)
-    propose_many(c, leader, 2 * _SOME)
+    c.reboot(successor)
+    c.elect_among(c.others(other), leader)
+    c.propose_many(leader, 2 * _SOME)
     lead(c, leader, [leader, successor])
     c.deliver_all(other, leader)
 
@@ -93,11 +88,11 @@ def votes_just_after_their_election(c: OwnRaftCluster, _: int, other: int) -> No
     """
     c.calm(2)
     _campaign(c, other)
-    for n in rest(c, other):
+    for n in c.others(other):
         c.deliver_all(other, n)
         c.tick(n)
     _campaign(c, other)
-    for n in rest(c, other):
+    for n in c.others(other):
         c.deliver_all(n, other)
 
 
@@ -105,7 +100,7 @@ def _campaign(c: OwnRaftCluster, n: int) -> None:
     node = c.hosts[n].node
     if node is not None:
         term = node.current_term
-        for _ in range(situations.MOST_TICKS):
+        for _ in range(MOST_TICKS):
             if node.current_term == term:
                 c.tick(n)
 

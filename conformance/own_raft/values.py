@@ -9,11 +9,11 @@ import inspect
 import pickle
 import reprlib
 import sysconfig
-import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
 from typing import Any, Final
 
+from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
 from ionian.impl.raft import Entries
 from ionian.model_check.shared.inputs.input_lines import BadLine
@@ -86,8 +86,7 @@ def is_users(file: str) -> bool:
 
 def described(error: BaseException) -> str:
     """An error of the user's code, with its place."""
-    frame = traceback.extract_tb(error.__traceback__)[-1]
-    return f"{shown_place(frame.filename, frame.lineno or 0)}: {type(error).__name__}: {error}"
+    return f"{place_of(error)}: {type(error).__name__}: {error}"
 
 
 class Reader:
@@ -115,9 +114,8 @@ class Reader:
 
     def log(self, state: object) -> list[ShownEntry]:
         """The log. It is the same list as long as it does not change."""
-        log = self._entries(self._get(state, "log"), f"{self._kind}.log", self._log)
-        self._log = log
-        return log
+        self._log = self._entries(self._get(state, "log"), f"{self._kind}.log", self._log)
+        return self._log
 
     def applied(self) -> Sequence[object] | None:
         """None if the node does not show its applied commands. It may use the name for an index."""

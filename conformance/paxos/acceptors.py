@@ -31,9 +31,9 @@ from __future__ import annotations
 
 from abc import abstractmethod
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import replace
-from itertools import islice
+from itertools import compress, islice
 from typing import Any, TypeAlias
 
 from ionian.conformance.oracles.checker import (
@@ -61,6 +61,7 @@ from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Step as TakenStep
+from ionian.spec.language.values.context import activate
 from ionian.spec.paxos import Prepare
 
 Step: TypeAlias = tuple[Ballot, str, Any]
@@ -92,6 +93,7 @@ class PaxosChecker(RefinementChecker):
 
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
+        activate(self.run.protocol.context)  # another cluster may have run since the last event
         self.events += 1
         try:
             if self.events == 1 and (separate := self.translation.separate_quorums()):
@@ -270,24 +272,27 @@ class PaxosChecker(RefinementChecker):
         False, and the run as before, if that changes any other effect.
         """
         run, (_, action, m) = self.run, step
-        position = next(
-            (i for i, other in enumerate(run.steps) if _is_reply_after(other, a, step)), None
+        cells: list[tuple[Any, ...]] = [("max_bal", a)]
+        cells += [("max_vote", a, *_slot(m))] if action == VOTE else []
+        is_taken = self._insert(
+            lambda: run.take(action, a, m), lambda other: _is_reply_after(other, a, step), cells
         )
-        if position is None:
+        if is_taken and action == VOTE:
+            self._count(a, m)
+        return is_taken
+
+    def _insert(
+        self, take: Callable[[], bool], is_later: Callable[[TakenStep], bool], cells: list[Any]
+    ) -> bool:
+        """Take a step before the first later one, if the cells and all messages stay the same."""
+        run = self.run
+        start = next(compress(run.marks(), map(is_later, run.steps)), None)
+        if start is None:
             return False
-        cells: list[tuple[Any, ...]] = (
-            [("max_bal", a)] if action == PROMISE else [("max_bal", a), ("max_vote", a, *_slot(m))]
-        )
-        start, end = run.marks()[position], [run.peek(*cell) for cell in cells]
+        end = [run.peek(*cell) for cell in cells]
         known, later = run.added(start), self.undo(start)
-        possible = run.take(action, a, m) and run.take_all(later)
-        if (
-            possible
-            and end == [run.peek(*cell) for cell in cells]
-            and all(member in run.peek(name) for name, _, member in known)
-        ):
-            if action == VOTE:
-                self._count(a, m)
+        is_same = take() and run.take_all(later) and end == [run.peek(*cell) for cell in cells]
+        if is_same and all(member in run.peek(name) for name, _, member in known):
             return True
         run.back(start)
         run.take_all(later)

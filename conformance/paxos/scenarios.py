@@ -11,8 +11,6 @@ from typing import Any
 
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
-from ionian.conformance.scenarios.contract import demand
-from ionian.conformance.scenarios.random_runs.situations import answer, pass_time, reboot, rest
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
@@ -27,9 +25,8 @@ def ask(c: PaxosCluster, proposer: int, *acceptors: int) -> None:
     Its other messages are lost.
     """
     c.work(proposer)
-    for a in rest(c, *acceptors):
-        c.cut(proposer, a)
-    answer(c, proposer, *acceptors)
+    c.mute(proposer, but=acceptors)
+    c.answer(proposer, *acceptors)
 
 
 def two_votes(c: PaxosCluster) -> None:
@@ -40,7 +37,7 @@ def two_votes(c: PaxosCluster) -> None:
     c.propose(2)
     ask(c, 2, 2, 3)
     ask(c, 2, 3)
-    reboot(c, 1)
+    c.reboot(1)
     c.propose(1)
     ask(c, 1, 1, 3)
     ask(c, 1, 1, 3)
@@ -55,18 +52,15 @@ def ballot_before_a_restart(c: PaxosCluster) -> None:
         c.propose(1)
         ask(c, 1, 2, 3)
         c.work(1)
-        reboot(c, 1)
-        for a in c.hosts:
-            c.cut(1, a)
+        c.reboot(1)
+        c.mute(1)
 
 
 def lost_promises(c: PaxosCluster) -> None:
     """The first promises are lost. Then all messages arrive, and a value must be chosen."""
-    c.propose(1)
-    c.work(1)
+    c.submit(1)
     for a in c.hosts:
-        c.deliver_all(1, a)
-        c.work(a)
+        c.receive(1, a)
         c.cut(a, 1)
     c.recover(World())
 
@@ -85,20 +79,20 @@ def empty_value(c: PaxosCluster) -> None:
 def one_retry_is_enough(c: PaxosCluster) -> None:
     """A proposer's requests are lost. Then it is refused, because of a much higher ballot."""
     for _ in range(9):
-        reboot(c, 3)
+        c.reboot(3)
         c.propose(3)
         ask(c, 3, 2)
     c.propose(1)
     ask(c, 1)
-    pass_time(c, [1], 5 + 1)
-    demand(c, c.links[1, 2], "n1 did not repair a loss", "A proposer repeats after retry_ticks.")
+    c.pass_time([1], 5 + 1)
+    c.demand(c.links[1, 2], "n1 did not repair a loss", "A proposer repeats after retry_ticks.")
     for _ in range(9):  # an acceptor may leave a reply out
         c.redeliver(1, 2, 0)
         ask(c, 1, 2)
-    pass_time(c, [1], 3 + 1)
+    c.pass_time([1], 3 + 1)
     outbids = any(m.ballot > c.hosts[2].disk.storage.acceptor.max_bal for m in c.links[1, 2])
     rule = "After a first refusal, a proposer outbids that ballot within backoff_ticks."
-    demand(c, outbids, "n1's second ballot is late or too low", rule)
+    c.demand(outbids, "n1's second ballot is late or too low", rule)
 
 
 SCENARIOS = {

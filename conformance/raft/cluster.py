@@ -3,31 +3,38 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Hashable, Mapping
+from contextlib import AbstractContextManager
 from functools import partial
 from random import Random
 from typing import Any, ClassVar
 from unittest.mock import patch
 
+from ionian.conformance.oracles.driven_cluster import Move
+from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.raft.clocks import Clocks
-from ionian.conformance.raft.liveness_adapter import RaftAdapter
 from ionian.conformance.raft.refinement import auxiliary_events, sendable_messages
 from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
-from ionian.conformance.scenarios.replay import Move
 from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller
 from ionian.impl.host import RaftHost, events
-from ionian.impl.host.host import CommandLog, Host
+from ionian.impl.host.host import CommandLog
+from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
 from ionian.impl.liveness_oracle.membership_changes import draw_members
+from ionian.impl.liveness_oracle.quorums import ChangingQuorums
 from ionian.impl.raft import (
+    Config,
+    Members,
     MemoryStorage,
     ProposalRefused,
-    TraceLines,
     UsageError,
     members_in,
     messages,
 )
-from ionian.impl.simulation import cluster as simulation
+
+_ROOM = 64
+"""Steady writes need room for so many commands under way."""
+_COMMAND_BYTES = 32
 
 
 class RaftCluster(cluster.ScriptedCluster):
@@ -42,8 +49,6 @@ class RaftCluster(cluster.ScriptedCluster):
     protocol = "raft"
     checker_class = Checker
     refusals = (ProposalRefused,)
-    simulated: ClassVar[type[simulation.SimulatedCluster]] = simulation.SimulatedCluster
-    """It makes the hosts, and gives them their ids."""
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
     weights: ClassVar[Mapping[str, float]] = {
         **cluster.ScriptedCluster.weights,
@@ -66,15 +71,6 @@ class RaftCluster(cluster.ScriptedCluster):
         """The links on which a snapshot was sent since the last report."""
         self._config = next(iter(self.hosts.values())).config
         self._clocks = Clocks(self.hosts, self._config.max_drift)
-
-    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        config = dict(settings)
-        tracer = TraceLines(len, range(1, nodes + 1)) if config.pop("traced", False) else None
-        if "spares" in config:
-            config["dynamic_members"] = True
-        spares = min(config.pop("spares", 0), nodes - 1)  # a shortened run may have fewer nodes
-        simulated = self.simulated(self.protocol, nodes - spares, config, spares=spares)
-        return simulated.hosts(seed, CommandLog, tracer)
 
     def _handle(self, event: events.Event) -> None:
         if self._config.lease_ticks:
@@ -249,12 +245,9 @@ class RaftCluster(cluster.ScriptedCluster):
             self._observe(auxiliary_events.NoSnapshot(n))
             self.writing.add(n)
             event = events.BeginWrite(n)
-            host.observer = None  # the checker must see the true storage
-            try:
-                with patch.object(MemoryStorage, "snapshot", lambda _: None):
-                    self._handle(event)
-            finally:
-                host.observer = self._observe
+            # The checker must see the true storage, so it gets the event afterwards.
+            with patch.object(host, "observer", None), snapshot_hidden(MemoryStorage):
+                self._handle(event)
             self._observe(event)
 
     def transfer(self, n: int, target: int) -> None:
@@ -273,17 +266,13 @@ class RaftCluster(cluster.ScriptedCluster):
         if not host.can_compact():
             return
         index = max(host.applied_index - keep, host.disk.storage.first_index())
-        if index == host.applied_index:
-            self._note("compact", n)
-            self._handle(events.Compact(n, index))
-        else:
-            self._note("compact", n, host.applied_index - index)
-            self._handle(events.Compact(n, index, _earlier_state(host, index)))
+        kept = host.applied_index - index
+        self._note("compact", n, *([kept] if kept else []))
+        self._handle(events.Compact(n, index, _earlier_state(host, index) if kept else None))
 
     def report(self, n: int, follower: int, delivered: bool = True) -> None:
         """The host is told how the transfer of a snapshot ended."""
-        host = self.hosts[n]
-        if host.node is not None:
+        if self.hosts[n].node is not None:
             self._note("report", n, follower, delivered)
             self._unreported.discard((n, follower))
             self._handle(events.ReportSnapshot(n, follower, delivered))
@@ -329,3 +318,71 @@ def _earlier_state(host: RaftHost, index: int) -> bytes:
     earlier = CommandLog()
     earlier.commands = host.machine.commands[: len(host.machine.commands) - undone]
     return earlier.snapshot()
+
+
+class RaftAdapter(RunAdapter):
+    """With `compacts`, each node compacts its log as soon as it can."""
+
+    cluster: RaftCluster
+    config: Config
+
+    def __init__(self, cluster: RaftCluster, compacts: bool) -> None:
+        super().__init__(cluster)
+        self._compacts = compacts
+        self._quorums = ChangingQuorums(self.config.voters)
+        self._looked_at = -1
+
+    def _promise(self) -> LivenessGuarantee:
+        config = self.config
+        return LivenessGuarantee(
+            config.election_ticks,
+            self.cluster.patience,
+            bears_cuts=config.pre_vote and config.check_quorum,
+            forwards=config.forward_proposals,
+            transfers=True,
+            changes=config.dynamic_members,
+        )
+
+    def _has_room(self) -> bool:
+        config = self.config
+        least_bytes = min(config.max_batch_bytes, config.max_uncommitted_bytes)
+        return config.max_inflight >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
+
+    def is_quorum(self, nodes: frozenset[int]) -> bool:
+        """Whether nodes decide in the committed configuration, and in their own later ones."""
+        if self.config.dynamic_members and self._looked_at != len(self.cluster.moves):
+            self._looked_at = len(self.cluster.moves)
+            self._quorums.look_at(self.cluster.hosts)
+        return self._quorums(nodes)
+
+    def transfer(self, leader: int, target: int) -> None:
+        """Ask a leader to hand over."""
+        self.cluster.transfer(leader, target)
+
+    def change(self, leader: int, goal: Members) -> bool:
+        """Ask a leader for other members. Returns whether it accepts."""
+        return self.cluster.change_members(leader, goal.voters, goal.learners)
+
+    def members(self, n: int) -> Members:
+        """The configuration that a node uses."""
+        return members_of(self.cluster.hosts[n])
+
+    def applied_members(self, n: int) -> Members:
+        """The last configuration that a node has applied."""
+        return self.cluster.hosts[n].applied_members
+
+    def is_member(self, n: int) -> bool:
+        """Whether a node takes itself for a member."""
+        node = self.cluster.hosts[n].node
+        return node is not None and node.is_member
+
+    def _work(self, n: int) -> None:
+        super()._work(n)
+        # Under steady writes, each snapshot would be outdated before it arrives.
+        if self._compacts and not self.world.busy:
+            self.cluster.compact(n)
+
+
+def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
+    """For a while, no storage of this class can provide its snapshot."""
+    return patch.object(storage, "snapshot", lambda _: None)

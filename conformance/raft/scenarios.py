@@ -21,14 +21,7 @@ from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
 from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
 from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
-from ionian.conformance.scenarios.random_runs.situations import (
-    MOST_TICKS,
-    answer,
-    propose_many,
-    reboot,
-    round_trip,
-    tell,
-)
+from ionian.conformance.scenarios.cluster import MOST_TICKS
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
@@ -87,20 +80,15 @@ def old_snapshot(c: RaftCluster) -> None:
 def read_after_the_round(c: RaftCluster) -> None:
     """A deposed leader accepts a read while a reply to its last heartbeat is still on the way."""
     c.elect(1)
-    c.read(1)
-    c.work(1)
+    c.submit_read(1)
     for follower in (2, 3):
-        c.deliver(1, follower)
-        c.work(follower)
-    c.deliver(2, 1)
-    c.work(1)
-    c.cut(1, 2)
-    c.cut(1, 3)
+        c.receive(1, follower, count=1)
+    c.receive(2, 1, count=1)
+    c.mute(1)
     c.campaign(2)
     c.talk((2, 3), 6)
     c.read(1)
-    c.deliver_all(3, 1)
-    c.work(1)
+    c.receive(3, 1)
 
 
 def read_in_a_minority(c: RaftCluster) -> None:
@@ -114,7 +102,7 @@ def read_in_a_minority(c: RaftCluster) -> None:
     wait(c, 3)
     c.talk((3, 4, 5), 6)
     c.read(1)
-    round_trip(c, 1, 2)
+    c.round_trip(1, 2)
     c.work(1)
 
 
@@ -123,12 +111,9 @@ def replaced_while_written(c: RaftCluster) -> None:
     c.elect(1)
     c.propose(1)
     c.begin(1)
-    c.cut(1, 2)
-    c.cut(1, 3)
+    c.mute(1)
     wait(c, 2)
-    for _ in range(3):
-        flush(c, 2, 3)
-        flush(c, 3, 2)
+    c.talk((2, 3), 6)
     c.work(2)
     c.deliver_all(2, 1)
     c.finish(1)
@@ -143,8 +128,7 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
     c.elect(1)
     c.calm(2)
     for _ in range(3):
-        c.propose(1)
-        c.work(1)
+        c.submit(1)
     c.deliver(1, 3, 1, again=True)  # the second call overtakes the first, and is refused
     c.work(3)
     for position in (0, 1, 0):
@@ -159,39 +143,31 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
     c.work(1)
     c.compact(1)
     c.cut(1, 3)
-    c.deliver(3, 1)
-    c.work(1)
+    c.receive(3, 1, count=1)
     c.deliver(1, 2)
     flush(c, 2, 1)
     for _ in range(3):
         c.work(1)
         c.tick(1)
-    c.deliver_all(1, 3)
-    c.work(3)
+    c.receive(1, 3)
 
 
 def answer_of_an_earlier_term(c: RaftCluster) -> None:
     """A deposed leader leads again, and only then receives a reply from its first term."""
     c.elect(1)
-    c.propose(1)
-    c.work(1)
-    c.deliver(1, 2)
-    c.deliver(1, 2)
-    c.work(2)
+    c.submit(1)
+    c.receive(1, 2, count=2)
     c.cut(1, 3)
     for candidate, other in ((3, 1), (1, 3)):
         wait(c, candidate)
-        for _ in range(3):
-            flush(c, candidate, other)
-            flush(c, other, candidate)
-    c.deliver_all(2, 1)
-    c.work(1)
+        c.talk((candidate, other), 6)
+    c.receive(2, 1)
 
 
 def campaign(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
     """Node n stands for election, and only these voters hear of it."""
     wait(c, n)
-    round_trip(c, n, *voters)
+    c.round_trip(n, *voters)
     c.work(n)
 
 
@@ -203,19 +179,17 @@ def acknowledgement_of_replaced_entries(c: RaftCluster) -> None:
     """
     c.elect(1)
     c.calm(2)
-    propose_many(c, 1, 3)
-    tell(c, 1, 2)
-    for receiver in (3, 4, 5):
-        c.cut(1, receiver)
+    c.propose_many(1, 3)
+    c.tell(1, 2)
+    c.mute(1)
     campaign(c, 3, (4, 5))
     for _ in range(4):
         flush(c, 3, 1)
         c.deliver_all(1, 3)
         c.tick(3)
     campaign(c, 1, (3, 4))
-    answer(c, 1, 3)
-    c.deliver_all(2, 1)
-    c.work(1)
+    c.answer(1, 3)
+    c.receive(2, 1)
 
 
 def longer_but_older_log(c: RaftCluster) -> None:
@@ -223,7 +197,7 @@ def longer_but_older_log(c: RaftCluster) -> None:
     c.elect(1)
     c.propose_batch(1)
     c.work(1)
-    reboot(c, 1)
+    c.reboot(1)
     c.isolate(1)
     c.campaign(2)
     c.talk((2, 3), 4)

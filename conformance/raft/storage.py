@@ -38,6 +38,8 @@ what `ionian.impl.raft.MemoryStorage` holds after the same writes. A copy does n
 
 from __future__ import annotations
 
+from functools import cache
+
 from ionian.conformance.raft.storage_tests.faults import FaultChecks
 from ionian.conformance.raft.storage_tests.random_writes import (
     Files,
@@ -80,9 +82,10 @@ class StorageContract(FaultChecks):
     def test_a_crash_leaves_a_beginning_of_the_writes(self) -> None:
         """What was synced is there, and perhaps the first of the later writes."""
         for run in self._runs(lambda number: number % 3 == 0):
+            allowed = cache(run.allowed)
             for number, files in run.crashes():
                 found = self._recovered(run.crashed(files))
-                assert found in run.allowed(number), (
+                assert found in allowed(number), (
                     f"after a crash in the last of {run.writes[: number + 1]}, "
                     f"the storage holds {found}"
                 )

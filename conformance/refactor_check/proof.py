@@ -10,7 +10,6 @@ import multiprocessing
 import os
 import signal
 import sys
-import traceback
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -19,12 +18,12 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 from ionian.conformance.code_proofs import prove_code
-from ionian.model_check.shared.process.workers import interrupts_held
+from ionian.model_check.shared.process.workers import as_internal_error, interrupts_held
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
 from ionian.spec.language import IonianError
-from ionian.spec.language.errors import InternalError, short_path
+from ionian.spec.language.errors import short_path
 
 _MOST_JOBS = 3
 _NICENESS = 5
@@ -164,18 +163,9 @@ def _prove(name: str, nodes: int, pipe: Connection) -> None:
             if sys.platform != "win32":
                 signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
                 os.nice(_NICENESS)
-            pipe.send(_result(name, nodes, progress))
+            settings = Settings(jobs=min(os.cpu_count() or 1, _MOST_JOBS))
+            pipe.send(summary_of(prove_code(name, nodes, settings, progress)))
+        except Exception as error:
+            pipe.send(error if isinstance(error, IonianError) else as_internal_error(error))
         finally:
             signal.signal(signal.SIGTERM, signal.SIG_IGN)  # its workers have ended, and so does it
-
-
-def _result(name: str, nodes: int, progress: Callable[[CodeProof], None]) -> Proof | IonianError:
-    settings = Settings(jobs=min(os.cpu_count() or 1, _MOST_JOBS))
-    try:
-        return summary_of(prove_code(name, nodes, settings, progress))
-    except IonianError as error:
-        return error
-    except Exception as error:
-        bug = InternalError(f"internal error: {type(error).__name__}: {error}")
-        bug.add_note(traceback.format_exc())
-        return bug

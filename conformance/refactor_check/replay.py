@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from ionian.conformance.raft.cluster import snapshot_hidden
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
-from ionian.conformance.refactor_check.differential.paired_hosts import snapshot_hidden
 from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
 from ionian.conformance.refactor_check.recordings.recorded_run import Call, Limit, Marks, Script
 from ionian.conformance.scenarios.cluster import hurried

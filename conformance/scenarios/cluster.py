@@ -9,25 +9,33 @@ from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from itertools import product
 from random import Random
-from typing import Any, ClassVar
+from typing import Any, ClassVar, Self, cast
 from unittest.mock import patch
 
-from ionian.conformance.oracles.elections import Elections
-from ionian.conformance.oracles.liveness import PATIENCE, Stuck, World, demand_liveness, draw_world
-from ionian.conformance.oracles.liveness_adapter import ClusterAdapter
+from ionian.conformance.oracles.driven_cluster import Move
+from ionian.conformance.oracles.liveness import (
+    PATIENCE,
+    AdaptableCluster,
+    Stuck,
+    World,
+    demand_liveness,
+    draw_world,
+)
+from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.limits import set_limit
-from ionian.conformance.scenarios.replay import Move, Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
-from ionian.impl.host import events
-from ionian.impl.host.host import CommandLog, Host, LogHost
-from ionian.impl.simulation import cluster as simulation
+from ionian.impl.host.host import CommandLog, Host
+from ionian.impl.raft import TraceLines
+from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.model_check.traces.reasons import Reason
+
+MOST_TICKS = 40
+"""In a group with a majority, an election ends within this time."""
 
 
-class ScriptedCluster:
-    """Nodes 1..nodes. Each method is an event; an event that is not possible does nothing.
-
-    Messages wait in order on the link from sender to receiver, until they are delivered or lost.
-    Each protocol has a subclass.
+class ScriptedCluster(AdaptableCluster):
+    """The nodes 1..nodes with their checker. Each protocol has a subclass.
 
     Args:
         nodes: the number of nodes.
@@ -39,8 +47,6 @@ class ScriptedCluster:
     """The name of the implementation in the simulator."""
     checker_class: ClassVar[type[Any]]
     """The checker of the protocol."""
-    refusals: ClassVar[tuple[type[Exception], ...]] = ()
-    """What a node raises when it does not accept a command or a read."""
     needed: ClassVar[tuple[str, ...]] = ()
     """The settings without which there is no cluster."""
     brisk: ClassVar[Mapping[str, Any]] = {}
@@ -56,8 +62,8 @@ class ScriptedCluster:
     """How often each kind of event happens in a random run:
     methods of RandomEvents, or of this class with a node as their argument.
     """
-    has_roles: ClassVar[bool] = True
-    """Whether a node has a `role`. If one lacks it, that is an error and turns no check off."""
+    simulated: ClassVar[type[SimulatedCluster]] = SimulatedCluster
+    """Creates the hosts, and gives them their ids."""
     hurried: ClassVar[bool] = False
     cost: ClassVar[int] = 1
     """In the search for a shorter run, each event counts so many times."""
@@ -65,36 +71,17 @@ class ScriptedCluster:
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
-        self.hosts: Mapping[int, Host] = self._make_hosts(nodes, seed, config)
+        hosts = self._make_hosts(nodes, seed, config)
         if self._is_lax:
-            self.hosts = relaxed(self.hosts, seed)
-        self.checker: Any = _ignore if self.hurried else self.checker_class(self.hosts)
-        for host in self.hosts.values():
-            host.observer = self._observe
+            hosts = relaxed(hosts, seed)
+        if self.hurried:
+            super().__init__(hosts, lambda _: None, PATIENCE // 5)
+        else:
+            super().__init__(hosts, self.checker_class(hosts), PATIENCE)
         self._seed, self._settings = seed, settings
-        self.links: dict[tuple[int, int], list[Any]] = {
-            (a, b): [] for a in self.hosts for b in self.hosts
-        }
-        self.moves: list[Move] = []
-        """The calls that had an effect."""
-        self.calls = 0
-        """Their number, with those that `recover` stands for."""
-        self.sent: list[Any] = []
-        """All messages so far."""
-        self.history: dict[tuple[int, int], list[Any]] = {link: [] for link in self.links}
-        """The same messages, for each link."""
-        self.writing: set[int] = set()
-        """The nodes whose disk write has not finished."""
-        self.elections = Elections()
-        self.requests = 0
-        """The number of commands and reads so far."""
-        self.refusal: Exception | None = None
-        """Why a node refused the last request that was refused."""
-        self.patience = PATIENCE // 5 if self.hurried else PATIENCE
-        """A cluster is stuck if a client of `recover` waits for more ticks than this."""
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        return simulation.SimulatedCluster(self.protocol, nodes, settings).hosts(seed, CommandLog)
+        return create_hosts(self.simulated, self.protocol, nodes, seed, settings)
 
     @staticmethod
     def hurrying() -> AbstractContextManager[object]:
@@ -107,6 +94,12 @@ class ScriptedCluster:
     def play(self) -> Play:
         """The run so far. It can be repeated."""
         return Play(type(self), len(self.hosts), self._seed, self._settings, list(self.moves))
+
+    def with_ids(self, ids: tuple[int, ...], **settings: Any) -> Self:
+        """A new cluster of this class. It has no checker, which needs the ids 1, 2 and so on."""
+        simulated = type("WithIds", (SimulatedCluster,), {"ids": ids})
+        make = type("Unchecked", (type(self),), {"simulated": simulated, "hurried": True})
+        return cast("Self", make(len(ids), **settings))
 
     def limit(self, name: str, value: int) -> None:
         """Change a limit in the code, given by its name or digits, until `limits_restored` ends."""
@@ -132,159 +125,18 @@ class ScriptedCluster:
         """Whether the node's unfinished write replaces something on its disk."""
         return False
 
-    def role(self, n: int) -> str:
-        """The role that the node takes itself to have.
-
-        Empty if it is down, or if the protocol has no roles.
-        """
-        node = self.hosts[n].node
-        return str(node.role.value) if self.has_roles and node is not None else ""
-
     @classmethod
     def package(cls) -> str:
         """The package of the implementation."""
         return f"ionian.impl.{cls.protocol.replace('-', '_')}"
 
-    # --- Events at a node
-
-    def _handle(self, event: events.Event) -> None:
-        """Make an event happen at its host, which tells the checker."""
-        if sent := self.hosts[event.host].handle(event):
-            self._send(sent)
-
-    def _observe(self, event: events.Event) -> None:
-        self.checker(event)
-
-    def _accepts(self, request: events.Event) -> bool:
-        """The same for an event that a node may refuse."""
-        try:
-            self._handle(request)
-        except self.refusals as refusal:
-            self.refusal = refusal
-            return False
-        return True
-
-    def tick(self, n: int) -> None:
-        """The node's clock ticks."""
-        if self.hosts[n].node is not None:
-            self._note("tick", n)
-            self._handle(events.Tick(n))
-            self.elections.tick(n, self.role(n), self.hosts[n].node)
-
-    def propose(self, n: int, command: bytes | None = None) -> bool:
-        """A client's command arrives; by default a new one. Returns whether the node accepts it."""
-        return self._request("propose", n, command, b"command %d", events.Propose)
-
-    def propose_batch(self, n: int, count: int = 3) -> int | None:
-        """Several new commands arrive together at a node of a replicated log.
-
-        Returns the index that a leader gives the last one.
-        """
-        host = self.hosts[n]
-        assert isinstance(host, LogHost), "only a replicated log takes batches"
-        if host.node is None:
-            return None
-        self._note("propose_batch", n, count)
-        commands = [b"command %d" % (self.requests + number) for number in range(1, count + 1)]
-        self.requests += count
-        return host.proposed_index if self._accepts(events.ProposeBatch(n, commands)) else None
-
-    def read(self, n: int, context: bytes | None = None) -> bool:
-        """A client's read arrives. Returns whether the node accepts it."""
-        return self._request("read", n, context, b"read %d", events.Read)
-
-    def _request(
-        self,
-        name: str,
-        n: int,
-        content: bytes | None,
-        default: bytes,
-        event: Callable[[int, bytes], events.Event],
-    ) -> bool:
-        host = self.hosts[n]
-        if host.node is None:
-            return False
-        self._note(name, n, *([] if content is None else [content]))
-        self.requests += 1
-        content = default % self.requests if content is None else content
-        return self._accepts(event(n, content))
-
-    def begin(self, n: int) -> None:
-        """The node hands out a Ready and starts to write it to disk."""
-        if self.hosts[n].has_work() and n not in self.writing:
-            self._note("begin", n)
-            if not self._is_lax or self._has_work_after_advance(n):
-                self.writing.add(n)
-                self._handle(events.BeginWrite(n))
-
     def _has_work_after_advance(self, n: int) -> bool:
         """A lax caller may first have to confirm its last Ready."""
         host = self.hosts[n]
-        if isinstance(host, LaxCaller) and host.owes_advance:
+        if self._is_lax and isinstance(host, LaxCaller) and host.owes_advance:
             self._handle(Advance(n))
-        return host.has_work()
-
-    def finish(self, n: int) -> None:
-        """The disk write has finished."""
-        if n in self.writing:
-            self._note("finish", n)
-            self.writing.remove(n)
-            self._handle(events.FinishWrite(n))
-
-    def crash(self, n: int, surviving: int = 0) -> None:
-        """The node crashes. Of an unfinished disk write, the given number of parts survives."""
-        if self.hosts[n].node is not None:
-            self._note("crash", n, surviving)
-            self.writing.discard(n)
-            self._handle(events.Crash(n, surviving))
-
-    def restart(self, n: int) -> None:
-        """The node restarts from its disk."""
-        if self.hosts[n].node is None:
-            self._note("restart", n)
-            self._handle(events.Restart(n))
-
-    # --- The network
-
-    def deliver(self, sender: int, receiver: int, position: int = 0, again: bool = False) -> None:
-        """A message arrives, by default the oldest of its link.
-
-        With `again`, a copy goes to the end of the link.
-        """
-        waiting = self.links[sender, receiver]
-        if position >= len(waiting) or self.hosts[receiver].node is None:
-            return
-        self._note(
-            "deliver",
-            sender,
-            receiver,
-            *([position] if position or again else []),
-            *([again] if again else []),
-        )
-        message = waiting.pop(position)
-        if again:
-            waiting.append(message)
-        self._handle(events.Deliver(receiver, message))
-
-    def redeliver(self, sender: int, receiver: int, number: int) -> None:
-        """A copy of an old message arrives. `number` counts all messages of the link, from 0 on."""
-        history = self.history[sender, receiver]
-        if number < len(history) and self.hosts[receiver].node is not None:
-            self._note("redeliver", sender, receiver, number)
-            self._handle(events.Deliver(receiver, history[number]))
-
-    def lose(self, sender: int, receiver: int, position: int = 0) -> None:
-        """A message is lost."""
-        waiting = self.links[sender, receiver]
-        if position < len(waiting):
-            self._note("lose", sender, receiver, *([position] if position else []))
-            waiting.pop(position)
-
-    def arrived(self, message: Any, delivered: bool) -> None:
-        """Called when a message was delivered or lost."""
-
-    def report_losses(self) -> None:
-        """Called when the faults end: a sender that must hear of lost messages hears of them."""
+            return host.has_work()
+        return True
 
     # --- Several events
 
@@ -293,20 +145,10 @@ class ScriptedCluster:
         for name, *arguments in moves:
             getattr(self, name)(*arguments)
 
-    def work(self, n: int) -> None:
-        """The node writes its Ready to disk."""
-        self.begin(n)
-        self.finish(n)
-
     def deliver_all(self, sender: int, receiver: int) -> None:
         """All messages of a link arrive."""
         for _ in list(self.links[sender, receiver]):
             self.deliver(sender, receiver)
-
-    def cut(self, sender: int, receiver: int) -> None:
-        """All messages of a link are lost."""
-        for _ in list(self.links[sender, receiver]):
-            self.lose(sender, receiver)
 
     def isolate(self, n: int) -> None:
         """All messages to and from a node are lost."""
@@ -316,7 +158,7 @@ class ScriptedCluster:
 
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every node writes and every message arrives."""
-        self.talk(list(self.hosts), rounds)
+        self.talk(self.ids, rounds)
 
     def talk(self, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
         """The nodes of a group write and hear each other.
@@ -339,6 +181,100 @@ class ScriptedCluster:
                     self.deliver(*link, position)
                     self.arrived(message, True)
 
+    def others(self, *without: int) -> list[int]:
+        """All other nodes."""
+        return [n for n in self.hosts if n not in without]
+
+    def reboot(self, n: int, surviving: int = 0) -> None:
+        """A node crashes and restarts.
+
+        Of an unfinished disk write, the given number of parts survives.
+        """
+        self.crash(n, surviving)
+        self.restart(n)
+
+    def propose_many(self, n: int, count: int) -> None:
+        """Commands arrive at a node, one after the other."""
+        for _ in range(count):
+            self.propose(n)
+
+    def tell(self, sender: int, receiver: int) -> None:
+        """The sender writes, all its messages arrive, and the receiver writes."""
+        self.work(sender)
+        self.receive(sender, receiver)
+
+    def answer(self, sender: int, *receivers: int) -> None:
+        """Each receiver in turn gets what the sender has sent, and writes. Its replies arrive."""
+        for n in receivers:
+            self.receive(sender, n)
+            self.deliver_all(n, sender)
+
+    def round_trip(self, sender: int, *receivers: int) -> None:
+        """The sender writes, and the receivers answer."""
+        self.work(sender)
+        self.answer(sender, *receivers)
+
+    def pass_time(self, group: Sequence[int], ticks: int) -> None:
+        """The clocks of a group tick, and its nodes hear each other."""
+        for _ in range(ticks):
+            for n in group:
+                self.tick(n)
+            self.talk(group)
+
+    def elect_among(self, group: Sequence[int], first: int | None = None) -> int:
+        """Time passes in a group until one of its nodes leads.
+
+        `first` has a faster clock, so that it wins if possible.
+        """
+        for number in range(MOST_TICKS):
+            leader = next((n for n in group if self.role(n) == "leader"), None)
+            if leader is not None:
+                return leader
+            for n in group:
+                if n == first or first is None or number % 3 == 0:
+                    self.tick(n)
+            self.talk(group)
+        return group[0]
+
+    def stabilize(self) -> None:
+        """One node leads, and a command is committed everywhere."""
+        self.replicate(self.elect_among(self.ids), self.ids)
+
+    def submit(self, n: int) -> None:
+        """A command arrives at a node, which then writes."""
+        self.propose(n)
+        self.work(n)
+
+    def submit_read(self, n: int) -> None:
+        """A read arrives at a node, which then writes."""
+        self.read(n)
+        self.work(n)
+
+    def receive(self, sender: int, receiver: int, count: int | None = None) -> None:
+        """The oldest messages of a link arrive, by default all, and the receiver writes."""
+        for _ in self.links[sender, receiver][:count]:
+            self.deliver(sender, receiver)
+        self.work(receiver)
+
+    def mute(self, sender: int, *, but: Collection[int] = ()) -> None:
+        """A node's waiting messages are lost, except those to some receivers."""
+        for receiver in self.others(*but):
+            self.cut(sender, receiver)
+
+    def replicate(self, n: int, group: Sequence[int], rounds: int = 3) -> None:
+        """A command arrives at a node, and a group exchanges messages."""
+        self.propose(n)
+        self.talk(group, rounds)
+
+    # --- Checks
+
+    def demand(self, holds: object, otherwise: str, rule: str) -> None:
+        """Raise ContractViolation unless a duty is done. `otherwise` says what is wrong."""
+        if not holds:
+            raise ContractViolation(
+                self.checker.events, "the run ends", reason=Reason(otherwise, rule)
+            )
+
     def recover(self, world: World | None = None) -> bool:
         """End the faults of the run, except those of a world.
 
@@ -357,10 +293,6 @@ class ScriptedCluster:
             self._note("recover", world)
             raise
 
-    def subject(self) -> ClusterAdapter:
-        """The cluster as the judge of progress sees it."""
-        return ClusterAdapter(self)
-
     def _draw_world(self, random: Random) -> World:
         return draw_world(random, self)
 
@@ -368,19 +300,22 @@ class ScriptedCluster:
         demand_liveness(self, world, self._seed)
         return True
 
-    def _send(self, sent: list[Any]) -> None:
-        self.sent += sent
-        for m in sent:
-            self.links[m.sender, m.receiver].append(m)
-            self.history[m.sender, m.receiver].append(m)
-
-    def _note(self, *move: Any) -> None:
-        self.calls += 1
-        self.moves.append(move)
-
 
 hurried = ScriptedCluster.hurrying
 
 
-def _ignore(event: events.Event) -> None:
-    """Stands for a checker."""
+def create_hosts(
+    simulated: type[SimulatedCluster],
+    protocol: str,
+    nodes: int,
+    seed: int,
+    given: Mapping[str, Any],
+) -> Mapping[int, Host]:
+    """The hosts for a run's settings. `simulated` may come from a revision without spares."""
+    config, spares = dict(given), dict[str, Any]()
+    tracer = TraceLines(len, range(1, nodes + 1)) if config.pop("traced", False) else None
+    if "spares" in config:
+        spares["spares"] = min(config.pop("spares"), nodes - 1)  # shrinking may remove nodes
+        config["dynamic_members"] = True
+    cluster = simulated(protocol, nodes - sum(spares.values()), config, **spares)
+    return cluster.hosts(seed, CommandLog, tracer)

@@ -14,46 +14,28 @@ from collections.abc import Sequence
 from copy import deepcopy
 from itertools import product
 from typing import Any
-from unittest.mock import patch
 
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
-from ionian.conformance.oracles.violation import ContractViolation
-from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
-from ionian.conformance.scenarios.random_runs.situations import (
-    elect_among,
-    pass_time,
-    rest,
-    round_trip,
-    stabilize,
-)
+from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import LogHost
-from ionian.impl.simulation import cluster as simulation
 from ionian.model_check.shared.words.wording import listed
-from ionian.model_check.traces.reasons import Reason
 
 LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
 
 
-def demand(c: ScriptedCluster, holds: object, otherwise: str, rule: str) -> None:
-    """Raise ContractViolation unless a duty is done. `otherwise` says what is wrong."""
-    if not holds:
-        raise ContractViolation(c.checker.events, "the run ends", reason=Reason(otherwise, rule))
-
-
 def stabilized(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
-    stabilize(c)
-    leader = elect_among(c, rest(c))
-    demand(
-        c,
+    c.stabilize()
+    leader = c.elect_among(c.ids)
+    c.demand(
         leadership(c),
         "all messages arrived, but no node was elected",
         "Election timeouts are random, so split votes end (Raft, section 5.2).",
     )
-    pass_time(c, rest(c), 4)
-    return leader, *rest(c, leader)
+    c.pass_time(c.ids, 4)
+    return leader, *c.others(leader)
 
 
 @with_settings()
@@ -65,9 +47,8 @@ def leader_stays(c: ScriptedCluster) -> None:
     for number in range(LONG + LONG // 2):
         if number >= LONG:
             c.propose(leader)
-        pass_time(c, [leader, follower], 1)
-        demand(
-            c,
+        c.pass_time([leader, follower], 1)
+        c.demand(
             leadership(c) == before,
             f"n{leader} lost its leadership, although a majority heard it all the time",
             "Heartbeats prevent elections.",
@@ -82,20 +63,18 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
     assert isinstance(host, LogHost), "these are duties of replicated logs"
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
     found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
-    demand(
-        c,
+    c.demand(
         found == wanted,
         f"n{leader} returned the indices {found} for batches that end at {wanted}",
         "A leader returns the index of the last command.",
     )
     c.propose_batch(follower, 3)
-    pass_time(c, rest(c), 4)
+    c.pass_time(c.ids, 4)
     applied, sent = (
         host.machine.commands[known:],
         [b"command %d" % number for number in range(first, first + 9)],
     )
-    demand(
-        c,
+    c.demand(
         applied == sent,
         f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}",
         "A node accepts a whole batch, in order.",
@@ -109,8 +88,7 @@ def messages_are_limited(c: ScriptedCluster) -> None:
     c.propose_batch(leader, 6)
     c.talk([leader])
     size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
-    demand(
-        c,
+    c.demand(
         size <= 20,
         f"n{leader} sent {size} bytes of commands in one message; max_batch_bytes is 20",
         "Only a single command may exceed the limit.",
@@ -128,8 +106,7 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
             if not host.has_work():
                 ready = deepcopy(host.node).ready()
                 hidden = [name for name in ("committed", "read_states") if getattr(ready, name)]
-                demand(
-                    c,
+                c.demand(
                     not hidden,
                     f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}",
                     "A caller asks for a Ready only if there is work.",
@@ -144,18 +121,16 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     A follower's read reaches it first, and then it crashes. No client asks again.
     """
     former, *others = stabilized(c)
-    c.propose(former)
-    c.work(former)
-    leader = elect_among(c, others)
-    pass_time(c, others, 4)
+    c.submit(former)
+    leader = c.elect_among(others)
+    c.pass_time(others, 4)
     c.isolate(former)
-    (reader,) = rest(c, former, leader)
+    (reader,) = c.others(former, leader)
     c.read(reader)
-    round_trip(c, reader, former, leader)
+    c.round_trip(reader, former, leader)
     c.crash(former)
-    pass_time(c, others, LONG)
-    demand(
-        c,
+    c.pass_time(others, LONG)
+    c.demand(
         c.hosts[reader].answered,
         f"n{reader} has not answered a read for {LONG} ticks",
         "A read ends if the leader stays and no message is lost.",
@@ -170,13 +145,12 @@ def any_ids(c: ScriptedCluster) -> None:
     """
     ids = (70, 1 if c.protocol == "raft" else 0, 9)
     for first in ids:
-        with patch.object(simulation.SimulatedCluster, "ids", ids), hurried():
-            other = type(c)()
-        elect_among(other, ids, first)
+        other = c.with_ids(ids)
+        other.elect_among(ids, first)
         try:
             other.recover(World())
         except Stuck as stuck:
-            demand(c, False, str(stuck), "Nodes may have any ids that Config accepts.")
+            c.demand(False, str(stuck), "Nodes may have any ids that Config accepts.")
 
 
 def commands_in(message: Any) -> Sequence[bytes]:
@@ -191,8 +165,7 @@ def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     for _ in range(6):
         accepted += c.propose(leader)
         c.work(leader)
-    demand(
-        c,
+    c.demand(
         accepted == 4,
         f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4",
         "A leader accepts commands up to its limit.",

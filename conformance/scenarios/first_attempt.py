@@ -23,8 +23,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.contract import demand
-from ionian.conformance.scenarios.random_runs.situations import rest
 from ionian.conformance.scenarios.runs import with_settings
 
 TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
@@ -42,7 +40,7 @@ def within(
             return
         c.call([("tick", n) for n in c.hosts])
     late = f"{what} within {ticks} ticks, although all messages arrived in that time"
-    demand(c, False, late, "While no message is lost, the first attempt succeeds.")
+    c.demand(False, late, "While no message is lost, the first attempt succeeds.")
 
 
 def elect_at_once(c: ScriptedCluster, n: int, losses: int = 0) -> None:
@@ -69,7 +67,7 @@ def requests_need_no_retry(c: ScriptedCluster) -> None:
     elect_at_once(c, 1)
     for n in (1, 2):
         c.propose(n)
-        within(c, TIMEOUT - 2, applied_by(c, rest(c)), f"n{n}'s command was not applied", hops=1)
+        within(c, TIMEOUT - 2, applied_by(c, c.ids), f"n{n}'s command was not applied", hops=1)
         c.read(n)
         within(c, TIMEOUT - 2, c.hosts[n].answered.copy, f"n{n} did not answer a read", hops=1)
 
@@ -79,11 +77,10 @@ def one_retry_repairs_a_loss(c: ScriptedCluster) -> None:
     """Messages are lost once: requests for votes, a command, its replies, and its commit."""
     elect_at_once(c, 1, losses=1)
     for group, hops in [((1, 2, 3), 0), ((1, 2, 3), 1), ((1, 2, 3), 2), *[((1, 2), 4)] * 2]:
-        c.propose(1)
-        c.talk(group, hops)
+        c.replicate(1, group, hops)
         c.call([("work", n) for n in group])
         c.isolate(1)
-        within(c, DEADLINE, applied_by(c, rest(c)), "n1 did not repair a loss")
+        within(c, DEADLINE, applied_by(c, c.ids), "n1 did not repair a loss")
 
 
 @with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1, lease_ticks=_LEASE)

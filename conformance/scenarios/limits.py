@@ -13,7 +13,6 @@ import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from copy import deepcopy
-from dataclasses import dataclass
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
 from typing import TypeAlias
@@ -32,15 +31,6 @@ Small: TypeAlias = frozenset[tuple[int, int]]
 
 _WRAPPED = ("__wrapped__", "fget", "fset", "func")
 """Where decorators and properties keep their functions."""
-
-
-@dataclass(frozen=True)
-class _Setting:
-    """A value for an attribute of a module, a class or a function."""
-
-    owner: object
-    attribute: str
-    value: object
 
 
 _small: dict[str, dict[int, int]] = {}
@@ -85,10 +75,8 @@ def set_limit(package: str, name: str, value: int) -> None:
             _small.setdefault(package, {})[number.value] = value
     # One function may hold several limits, so all are changed anew.
     _changes.close()
-    for setting in [s for changed, small in _small.items() for s in _settings(changed, small)]:
-        owner, attribute = setting.owner, setting.attribute
-        _changes.callback(setattr, owner, attribute, getattr(owner, attribute))
-        setattr(owner, attribute, setting.value)
+    for changed, small in _small.items():
+        _lower(changed, small)
 
 
 def small_limits(module: ModuleType) -> Small:
@@ -109,8 +97,12 @@ def limits_restored() -> Iterator[None]:
         _changes.close()
 
 
-def _settings(package: str, small: dict[int, int]) -> Iterator[_Setting]:
-    """What changes some values: in constants, in defaults, and in the bodies of functions."""
+def _lower(package: str, small: dict[int, int]) -> None:
+    """Change some values: in constants, in defaults, and in the bodies of functions."""
+
+    def change(owner: object, attribute: str, value: object) -> None:
+        _changes.callback(setattr, owner, attribute, getattr(owner, attribute))
+        setattr(owner, attribute, value)
 
     def is_changed(value: object) -> bool:
         return type(value) is int and value in small
@@ -120,16 +112,16 @@ def _settings(package: str, small: dict[int, int]) -> Iterator[_Setting]:
         for owner in _namespaces(module):
             for name, value in vars(owner).items():
                 if is_changed(value) and not name.startswith("__"):
-                    yield _Setting(owner, name, small[value])
+                    change(owner, name, small[value])
         for function in _functions(module):
             defaults, named = function.__defaults__ or (), function.__kwdefaults__ or {}
             if any(map(is_changed, (*defaults, *named.values()))):
                 defaults = tuple(small[v] if is_changed(v) else v for v in defaults)
                 named = {k: small[v] if is_changed(v) else v for k, v in named.items()}
-                yield _Setting(function, "__defaults__", defaults)
-                yield _Setting(function, "__kwdefaults__", named)
+                change(function, "__defaults__", defaults)
+                change(function, "__kwdefaults__", named)
             if recompiled and function.__code__ in recompiled:
-                yield _Setting(function, "__code__", recompiled[function.__code__])
+                change(function, "__code__", recompiled[function.__code__])
 
 
 class _Lower(ast.NodeTransformer):
@@ -153,15 +145,16 @@ def lowered_code(module: ModuleType, small: Small) -> dict[CodeType, CodeType]:
     tree, lowered = _tree(module), deepcopy(_tree(module))
     _Lower(dict(small)).visit(lowered)
     file = inspect.getfile(module)
-    old, new = (_codes(compile(t, file, "exec", dont_inherit=True)) for t in (tree, lowered))
+    old, new = (nested_code(compile(t, file, "exec", dont_inherit=True)) for t in (tree, lowered))
     return {before: after for before, after in zip(old, new, strict=True) if before != after}
 
 
-def _codes(code: CodeType) -> Iterator[CodeType]:
+def nested_code(code: CodeType) -> Iterator[CodeType]:
+    """All code objects within one."""
     for inner in code.co_consts:
         if isinstance(inner, CodeType):
             yield inner
-            yield from _codes(inner)
+            yield from nested_code(inner)
 
 
 @functools.cache

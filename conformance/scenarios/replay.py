@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any
 
 from ionian.conformance.oracles.describe import comment_on_event, describe_event, describe_message
+from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.impl.host import events
@@ -16,8 +18,6 @@ from ionian.model_check.shared.running.trace import Trace
 if TYPE_CHECKING:
     from ionian.conformance.scenarios.cluster import ScriptedCluster
 
-Move: TypeAlias = tuple[Any, ...]
-"""The name of a method of a cluster, and its arguments."""
 
 _WIDEST = 28
 """Comments start after this many characters of a call, in one column."""
@@ -67,9 +67,8 @@ class Play:
 
         def recovers(count: int) -> bool:
             with self.make.hurrying():
-                return not isinstance(
-                    replace(self, moves=[*before[:count], recover]).replay()[0], Stuck
-                )
+                error, _ = replace(self, moves=[*before[:count], recover]).replay()
+                return not isinstance(error, Stuck)
 
         # Go back in growing steps to a moment at which the cluster recovers, then search between.
         stuck, step = len(before), 1
@@ -77,10 +76,7 @@ class Play:
             if good == 0:
                 return None
             stuck, step = good, 2 * step
-        while stuck - good > 1:
-            middle = (good + stuck) // 2
-            good, stuck = (middle, stuck) if recovers(middle) else (good, middle)
-        return good
+        return good + bisect_left(range(good + 1, stuck), True, key=lambda n: not recovers(n))
 
     @limits_restored()
     def behaviour(self, most: int) -> Trace:
@@ -103,13 +99,8 @@ class Play:
         If it is scripted, its function may stand for the calls.
         """
         package = self.make.__module__.rpartition(".")[0]
-        arguments = ", ".join(
-            [
-                f"nodes={self.nodes}",
-                f"seed={self.seed}",
-                *(f"{k}={v!r}" for k, v in self.settings.items()),
-            ]
-        )
+        given = {"nodes": self.nodes, "seed": self.seed, **self.settings}
+        arguments = ", ".join(f"{name}={value!r}" for name, value in given.items())
         calls = [as_call(move) for move in self.moves]
         width = min(_WIDEST, max(map(len, calls), default=0))
         comments = [effect.comment() for effect in self.effects()]
@@ -123,10 +114,8 @@ class Play:
         if "quorums" in self.settings:
             imports.append("from ionian.impl.paxos import explicit, weighted")
         if scenario is not None:
-            imports, lines = (
-                [*imports, f"from {scenario.__module__} import {scenario.__name__}"],
-                [f"{scenario.__name__}(c)"],
-            )
+            imports.append(f"from {scenario.__module__} import {scenario.__name__}")
+            lines = [f"{scenario.__name__}(c)"]
         return "\n".join([*imports, "", f"c = {self.make.__name__}({arguments})", *lines])
 
     @limits_restored()
@@ -135,7 +124,7 @@ class Play:
         if not self.moves:
             return []  # the nodes may not even start
         cluster = self.cluster()
-        checker, found = cluster.checker, []
+        checker, found = cluster.checker, list[Effect]()
 
         def observe(event: events.Event) -> None:
             effect.event, effect.number = event, effect.number + 1
@@ -148,26 +137,19 @@ class Play:
         cluster.checker = observe
         for host in cluster.hosts.values():
             host.on_failure = attempted
-        number = 0
         for move in self.moves:
             name, *arguments = move
-            before = _roles(cluster)
-            effect = Effect(move, number)
+            before = {n: cluster.role(n) for n in cluster.hosts}
+            effect = Effect(move, found[-1].number if found else 0)
             found.append(effect)
             with suppress(Exception):  # the failure that this run is about
-                if name in ("deliver", "lose"):
-                    effect.message = cluster.links[arguments[0], arguments[1]][
-                        arguments[2] if len(arguments) > 2 else 0
-                    ]
-                if name == "redeliver":
-                    effect.message = cluster.history[arguments[0], arguments[1]][arguments[2]]
+                effect.message = cluster.message_of(move)
                 if name != "recover":  # it is the last call, and would take long
                     getattr(cluster, name)(*arguments)
-            number = effect.number
             effect.roles = [
                 f"n{n} becomes {role}"
-                for n, role in _roles(cluster).items()
-                if role and role != before[n] and name != "restart"
+                for n in cluster.hosts
+                if (role := cluster.role(n)) not in ("", before[n]) and name != "restart"
             ]
         return found
 
@@ -207,31 +189,20 @@ class Effect:
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
 
     def __str__(self) -> str:
-        if self.move[0] == "recover":
-            return (
-                "the faults end, "
-                f"and clients send requests{f'; {self.move[1]}' if str(self.move[1]) else ''}"
-            )
-        if self.move[0] == "pause":
-            return f"the time of {self.move[1]:g} ticks passes, but no timer fires"
-        if self.move[0] == "drift":
-            return f"the clock of n{self.move[1]} runs {'fast' if self.move[2] else 'slow'}"
-        if self.move[0] == "skew":
-            return f"the clock of n{self.move[1]} is {'ahead' if self.move[2] else 'behind'}"
-        if self.move[0] == "lose":
-            return f"{describe_message(self.message, short=True)} to n{self.move[2]} is lost"
+        match self.move:
+            case "recover", world:
+                return f"the faults end, and clients send requests; {world}".removesuffix("; ")
+            case "pause", ticks:
+                return f"{ticks:g} ticks of real time pass, but no timer fires"
+            case "drift", n, is_fast:
+                return f"the clock of n{n} runs {'fast' if is_fast else 'slow'}"
+            case "skew", n, is_ahead:
+                return f"the clock of n{n} is {'ahead' if is_ahead else 'behind'}"
+            case "lose", _, receiver, *_:
+                return f"{describe_message(self.message, short=True)} to n{receiver} is lost"
         happened = self.event or self.attempted
-        return "; ".join(
-            [
-                as_call(self.move) if happened is None else describe_event(happened, short=True),
-                *self.roles,
-            ]
-        )
-
-
-def _roles(cluster: ScriptedCluster) -> dict[int, str]:
-    """The role of each node, if the protocol has roles."""
-    return {n: cluster.role(n) for n in cluster.hosts}
+        what = as_call(self.move) if happened is None else describe_event(happened, short=True)
+        return "; ".join([what, *self.roles])
 
 
 def as_call(move: Move) -> str:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gc
-import traceback
 import typing
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
@@ -12,9 +11,10 @@ from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
 from random import Random
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import Any, TypeAlias
 
 from ionian.conformance.oracles.checker import RefinementChecker
+from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.limits import limits_restored
@@ -41,10 +41,9 @@ from ionian.conformance.scenarios.random_runs.quorums import draw_quorums
 from ionian.conformance.scenarios.random_runs.single_events import Situation
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.two_clusters import two_clusters
-from ionian.former.names.methods import former_method
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.language import Protocol
-from ionian.spec.language.errors import IonianError, shown_place
+from ionian.spec.language.errors import IonianError
 
 _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
@@ -203,18 +202,13 @@ class Runs:
         except _NoStart as stopped:
             return Outcome(0, 0, stopped.failure)
         except SystemExit as ended:  # its status could be 0
-            frame = traceback.extract_tb(ended.__traceback__)[-1]
-            place = shown_place(frame.filename, frame.lineno or 0)
-            raise IonianError(
-                f"{place}: a node exits the process; raise an error instead"
-            ) from None
+            problem = "a node exits the process; raise an error instead"
+            raise IonianError(f"{place_of(ended)}: {problem}") from None
 
     def _start(self, nodes: int, seed: int, **settings: Any) -> ScriptedCluster:
         play = Play(self.cluster, nodes, seed, settings)
         try:
             return play.cluster()
-        except IonianError:
-            raise
         except Exception as error:
             _refuse_unreadable(error)
             raise _NoStart(Failure(error, play, 0)) from error
@@ -377,12 +371,6 @@ class Runs:
         outcome = self._followed(go, cluster.checker, cluster.play, player.happened)
         return replace(outcome, states=states)
 
-    if not TYPE_CHECKING:
-
-        def __getattr__(self, name: str) -> object:
-            """The kinds of run of earlier releases, such as `guided`."""
-            return former_method(self, name)
-
     @staticmethod
     def _followed(
         go: Callable[[], None],
@@ -394,19 +382,13 @@ class Runs:
         try:
             with limits_restored():
                 go()
-        except IonianError:
-            raise  # the checker cannot judge this implementation
         except Exception as error:  # whatever it is, it is what was looked for
             _refuse_unreadable(error)
             failed = play()
             failure = Failure(error, failed, len(failed.moves))
-        steps = Counter(checker.run.actions)
-        return Outcome(
-            checker.events,
-            steps.total(),
-            failure,
-            covered=steps + Counter(checker.covered()) + (covered or Counter()),
-        )
+        steps = checker.run.actions
+        seen = Counter([*steps, *checker.covered()]) + Counter(covered)
+        return Outcome(checker.events, len(steps), failure, covered=seen)
 
 
 def _refuse_unreadable(error: Exception) -> None:
@@ -414,8 +396,9 @@ def _refuse_unreadable(error: Exception) -> None:
 
     Such an error does not show that the implementation is wrong.
     """
-    frame = traceback.extract_tb(error.__traceback__)[-1]
-    place = shown_place(frame.filename, frame.lineno or 0)
+    if isinstance(error, IonianError):
+        raise error
+    place = place_of(error)
     if (
         isinstance(error, AttributeError)
         and error.obj is not None

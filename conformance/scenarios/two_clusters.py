@@ -12,7 +12,6 @@ from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
-from ionian.conformance.scenarios.random_runs.situations import elect_among, pass_time, rest
 from ionian.model_check.traces.reasons import Reason
 
 _SMALL, _LARGE = 2, 1 << 20
@@ -52,26 +51,25 @@ def _sent_alone(c: ScriptedCluster) -> str:
 def _fail_over(c: ScriptedCluster) -> None:
     """The leader hears nobody, and its successor waits for its lease."""
     if leader := leader_of(c):
-        pass_time(c, [leader], 2 * c.hosts[leader].config.election_ticks + 1)
-        c.propose(leader)
-        c.work(leader)
+        c.pass_time([leader], 2 * c.hosts[leader].config.election_ticks + 1)
+        c.submit(leader)
         c.deliver_all(leader, 1 + leader % len(c.hosts))
         c.isolate(leader)
-        others = rest(c, leader) or [leader]
-        c.propose(elect_among(c, others))
-        pass_time(c, others, 2 + c.hosts[leader].config.lease_ticks)
+        others = c.others(leader) or [leader]
+        c.propose(c.elect_among(others))
+        c.pass_time(others, 2 + c.hosts[leader].config.lease_ticks)
     _serve(c)
 
 
 def _elect(c: ScriptedCluster) -> None:
     if c.has_roles:
-        elect_among(c, rest(c), 1)
+        c.elect_among(c.ids, 1)
 
 
 def _serve(c: ScriptedCluster) -> None:
-    for n in rest(c)[:2]:
+    for n in c.ids[:2]:
         c.call([(name, n) for name in ("read", *["propose"] * 3, *c.optional_events())])
-    pass_time(c, rest(c), 2)
+    c.pass_time(c.ids, 2)
 
 
 def _other_settings(c: ScriptedCluster, nodes: int) -> dict[str, Any]:

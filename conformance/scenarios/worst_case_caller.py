@@ -22,22 +22,19 @@ from dataclasses import dataclass
 from functools import cache
 from itertools import count
 from random import Random
+from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
 from unittest.mock import patch
 
-from ionian.impl.host import Host, events
+from ionian.impl.host import events
 from ionian.impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
 
 if TYPE_CHECKING:
-    from ionian.impl.host import Host as _Any
-    from ionian.impl.host import LogHost as _Log
-    from ionian.impl.host import MultiPaxosHost as _MultiPaxos
-    from ionian.impl.host import PaxosHost as _Paxos
-    from ionian.impl.host import RaftHost as _Raft
+    from ionian.impl.host import Host, LogHost, MultiPaxosHost, PaxosHost, RaftHost
     from ionian.impl.multi_paxos import MemoryStorage
     from ionian.impl.paxos import Acceptor, Message, Proposer
 else:  # `--against` mixes these classes into the hosts of another revision
-    _Any = _Log = _MultiPaxos = _Paxos = _Raft = object
+    Host = LogHost = MultiPaxosHost = PaxosHost = RaftHost = object
 
 
 @dataclass(slots=True)
@@ -120,14 +117,7 @@ class LaxStorage:
             raise StorageError(f"the node calls {call} while that part of its storage is written")
 
 
-class _NotYet:
-    """Stands for the node while a write ends."""
-
-    def advance(self) -> None:
-        pass
-
-
-class LaxCaller(_Any):
+class LaxCaller(Host):
     """Extends a host, so that it often leaves `advance` for later."""
 
     owes_advance = False
@@ -153,7 +143,7 @@ class LaxCaller(_Any):
         super().crash(surviving)
 
 
-class LaxPaxosCaller(LaxCaller, _Paxos):
+class LaxPaxosCaller(LaxCaller, PaxosHost):
     """Extends a host of Single-Decree Paxos."""
 
     _unconfirmed: list[Acceptor | Proposer]
@@ -175,7 +165,7 @@ class LaxPaxosCaller(LaxCaller, _Paxos):
             self._unconfirmed.pop().advance()
 
 
-class LaxLogCaller(LaxCaller, _Log):
+class LaxLogCaller(LaxCaller, LogHost):
     """Extends a host of a replicated log."""
 
     def propose_batch(self, commands: list[bytes]) -> None:
@@ -189,7 +179,7 @@ class LaxLogCaller(LaxCaller, _Log):
     def finish_write(self) -> list[Any]:
         """End the write, and often leave `advance` for later."""
         is_late = self.must_sync() and self.chance.random() < 0.5
-        node, self.node = self.node, _NotYet()
+        node, self.node = self.node, SimpleNamespace(advance=lambda: None)
         try:
             sent = super().finish_write()  # type: ignore[safe-super]  # the host has it
         finally:
@@ -218,7 +208,7 @@ class _SizedStorage:
         return len(self._storage.log.votes_from(1))
 
 
-class LaxMultiPaxosCaller(LaxLogCaller, _MultiPaxos):
+class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
     """Extends a host of Multi-Paxos."""
 
     def restart(self) -> None:
@@ -233,7 +223,7 @@ class LaxMultiPaxosCaller(LaxLogCaller, _MultiPaxos):
                 super().restart()
 
 
-class LaxRaftCaller(LaxLogCaller, _Raft):
+class LaxRaftCaller(LaxLogCaller, RaftHost):
     """Extends a host of Raft. The checker still sees the true storage."""
 
     shown: LaxStorage
@@ -241,19 +231,15 @@ class LaxRaftCaller(LaxLogCaller, _Raft):
     def restart(self) -> None:
         """Start from a storage that lacks its snapshot at one call after the other."""
         for calls_until_lack in count(self.chance.choice([0, 0, 1, 2])):
+            self.shown = LaxStorage(self.disk.storage)
+            self.shown.calls_until_lack = calls_until_lack
             try:
-                self._start(calls_until_lack)
-                return
+                with patch.object(self.disk, "storage", self.shown):
+                    return super().restart()
             except Exception as error:
                 # The class may be that of another revision.
                 if not self.shown.has_lacked or type(error).__name__ != StorageError.__name__:
                     raise
-
-    def _start(self, calls_until_lack: int) -> None:
-        self.shown = LaxStorage(self.disk.storage)
-        self.shown.calls_until_lack = calls_until_lack
-        with patch.object(self.disk, "storage", self.shown):
-            super().restart()
 
     def begin_write(self) -> list[Any]:
         """From now on, the storage hides what is written."""

@@ -6,7 +6,7 @@ Each function whose first argument is `runs` was a method of `Runs`.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
 from dataclasses import replace
 from random import Random
 
@@ -17,7 +17,6 @@ from ionian.conformance.scenarios.random_runs import generator
 from ionian.conformance.scenarios.random_runs.actions import ACTIONS, Action, Player
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
-from ionian.conformance.scenarios.random_runs.situations import stabilize
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 
 GUIDED = "guided runs"
@@ -139,12 +138,5 @@ class Successions(LeaderChanges):
 
 def strand_leaders(c: ScriptedCluster, random: Random) -> None:
     """Elect leaders, and cut each off."""
-    stabilize(c)
+    c.stabilize()
     Successions(c, random).play()
-
-
-def talk(
-    c: ScriptedCluster, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()
-) -> None:
-    """`ScriptedCluster.talk` as a function."""
-    c.talk(group, rounds, waiting)

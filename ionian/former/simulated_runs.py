@@ -8,8 +8,9 @@ from contextlib import contextmanager
 from random import Random
 
 from ionian.conformance.oracles.checker import RefinementChecker
+from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.scenarios.outcome import Outcome
-from ionian.conformance.scenarios.replay import Move, Play
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.host import Host, events
 from ionian.impl.simulation.cluster import SimulatedCluster

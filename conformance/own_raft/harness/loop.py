@@ -143,6 +143,8 @@ class NodeLoop:
         return self._ready[-1]
 
     call_soon_threadsafe = call_soon
+    call_later: Any = asyncio.BaseEventLoop.call_later
+    create_future: Any = asyncio.BaseEventLoop.create_future
 
     def call_at(
         self, when: float, callback: _Function, *args: object, context: Context | None = None
@@ -152,16 +154,6 @@ class NodeLoop:
         handle = asyncio.TimerHandle(when, callback, args, self._as_loop, context)
         heapq.heappush(self._timers, Timer(when, next(self._numbers), self.now, handle))
         return handle
-
-    def call_later(
-        self, delay: float, callback: _Function, *args: object, context: Context | None = None
-    ) -> asyncio.TimerHandle:
-        """The same, from now on."""
-        return self.call_at(self.now + delay, callback, *args, context=context)
-
-    def create_future(self) -> asyncio.Future[Any]:
-        """A new future."""
-        return asyncio.Future(loop=self._as_loop)
 
     def create_task(self, coro: Any, **options: Any) -> asyncio.Task[Any]:
         """A new task. The loop keeps it, so that it can cancel it and see its error."""

@@ -13,7 +13,6 @@ from random import Random
 from ionian.conformance.oracles.liveness import bare_majority
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.random_runs.actions import Action, Player
-from ionian.conformance.scenarios.random_runs.situations import reboot, rest
 
 _ELECTIONS = 3
 """A candidate may need one election to learn the term, and one to get past a former leader."""
@@ -30,8 +29,8 @@ class DivergingLogs:
         self._cluster = cluster
         self._random = random
         self._player = Player(cluster)
-        self._slow = random.choice(rest(cluster))
-        self._rivals = rest(cluster, self._slow)
+        self._slow = random.choice(cluster.ids)
+        self._rivals = cluster.others(self._slow)
         self._majority = len(cluster.hosts) // 2 + 1
         self._config = cluster.hosts[self._slow].config
         (burst,) = random.choices([*_BURSTS], [*_BURSTS.values()])
@@ -62,7 +61,7 @@ class DivergingLogs:
             c.compact(slow, random.choice([0, 0, 0, 1]))
         c.begin(slow)
         if random.random() < 0.5:
-            reboot(c, slow, random.randint(1, 3))
+            c.reboot(slow, random.randint(1, 3))
 
     # --- Elections
 
@@ -98,7 +97,7 @@ class DivergingLogs:
                     break
                 continue
             for n in self._rivals:  # they have heard a leader; a restart is quicker than a wait
-                reboot(c, n)
+                c.reboot(n)
         return False
 
     # --- Leaders
@@ -123,7 +122,7 @@ class DivergingLogs:
         self._tell_the_slow_node(leader)
         c.isolate(leader)
         c.report_losses()
-        reboot(c, leader)
+        c.reboot(leader)
 
     def _commit(self, leader: int, followers: list[int]) -> None:
         """A bare majority commits the leader's log. The leader may compact any part of it."""

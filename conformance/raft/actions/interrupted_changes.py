@@ -11,7 +11,6 @@ from ionian.conformance.oracles.liveness import World, leader_of
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios.random_runs.leader_changes import ROUNDS, reach_next_stage
-from ionian.conformance.scenarios.random_runs.situations import rest
 from ionian.impl.liveness_oracle.membership_changes import draw_members
 
 _CHANGES = 3
@@ -23,16 +22,16 @@ def interrupt_changes(c: RaftCluster, random: Random) -> None:
         leader = leader_of(c)
         if leader is None:
             return
-        goal = draw_members(random, rest(c), members_of(c.hosts[leader]))
+        goal = draw_members(random, c.ids, members_of(c.hosts[leader]))
         c.change_members(leader, goal.voters, goal.learners)
         c.work(leader)
         for _ in range(random.choice([0, 1, 1, 2])):
-            reach_next_stage(c, leader, rest(c))
+            reach_next_stage(c, leader, c.ids)
         victim = random.choice([leader, random.choice(goal.nodes)])
         c.crash(victim)
         c.isolate(victim)
         if victim != leader:
-            c.talk(rest(c, victim), ROUNDS)
+            c.talk(c.others(victim), ROUNDS)
         # The node comes back, and the leader goes if the others can do without it.
         down = () if victim == leader else (leader,)
         c.recover(World(down=down, in_flight_lost=True, brief=True, same_members=True))

@@ -6,11 +6,7 @@ from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS as OF_LOGS
 from ionian.conformance.scenarios.random_runs.situations import (
     deposed_without_notice,
-    elect_among,
-    reboot,
     replace_leader,
-    rest,
-    round_trip,
 )
 from ionian.impl.raft.messages import InstallSnapshot
 
@@ -28,17 +24,15 @@ def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> No
     Only then its old request for a read is answered. The answer arrives during a new read, when
     others lead.
     """
-    c.read(leader)
-    c.work(leader)
-    reboot(c, leader)
-    elect_among(c, rest(c, other), leader)
+    c.submit_read(leader)
+    c.reboot(leader)
+    c.elect_among(c.others(other), leader)
     c.work(leader)
     for position in reversed(range(len(c.links[leader, other]))):
         c.deliver(leader, other, position)
     c.work(other)
     deposed_without_notice(c, leader, other)
-    c.deliver_all(other, leader)
-    c.work(leader)
+    c.receive(other, leader)
 
 
 def cut_off_as_it_hands_over(c: RaftCluster, leader: int, other: int) -> None:
@@ -51,8 +45,7 @@ def cut_off_as_it_hands_over(c: RaftCluster, leader: int, other: int) -> None:
     c.deliver_all(leader, other)
     replace_leader(c, leader, other)
     c.read(leader)
-    c.propose(leader)
-    c.work(leader)
+    c.submit(leader)
 
 
 def hand_over_to_a_node_that_is_down(c: RaftCluster, leader: int, other: int) -> None:
@@ -61,8 +54,7 @@ def hand_over_to_a_node_that_is_down(c: RaftCluster, leader: int, other: int) ->
     c.transfer(leader, other)
     for _ in range(3):
         c.tick(leader)
-        c.propose(leader)
-        c.talk(rest(c, other))
+        c.replicate(leader, c.others(other))
 
 
 def request_to_take_over_is_late(c: RaftCluster, leader: int, other: int) -> None:
@@ -71,17 +63,15 @@ def request_to_take_over_is_late(c: RaftCluster, leader: int, other: int) -> Non
     c.work(leader)
     for _ in range(6):
         c.tick(leader)
-    c.propose(leader)
-    c.talk(rest(c, other))
-    c.talk(list(c.hosts))
+    c.replicate(leader, c.others(other))
+    c.talk(c.ids)
 
 
 def snapshot_under_way(c: RaftCluster, leader: int, other: int) -> None:
     """The leader has compacted entries that another node lacks. Its snapshot waits on the link."""
-    majority = rest(c, other)
+    majority = c.others(other)
     for _ in range(2):
-        c.propose(leader)
-        c.talk(majority)
+        c.replicate(leader, majority)
     lose_all(c, leader, other)
     c.compact(leader)
     for _ in range(4):
@@ -100,7 +90,7 @@ def crash_while_a_snapshot_is_written(c: RaftCluster, leader: int, other: int) -
     snapshot_under_way(c, leader, other)
     c.talk([leader, other], 1)
     c.begin(other)
-    reboot(c, other, len(c.moves) % 3)
+    c.reboot(other, len(c.moves) % 3)
 
 
 def snapshot_of_an_old_leader(c: RaftCluster, leader: int, other: int) -> None:
@@ -108,8 +98,7 @@ def snapshot_of_an_old_leader(c: RaftCluster, leader: int, other: int) -> None:
     snapshot_under_way(c, leader, other)
     c.crash(leader)
     replace_leader(c, leader)
-    c.deliver_all(leader, other)
-    c.work(other)
+    c.receive(leader, other)
 
 
 def snapshots_overtake_a_write(c: RaftCluster, leader: int, other: int) -> None:
@@ -117,8 +106,7 @@ def snapshots_overtake_a_write(c: RaftCluster, leader: int, other: int) -> None:
     snapshot_under_way(c, leader, other)
     c.deliver_all(leader, other)
     c.begin(other)
-    c.propose(leader)
-    c.talk(rest(c, other), 4)
+    c.replicate(leader, c.others(other), 4)
     c.compact(leader)
     c.report(leader, other)
     c.tick(leader)
@@ -139,19 +127,18 @@ def terms_ahead_of_the_longest_log(c: RaftCluster, leader: int, other: int) -> N
 
     Another node starts elections whose votes are lost. Then only a bare majority stays up.
     """
-    c.propose(leader)
-    c.work(leader)
+    c.submit(leader)
     for n in c.hosts:
-        reboot(c, n)
+        c.reboot(n)
     for _ in range(3):
         c.isolate(other)
         c.campaign(other)
         if c.role(other) == "pre-candidate":
-            round_trip(c, other, *rest(c, leader, other))
+            c.round_trip(other, *c.others(leader, other))
         c.work(other)
     c.isolate(other)
     c.isolate(leader)
-    for n in rest(c, leader, other)[: (len(c.hosts) - 1) // 2]:
+    for n in c.others(leader, other)[: (len(c.hosts) - 1) // 2]:
         c.crash(n)
 
 

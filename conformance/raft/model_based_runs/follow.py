@@ -16,7 +16,6 @@ from random import Random
 from typing import NamedTuple
 
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.random_runs.situations import propose_many, reboot
 from ionian.impl.raft.messages import AppendEntries, AppendReply, RequestVote, VoteReply
 
 FILE = Path(__file__).with_name("routes.json")
@@ -98,7 +97,7 @@ class _Driver:
             case "timeout":
                 c.campaign(n)
             case "restart" | "lose_unwritten":
-                reboot(c, n)
+                c.reboot(n)
             case "change_members":
                 voters = [double for voter in step.voters for double in self._doubles[voter]]
                 c.change_members(n, tuple(sorted(voters)))
@@ -111,7 +110,7 @@ class _Driver:
             case "expire_lease":
                 c.pause(2 * _LEASE)
             case "client_request":
-                propose_many(c, n, self._random.randint(1, 3))
+                c.propose_many(n, self._random.randint(1, 3))
             case "append_entries" | "advance_commit" if c.role(n) == "leader":
                 c.tick(n)
             case "handle_request_vote":

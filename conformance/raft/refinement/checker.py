@@ -45,6 +45,7 @@ from ionian.model_check.traces.raft_rules import CANDIDATE_YIELDS
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.abstract.replicated_log import Index, Term, Value
 from ionian.spec.language import Scope, Set
+from ionian.spec.language.values.context import activate
 from ionian.spec.raft import Node, Role
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
@@ -105,12 +106,12 @@ class Checker(RefinementChecker):
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.rules = Rules(run, hosts)
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
-        self._monitors = {n: self._new_monitor(s) for n, s in self.nodes.items()}
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
         self._empty = 0
         self._off: set[str] = set()
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
+        self._monitors = {n: self._new_monitor(s) for n, s in self.nodes.items()}
         self._handlers: dict[type, Callable[[TrackedNode, Any], None]] = {
             events.BeginWrite: self._begin_write,
             events.FinishWrite: self._finish_write,
@@ -125,6 +126,7 @@ class Checker(RefinementChecker):
 
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
+        activate(self.run.protocol.context)  # another cluster may have run since the last event
         self.events += 1
         self.reads.observe(event)
         tracked = self._tracked[event.host]
@@ -182,16 +184,9 @@ class Checker(RefinementChecker):
     def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
         name = f"n{n}"
         known, last = self.safety.commit_index(name), min(view.commit_index, view.last_index)
-        self.safety.see_state(
-            name,
-            NodeFacts(
-                view.current_term,
-                view.role is Role.LEADER,
-                view.last_index,
-                view.last_term,
-                view.commit_index,
-            ),
-        )
+        leads = view.role is Role.LEADER
+        facts = view.current_term, leads, view.last_index, view.last_term, view.commit_index
+        self.safety.see_state(name, NodeFacts(*facts))
         if known < last and (first := max(known + 1, node.log.first_index())) <= last:
             entries = entries_of(node, first, last)
             self.safety.see_committed(
@@ -231,13 +226,8 @@ class Checker(RefinementChecker):
         sent = event.messages + [m for m in ready.messages_after_write if isinstance(m, Append)]
         if leads or any(isinstance(m, Append) for m in sent):
             # A node that was deposed since its last Ready may still send what it made as leader.
-            led = (
-                len(t.writing)
-                if leads
-                else max(
-                    (i for i, e in enumerate(t.writing, 1) if e.view.role is Role.LEADER), default=0
-                )
-            )
+            as_leader = [i for i, e in enumerate(t.writing, 1) if e.view.role is Role.LEADER]
+            led = len(t.writing) if leads else max(as_leader, default=0)
             batch = [e for e in t.writing[:led] if not _waits_with_reply(e)]
             t.writing = [
                 replace(e, view=t.writing[led - 1].view)
@@ -255,7 +245,7 @@ class Checker(RefinementChecker):
             raise self._violation(
                 t, mark, event, differences, note, batch=t.writing, sent=event.messages
             )
-        self._empty = 0 if _holds_work(ready) else self._empty + 1
+        self._empty = 0 if any(_PARTS_OF_READY(ready)) else self._empty + 1
         if self._empty >= ENDLESS:
             raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
         self.reads.check_answers(event.host, ready)
@@ -424,9 +414,7 @@ class Checker(RefinementChecker):
             d for step in steps[-1:] for d in false_helpers(self.run.protocol, reached, step)
         ]
         if found.reason is not None and found.reason.rule == CANDIDATE_YIELDS:
-            found.place = (
-                ""  # the last step, a timeout, was only a try to reach the candidate's state
-            )
+            found.place = ""  # the last step, a timeout, was only a guess at how the node got there
         return found
 
     def _candidates(self, t: TrackedNode, batch: Sequence[NodeEvent], view: View) -> Candidates:
@@ -466,10 +454,6 @@ def _new_run(nodes: int, config: Config) -> Run:
     if config.dynamic_members:
         run.take("bootstrap", Set(Node(n - 1) for n in config.voters))
     return run
-
-
-def _holds_work(ready: Ready) -> bool:
-    return any(_PARTS_OF_READY(ready))
 
 
 def _waits_with_reply(e: NodeEvent) -> bool:

@@ -120,18 +120,12 @@ class _Wrong:
                 isinstance(reply := d.implementation, VoteReply) and reply.vote_granted
             ):
                 return forgets_vote(str(self.n), str(reply.candidate), reply.term)
-            case "append_replies" if isinstance(
-                reply := d.implementation, AppendReply
-            ) and isinstance(m := self.message, messages.AppendEntries):
-                covered = m.prev_log_index + len(m.entries.terms)
-                why = wrong_fields(
-                    f"{self.n}'s AppendReply", [("match_index", covered, reply.match_index)]
-                )
-                return (
-                    Reason(why, raft_rules.ACKNOWLEDGES_ITS_LOG)
-                    if reply.success and reply.match_index != covered
-                    else None
-                )
+            case "append_replies" if isinstance(m := self.message, messages.AppendEntries):
+                sent, covered = d.implementation, m.prev_log_index + len(m.entries.terms)
+                if isinstance(sent, AppendReply) and sent.success and sent.match_index != covered:
+                    wrong = [("match_index", covered, sent.match_index)]
+                    why = wrong_fields(f"{self.n}'s AppendReply", wrong)
+                    return Reason(why, raft_rules.ACKNOWLEDGES_ITS_LOG)
         return None
 
     def _vote(self, d: Difference) -> Reason | None:
@@ -177,28 +171,14 @@ class _Wrong:
 
     def _log_without_message(self, d: Difference, held: Sequence[Entry]) -> Reason | None:
         """What a node did to its log by itself."""
-        if d.implementation == () and d.position <= len(held):
-            reason = deletes_without_conflict(str(self.n), d.position, len(held), "")
-            return (
-                reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY)
-                if self.after.role is Role.LEADER
-                else reason
-            )
-        if (
-            self.after.role is Role.LEADER
-            and d.position > len(held)
-            and isinstance(d.implementation, tuple)
-            and d.implementation
-        ):
-            term, right = d.implementation[0].term, self._by_spec("current_term")
-            return (
-                Reason(
-                    f"{self.n}'s new entry {d.position} must have term {right}, not {term}",
-                    raft_rules.ENTRIES_OF_ITS_TERM,
-                )
-                if term != right
-                else None
-            )
+        leads, right = self.after.role is Role.LEADER, self._by_spec("current_term")
+        match d.implementation:
+            case [] if d.position <= len(held):
+                reason = deletes_without_conflict(str(self.n), d.position, len(held), "")
+                return reason._replace(rule=raft_rules.LEADER_APPENDS_ONLY) if leads else reason
+            case [Entry(term=term), *_] if leads and d.position > len(held) and term != right:
+                why = f"{self.n}'s new entry {d.position} must have term {right}, not {term}"
+                return Reason(why, raft_rules.ENTRIES_OF_ITS_TERM)
         return None
 
     def _commit(self) -> Reason | None:

@@ -10,24 +10,10 @@ from unittest.mock import patch
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
-from ionian.conformance.scenarios.contract import (
-    LONG,
-    commands_in,
-    demand,
-    demand_backpressure,
-    stabilized,
-)
-from ionian.conformance.scenarios.random_runs.situations import (
-    elect_among,
-    pass_time,
-    rest,
-    round_trip,
-    tell,
-)
+from ionian.conformance.scenarios.contract import LONG, commands_in, demand_backpressure, stabilized
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.raft import MemoryStorage, Raft, Snapshot
 from ionian.impl.raft.messages import InstallSnapshot
-from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.model_check.traces.raft_rules import NAMED
 from ionian.spec.raft import Node
 
@@ -51,11 +37,10 @@ def demand_commit(c: RaftCluster, rule: str) -> None:
     c.talk([1])
     held = [
         c.hosts[1].disk.storage.last_index(),
-        *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in rest(c, 1)),
+        *(c.checker.run.peek("match_index", Node(0), Node(n - 1)) for n in c.others(1)),
     ]
     index, found = sorted(held)[len(held) // 2], _commit_index(c)
-    demand(
-        c,
+    c.demand(
         found >= index,
         f"n1 has commit_index {found}, but a majority has acknowledged the entries up to {index}",
         rule,
@@ -66,13 +51,11 @@ def old_acknowledgement(c: RaftCluster) -> None:
     """A follower's acknowledgements arrive in the wrong order. The older one takes nothing back."""
     c.elect(1)
     for _ in range(2):
-        c.propose(1)
-        c.work(1)
-        c.deliver(1, 2)
-        c.work(2)
+        c.submit(1)
+        c.receive(1, 2, count=1)
     c.deliver(2, 1, 1)
     c.deliver(2, 1)
-    round_trip(c, 1, 3)
+    c.round_trip(1, 3)
     demand_commit(c, MATCH_IS_HIGHEST)
 
 
@@ -83,15 +66,13 @@ def refusal_after_an_acknowledgement(c: RaftCluster) -> None:
     """
     c.elect(1)
     c.propose(1)
-    round_trip(c, 1, 2)
-    c.propose(1)
-    c.work(1)
+    c.round_trip(1, 2)
+    c.submit(1)
     c.lose(1, 2)
     c.propose(1)
-    round_trip(c, 1, 2)
+    c.round_trip(1, 2)
     c.work(1)
-    c.deliver(1, 3)
-    c.work(3)
+    c.receive(1, 3, count=1)
     c.deliver_all(3, 1)
     demand_commit(c, MATCH_IS_HIGHEST)
 
@@ -101,13 +82,11 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
     c.elect(1)
     c.propose(1)
     c.begin(1)
-    c.deliver(1, 2)
-    c.work(2)
+    c.receive(1, 2, count=1)
     c.deliver(2, 1)
     rule = NAMED["leader counts what it has written"]
     found, written = _commit_index(c), c.hosts[1].disk.storage.last_index()
-    demand(
-        c,
+    c.demand(
         found <= written,
         f"n1 has commit_index {found}, but a majority has on its disks only the entries up "
         f"to {written}",
@@ -122,10 +101,9 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
 def leader_without_a_majority(c: RaftCluster) -> None:
     """The leader hears from one node too few."""
     leader, *followers = stabilized(c)
-    pass_time(c, [leader, *followers[: len(followers) // 2 - 1]], LONG)
+    c.pass_time([leader, *followers[: len(followers) // 2 - 1]], LONG)
     rule = "With check_quorum, such a leader steps down (dissertation, section 6.2)."
-    demand(
-        c,
+    c.demand(
         c.role(leader) != "leader",
         f"n{leader} has heard from no majority for {LONG} ticks, but still leads",
         rule,
@@ -140,15 +118,14 @@ def follower_without_a_leader(c: RaftCluster) -> None:
     for _ in range(LONG):
         if leadership(c) != before:
             break
-        pass_time(c, [leader, follower], 1)
+        c.pass_time([leader, follower], 1)
         c.cut(leader, other)
         c.tick(other)
         c.talk([follower, other])
         c.deliver_all(other, leader)
-    pass_time(c, rest(c), 2)
+    c.pass_time(c.ids, 2)
     rule = "With pre_vote, nodes that hear a leader help no candidate (dissertation, section 9.6)."
-    demand(
-        c,
+    c.demand(
         leadership(c) == before,
         f"n{other} has ended the term of n{leader}, which a majority heard all the time",
         rule,
@@ -159,23 +136,20 @@ def follower_without_a_leader(c: RaftCluster) -> None:
 def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     """The successor lacks an entry, and a client sends one more."""
     leader, follower, other = stabilized(c)
-    c.propose(leader)
-    c.talk([leader, follower])
+    c.replicate(leader, [leader, follower])
     c.cut(leader, other)
     c.transfer(leader, other)
     rule = (
         "A leader stops accepting commands and updates its successor, which is then elected at "
         "once (dissertation, section 3.10)."
     )
-    demand(
-        c,
+    c.demand(
         not c.propose(leader),
         f"n{leader} accepted a command while it handed over to n{other}",
         rule,
     )
-    pass_time(c, rest(c), c.hosts[leader].config.election_ticks - 1)
-    demand(
-        c,
+    c.pass_time(c.ids, c.hosts[leader].config.election_ticks - 1)
+    c.demand(
         c.role(other) == "leader",
         f"all messages arrived, but n{other} did not take over from n{leader} within an "
         "election timeout",
@@ -188,15 +162,14 @@ def slow_transfer(c: RaftCluster) -> None:
     """The successor's snapshot is on its way for a long time."""
     leader, *followers, other = stabilized(c)
     c.propose(leader)
-    pass_time(c, [leader, *followers], 2)
+    c.pass_time([leader, *followers], 2)
     c.compact(leader)
     c.cut(leader, other)
     c.transfer(leader, other)
     for _ in range(LONG // 2):
         c.tick(leader)
-        c.talk(rest(c), waiting=[InstallSnapshot])
-    demand(
-        c,
+        c.talk(c.ids, waiting=[InstallSnapshot])
+    c.demand(
         c.propose(leader),
         f"n{leader} still refuses commands",
         "A leader gives up a transfer after an election timeout (dissertation, section 3.10).",
@@ -218,18 +191,16 @@ def silent_followers(c: RaftCluster) -> None:
                 for waiting in c.links.values()
             )
         )
-        demand(
-            c,
+        c.demand(
             sent[-1] <= 2,
             f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2",
             "A leader waits while its window is full.",
         )
-        for follower in rest(c, n):
-            tell(c, n, follower)
+        for follower in c.others(n):
+            c.tell(n, follower)
         c.isolate(n)
-        pass_time(c, rest(c), 4)
-    demand(
-        c,
+        c.pass_time(c.ids, 4)
+    c.demand(
         sent[0] <= sent[1],
         f"n{n}'s window has shrunk from {sent[0]} batches to {sent[1]}",
         "An acknowledgement frees all batches that it covers.",
@@ -246,10 +217,9 @@ def losses_under_load(c: RaftCluster) -> None:
     c.isolate(leader)
     for _ in range(LONG // 2):
         c.propose(leader)
-        pass_time(c, rest(c), 1)
+        c.pass_time(c.ids, 1)
     served = leadership(c) == before and b"first" in c.hosts[leader].machine.commands
-    demand(
-        c,
+    c.demand(
         served,
         f"n{leader} did not repair the loss while it was busy",
         "A leader sends heartbeats and repeats lost entries, also under load.",
@@ -265,8 +235,7 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
         MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")
     ):
         found = Raft(host.config, storage, lambda _: 0).commit_index
-    demand(
-        c,
+    c.demand(
         found == index,
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",
         "Each entry is applied once (duty 3).",
@@ -280,26 +249,23 @@ def values_of_a_replica(c: RaftCluster) -> None:
     All other runs count their members from 1, and give each command a number of its own.
     """
     ids = (70, 2**63 - 1, 9, 300)
-    with_ids = type("WithIds", (SimulatedCluster,), {"ids": ids})
-    # It has no checker, because that needs the ids 1, 2 and so on.
-    make = type("Unchecked", (type(c),), {"simulated": with_ids, "hurried": True})
-    other: RaftCluster = make(len(ids), spares=1)
-    leader = elect_among(other, ids)
+    other = c.with_ids(ids, spares=1)
+    leader = other.elect_among(ids)
     other.change_members(leader, ids[:-1], ids[-1:])
-    pass_time(other, ids, 6)
+    other.pass_time(ids, 6)
     commands = [b"\0", b"\xff" * 4, b"\xff" * 4, b" \x80\0"]
     rule = "Commands are any bytes and may repeat. Members have any ids that Config accepts."
     for n in (leader, ids[-1]):
         known = len(other.hosts[n].machine.commands)
         for command in commands:
             other.propose(n, command)
-        pass_time(other, ids, 4)
+        other.pass_time(ids, 4)
         applied = other.hosts[n].machine.commands[known:]
-        demand(c, applied == commands, f"n{n} got {commands}, but applied {applied}", rule)
+        c.demand(applied == commands, f"n{n} got {commands}, but applied {applied}", rule)
     try:
         other.recover(World(brief=True))
     except Stuck as stuck:
-        demand(c, False, str(stuck), rule)
+        c.demand(False, str(stuck), rule)
 
 
 CONTRACT_RUNS = {

@@ -6,7 +6,6 @@ from ionian.conformance.oracles.liveness import leadership
 from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios import first_attempt
-from ionian.conformance.scenarios.contract import demand
 from ionian.conformance.scenarios.first_attempt import (
     DEADLINE,
     TIMEOUT,
@@ -15,7 +14,6 @@ from ionian.conformance.scenarios.first_attempt import (
     timed,
     within,
 )
-from ionian.conformance.scenarios.random_runs.situations import pass_time, propose_many, rest
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 
@@ -25,7 +23,7 @@ def transfers_take_one_election(c: RaftCluster) -> None:
     """After an abandoned transfer, leadership moves to successors that lag, or do not."""
     elect_at_once(c, 1)
     c.transfer(1, 3)
-    pass_time(c, (1, 2), 2 * TIMEOUT - 1)  # the leader's check of its quorum is due next
+    c.pass_time((1, 2), 2 * TIMEOUT - 1)  # the leader's check of its quorum is due next
     c.isolate(3)
     _transfer(c, 1, 3, commands=1)
     _transfer(c, 3, 1, commands=2)
@@ -34,7 +32,7 @@ def transfers_take_one_election(c: RaftCluster) -> None:
 
 def _transfer(c: RaftCluster, leader: int, target: int, commands: int) -> None:
     wanted = c.hosts[leader].disk.storage.hard_state().current_term + 1, target
-    propose_many(c, leader, commands)
+    c.propose_many(leader, commands)
     c.transfer(leader, target)
     late = f"n{target} did not take over from n{leader} in one election"
     within(c, TIMEOUT - 2, lambda: leadership(c) == wanted, late, hops=1)
@@ -60,17 +58,17 @@ def votes_are_slow(c: RaftCluster) -> None:
     c.campaign(1)
     for rounds in (3, 1):
         c.calm(rounds)
-        pass_time(c, [1], TIMEOUT - 1)
+        c.pass_time([1], TIMEOUT - 1)
 
 
 @with_settings(election_ticks=TIMEOUT, pre_vote=False)
 def timeouts_vary(c: RaftCluster) -> None:
     """No node hears another, so all elections fail."""
-    for n in rest(c):
-        pass_time(c, [n], 12 * TIMEOUT)
+    for n in c.ids:
+        c.pass_time([n], 12 * TIMEOUT)
     varies = all(len({*c.elections.timeouts(n)}) > 1 for n in c.hosts)
     rule = "Each election has a new random timeout, so that split votes end (Raft, section 5.2)."
-    demand(c, varies, f"a node's timeout never changes: {c.elections}", rule)
+    c.demand(varies, f"a node's timeout never changes: {c.elections}", rule)
 
 
 FIRST_ATTEMPTS = (

@@ -70,7 +70,6 @@ class Run:
         self._synced_as: dict[tuple[int, bytes], str] = {}
         """The name under which an inode was first synced with a content."""
         self.sync_fails = False
-        self._allowed: dict[int, list[Any]] = {}
 
     def write_all(self, storage: WritableStorage, synced: Callable[[int], bool]) -> None:
         """Make all writes, and sync after some."""
@@ -160,9 +159,7 @@ class Run:
 
     def allowed(self, number: int) -> list[Any]:
         """The states that a crash may leave after so many writes, and within the next."""
-        if number in self._allowed:
-            return self._allowed[number]
-        found = self._allowed[number] = [state(self.expected[number + 1])]
+        found = [state(self.expected[number + 1])]
         for before, (method, arguments) in list(zip(self.expected, self.writes, strict=False))[
             self.synced[number] : number + 1
         ]:

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, replace
 from enum import Enum
+from functools import partial
 from pathlib import Path
 from typing import TypeAlias
 from unittest import SkipTest
@@ -171,21 +172,15 @@ def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
     holds_what_was_written()
 
 
-@dataclass(frozen=True)
-class _Done:
-    write: Write
-    is_synced: bool
-
-
 def play(open_storage: Open, folder: Path, steps: Sequence[Step]) -> None:
     """Write to an empty storage, and compare it with one in memory. An error lists the writes."""
     fill(folder, {})
     expected = MemoryStorage()
-    done: list[_Done | Then] = []
+    done: list[Callable[[], str]] = []
 
     def write(storage: WritableStorage, made: Write, is_synced: bool = True) -> None:
-        done.append(_Done(made, is_synced))
         method, arguments = made
+        done.append(lambda: f"{method}({', '.join(map(repr, arguments))}){', sync()' * is_synced}")
         getattr(expected, method)(*arguments)
         getattr(storage, method)(*arguments)
         if is_synced:
@@ -203,13 +198,13 @@ def play(open_storage: Open, folder: Path, steps: Sequence[Step]) -> None:
                 _compare(storage, expected)
                 assert _listed(lent) == copy, f"entries() returned {copy}; a write made it {lent}"
                 if step.then is not Then.GO_ON:
-                    done.append(step.then)
+                    done.append(partial(str, step.then.value))
                     _end(opened, folder, step.then)
                     storage = opened.enter_context(open_storage(folder))
                     _compare(storage, expected)
                 lent, copy = _all_entries(storage), _all_entries(expected)
     except Exception as error:
-        error.add_note("\n  ".join(["after these steps:", *map(_described, done)]))
+        error.add_note("\n  ".join(["after these steps:", *(line() for line in done)]))
         raise
 
 
@@ -238,11 +233,3 @@ def _all_entries(storage: Storage) -> Entries:
 def _listed(run: Entries) -> Entries:
     """A storage may return its columns as other sequences than lists."""
     return Entries(run.first_index, list(run.terms), list(run.commands))
-
-
-def _described(step: _Done | Then) -> str:
-    if isinstance(step, Then):
-        return step.value
-    method, arguments = step.write
-    call = f"{method}({', '.join(map(repr, arguments))})"
-    return f"{call}, sync()" if step.is_synced else call

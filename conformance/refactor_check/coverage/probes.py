@@ -13,6 +13,7 @@ from collections import Counter, deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from types import CodeType, FunctionType, ModuleType
 from typing import NamedTuple, TypeVar
 
@@ -20,7 +21,7 @@ from ionian.conformance.refactor_check.source_diff.changes import Target
 from ionian.conformance.refactor_check.source_diff.implicit_branches import Bound
 from ionian.conformance.refactor_check.source_diff.statements import Version
 from ionian.conformance.scenarios.large_numbers import value_of
-from ionian.conformance.scenarios.limits import Small, lowered_code, small_limits
+from ionian.conformance.scenarios.limits import Small, lowered_code, nested_code, small_limits
 
 T = TypeVar("T")
 
@@ -30,7 +31,7 @@ _MOST_OPERANDS = 64
 """A chain of comparisons may end early, and then leaves its operands behind."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class _File:
     name: str
     module: ModuleType
@@ -77,32 +78,31 @@ class Probes:
         # Each is a stack, because an operand may call the same function again.
         self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
         self.hits = ProbeHits(set(), set())
-        self._plain, self._featured = self.hits
-        self._seen = self._plain
+        self._seen = self.hits.plain
         self._trees: dict[tuple[str, Small], ast.Module] = {}
         self._prepared: list[_File] = []
-        self._swaps: dict[tuple[str, Small], list[_Swap]] = {}
+        self._swaps = cache(self._find_swaps)
         self._inserted: set[_Swap] = set()
 
     def begin_run(self, has_features: bool) -> None:
         """A run begins, with or without the optional features that the proof leaves out."""
-        self._seen = self._featured if has_features else self._plain
+        self._seen = self.hits.featured if has_features else self.hits.plain
         self.insert()
 
     def learn(self, others: ProbeHits) -> None:
         """Add what the same probes have seen in another process."""
-        self._plain |= others.plain
-        self._featured |= others.featured
+        self.hits.plain.update(others.plain)
+        self.hits.featured.update(others.featured)
 
     def has_reached(self, target: Target) -> bool:
         """Whether some run has reached a target."""
         key = self._numbers[target.bound or target.node], target.outcome
-        return key in self._plain or key in self._featured
+        return key in self.hits.plain or key in self.hits.featured
 
     def needs_features(self, target: Target) -> bool:
         """Whether runs have evaluated a branch's condition, but only with optional features."""
         keys = {(self._numbers[target.bound or target.node], outcome) for outcome in (True, False)}
-        return bool(keys & self._featured) and not keys & self._plain
+        return bool(keys & self.hits.featured) and not keys & self.hits.plain
 
     # --- What the code calls
 
@@ -167,10 +167,7 @@ class Probes:
     def insert(self) -> None:
         """Give the functions their probes, also those in which a run has made a number small."""
         for file in self._prepared:
-            small = small_limits(file.module)
-            if (file.name, small) not in self._swaps:
-                self._swaps[file.name, small] = self._find_swaps(file, small)
-            for swap in self._swaps[file.name, small]:
+            for swap in self._swaps(file, small_limits(file.module)):
                 if swap.function.__code__ is swap.plain:
                     swap.function.__code__ = swap.probed
                     self._inserted.add(swap)
@@ -248,10 +245,8 @@ def _codes(module: CodeType) -> dict[str, CodeType]:
     """All code within a module, by names that probes do not change."""
     found: dict[str, CodeType] = {}
     counts = Counter[str]()
-    codes = [module]
-    for code in codes:
+    for code in nested_code(module):
         name = f"{code.co_qualname}:{code.co_firstlineno}"
         counts[name] += 1
         found[f"{name}:{counts[name]}"] = code
-        codes += [constant for constant in code.co_consts if isinstance(constant, CodeType)]
     return found

@@ -7,11 +7,11 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import product
-from typing import Any, TypeVar
-from unittest.mock import patch
+from typing import TypeVar
 
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.raft.cluster import snapshot_hidden
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.outputs import (
     OutputDiff,
@@ -21,6 +21,7 @@ from ionian.conformance.refactor_check.differential.outputs import (
     outputs_of,
 )
 from ionian.conformance.refactor_check.source_diff.renames import Renames
+from ionian.conformance.scenarios.cluster import create_hosts
 from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.replay import Play
@@ -28,7 +29,7 @@ from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed
 from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
-from ionian.impl.host.host import CommandLog, Host
+from ionian.impl.host.host import Host
 
 T = TypeVar("T")
 
@@ -100,20 +101,9 @@ class OldCode:
             settings["quorums"] = quorums.made_by(self._quorums)
         settings.pop("traced", None)  # a tracer must change no output
         is_lax = settings.pop("lax", False)
-        spares = {}
-        if "spares" in settings:
-            spares["spares"] = min(settings.pop("spares"), len(ids) - 1)
-            settings["dynamic_members"] = True
         with_ids = type("WithIds", (self._simulated,), {"ids": ids})
-        voters = len(ids) - sum(spares.values())
-        cluster = with_ids(play.make.protocol, voters, settings, **spares)
-        found: Mapping[int, Host] = cluster.hosts(play.seed, CommandLog)
+        found = create_hosts(with_ids, play.make.protocol, len(ids), play.seed, settings)
         return relaxed(found, play.seed) if is_lax else found
-
-
-def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
-    """For a while, no storage of this class can provide its snapshot."""
-    return patch.object(storage, "snapshot", lambda _: None)
 
 
 class PairedHosts:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import pickle
 import zlib
 from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import cache, partial
 from typing import Any, TypeVar
 
 from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
@@ -29,7 +31,7 @@ class Recording:
 
     def __init__(self, marks: bytearray, modules: tuple[str, ...]) -> None:
         self._marks, self._none, self._modules = marks, bytes(len(marks)), modules
-        self._sets: dict[bytes, Marks] = {}
+        self._as_set = cache(partial(int.from_bytes, byteorder="little"))
         self._take_marks()
         self.inside: Marks = 0
         self.outside: Marks = 0
@@ -43,9 +45,7 @@ class Recording:
     def _take_marks(self) -> Marks:
         marks = bytes(self._marks)
         self._marks[:] = self._none
-        if marks not in self._sets:
-            self._sets[marks] = int.from_bytes(marks, "little")
-        return self._sets[marks]
+        return self._as_set(marks)
 
     def note_outside(self) -> None:
         """All functions since the last event were called by the judge or by the run."""
@@ -61,12 +61,9 @@ class Recording:
         self._clusters += 1
         self._script = None
         if self._clusters == 1:
-            try:
+            with suppress(*_UNPICKLABLE):
                 self._states = HostChecksums(hosts, self._modules)
-            except _UNPICKLABLE:
-                return
-            first = self._states.first
-            self._script = Script(play.nodes, play.seed, play.settings, first)
+                self._script = Script(play.nodes, play.seed, play.settings, self._states.first)
 
     def limit(self, name: str, value: int) -> None:
         """The run makes a limit small."""

@@ -126,7 +126,7 @@ class Changes:
         found: dict[Function, Function] = {}
         for caller, successor in self.successors.items() if gone else ():
             names = set() if caller.runs_at_import else names_in([caller.node])
-            found |= {f: successor for f in gone if f.name.rpartition(".")[2] in names}
+            found |= {f: successor for f in gone if f.short_name in names}
         return found
 
     def _drop_unchanged(

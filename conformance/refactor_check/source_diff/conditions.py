@@ -217,10 +217,8 @@ def _continuation(block: list[ast.stmt], owner: Statement) -> Iterator[str]:
 
 def _acts(statement: Statement) -> bool:
     """Whether a statement does more than to choose a branch, or to set a local variable."""
-    if not isinstance(statement.node, ast.If | ast.Match | ast.Assign | ast.AnnAssign):
-        return True
-    places = [part for part in statement.parts if isinstance(part, ast.Attribute | ast.Subscript)]
-    return any(isinstance(place.ctx, ast.Store) for place in places)
+    is_local = isinstance(statement.node, ast.If | ast.Match | ast.Assign | ast.AnnAssign)
+    return not is_local or statement.stores_in_object
 
 
 def _without_not(condition: ast.expr) -> ast.expr:

@@ -58,7 +58,7 @@ class Exemptions:
         node = statement.node
         if self.of(statement) or not isinstance(node, ast.If):
             return self.of(statement)
-        if _needs_tracer(node.test) or _lacks_tracer(node.test):
+        if _without_tracer(node.test) is not None:
             return TRACING
         branches = node.body, otherwise(statement)
         is_check = any(map(self._rejects, branches)) or self._for_non_members(statement)
@@ -69,7 +69,7 @@ class Exemptions:
         constants = [n.value for n in ast.walk(function.node) if isinstance(n, ast.Constant)]
         if _describes(function) and "" not in constants:
             return False  # it always has a text, so it decides nothing
-        name = function.name.rpartition(".")[2]
+        name = function.short_name
         users = (f for f in self._functions if not f.runs_at_import and name in names_in([f.node]))
         errors = _raised(function) or {error for user in users for error in _raised(user)}
         errors &= self._errors
@@ -115,18 +115,17 @@ class Exemptions:
     def _find_checks(self) -> set[Function]:
         """The functions that do nothing but reject, by themselves or through other such ones."""
         found: set[Function] = set()
-        while True:
-            names = {function.name.rpartition(".")[2] for function in found}
-            more = {f for f in self._functions if f not in found and self._only_rejects(f, names)}
-            if not more:
-                return found
+        while more := {f for f in {*self._functions} - found if self._only_rejects(f, found)}:
             found |= more
+        return found
 
-    def _only_rejects(self, function: Function, checks: set[str]) -> bool:
+    def _only_rejects(self, function: Function, checks: set[Function]) -> bool:
         rejects = False
         for statement in [] if function.runs_at_import else function.statements:
             node = statement.node
-            is_check = isinstance(node, ast.Expr) and last_name(node.value) in checks
+            is_check = isinstance(node, ast.Expr) and any(
+                last_name(node.value) == check.short_name for check in checks
+            )
             if is_check or self._is_rejection(node):
                 rejects = True
             elif _has_other_effect(statement):
@@ -144,11 +143,11 @@ class Exemptions:
         if parent is not None and self.of(parent):
             return self.of(parent)
         if parent is not None and isinstance(parent.node, ast.If):
-            test = parent.node.test
-            if _needs_tracer(test) if node in parent.node.body else _lacks_tracer(test):
+            is_else = node not in parent.node.body
+            if _without_tracer(parent.node.test) is is_else:
                 return TRACING
         for earlier in function.statements:
-            is_guard = isinstance(earlier.node, ast.If) and _lacks_tracer(earlier.node.test)
+            is_guard = isinstance(earlier.node, ast.If) and _without_tracer(earlier.node.test)
             if is_guard and node in otherwise(earlier):
                 return TRACING
             if node in self._for_non_members(earlier):
@@ -166,7 +165,7 @@ class Exemptions:
         while before != self._reasons:
             before = dict(self._reasons)
             for function in self._functions:
-                name = function.name.rpartition(".")[2]
+                name = function.short_name
                 reasons = [self.of(user) for user in users.get(name, [])]
                 if re.match(r"_[a-z]", name) and reasons and all(reasons):
                     self._reasons |= {s: self.of(s) or reasons[0] for s in function.statements}
@@ -197,8 +196,7 @@ def _has_other_effect(statement: Statement) -> bool:
     # `+=` may change a list in place.
     if isinstance(node, ast.Expr | ast.Raise | ast.AugAssign | ast.Delete):
         return True
-    targets = [n for n in ast.walk(statement.head) if isinstance(n, ast.Attribute | ast.Subscript)]
-    return any(isinstance(target.ctx, ast.Store) for target in targets)
+    return statement.stores_in_object
 
 
 def _describes(function: Function) -> bool:
@@ -210,27 +208,22 @@ def _describes(function: Function) -> bool:
     return has_text and ast.unparse(node.returns) == "str"
 
 
-def _needs_tracer(test: ast.expr) -> bool:
-    """Whether a condition is false without a tracer."""
+def _without_tracer(test: ast.expr) -> bool | None:
+    """The value of a condition in a node without a tracer; None if that does not decide it."""
     match test:
-        case ast.BoolOp(op=ast.And(), values=values):
-            return any(map(_needs_tracer, values))
-        case ast.Compare(left=left, ops=[ast.IsNot()], comparators=[ast.Constant(value=None)]):
-            return _needs_tracer(left)
-        case ast.NamedExpr(value=value):
-            return _needs_tracer(value)
-        case ast.Name(id=name) | ast.Attribute(attr=name):
-            return name.endswith("tracer")
-    return False
-
-
-def _lacks_tracer(test: ast.expr) -> bool:
-    """Whether a condition is true without a tracer."""
-    match test:
-        case ast.BoolOp(op=ast.Or(), values=values):
-            return any(map(_lacks_tracer, values))
-        case ast.Compare(left=left, ops=[ast.Is()], comparators=[ast.Constant(value=None)]):
-            return _needs_tracer(left)
-        case ast.UnaryOp(op=ast.Not(), operand=operand):
-            return _needs_tracer(operand)
-    return False
+        case ast.BoolOp(op=op, values=values):
+            deciding = isinstance(op, ast.Or)
+            return deciding if deciding in map(_without_tracer, values) else None
+        case (
+            ast.Compare(left=inner, ops=[ast.IsNot()], comparators=[ast.Constant(value=None)])
+            | ast.NamedExpr(value=inner)
+        ) if _without_tracer(inner) is False:
+            return False
+        case (
+            ast.Compare(left=inner, ops=[ast.Is()], comparators=[ast.Constant(value=None)])
+            | ast.UnaryOp(op=ast.Not(), operand=inner)
+        ) if _without_tracer(inner) is False:
+            return True
+        case ast.Name(id=name) | ast.Attribute(attr=name) if name.endswith("tracer"):
+            return False
+    return None

@@ -41,6 +41,12 @@ class Statement:
         """All nodes of its head and its guards."""
         return [part for root in (self.head, *self.guards) for part in ast.walk(root)]
 
+    @property
+    def stores_in_object(self) -> bool:
+        """Whether it assigns to an attribute or an item."""
+        places = [part for part in self.parts if isinstance(part, ast.Attribute | ast.Subscript)]
+        return any(isinstance(place.ctx, ast.Store) for place in places)
+
 
 @dataclass(eq=False)
 class Function:
@@ -56,6 +62,11 @@ class Function:
     def runs_at_import(self) -> bool:
         """Whether this is the body of a module or class."""
         return isinstance(self.node, ast.Module | ast.ClassDef)
+
+    @property
+    def short_name(self) -> str:
+        """The name without the class."""
+        return self.name.rpartition(".")[2]
 
 
 class Version:

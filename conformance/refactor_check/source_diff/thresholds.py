@@ -68,12 +68,16 @@ class Thresholds:
     def _flows_in(self, function: Function, statement: Statement) -> Iterator[_Flow]:
         for node in ast.walk(statement.head):
             match node:
-                case ast.Assign() | ast.AnnAssign() | ast.AugAssign() | ast.NamedExpr():
-                    yield _Flow(names_in([node], only_bound=True), node)
-                case ast.arguments():
+                case (
+                    ast.Assign()
+                    | ast.AnnAssign()
+                    | ast.AugAssign()
+                    | ast.NamedExpr()
+                    | ast.arguments()
+                ):
                     yield _Flow(names_in([node], only_bound=True), node)
                 case ast.Return():
-                    yield _Flow({function.name.rpartition(".")[2]}, node)
+                    yield _Flow({function.short_name}, node)
                 case ast.Call():
                     yield from self._arguments(node)
 

@@ -13,15 +13,9 @@ from random import Random
 from typing import NamedTuple
 
 from ionian.conformance.oracles.liveness import leader_of
-from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.cluster import MOST_TICKS, ScriptedCluster
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges, reach_next_stage
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents, Situation
-from ionian.conformance.scenarios.random_runs.situations import (
-    MOST_TICKS,
-    propose_many,
-    rest,
-    stabilize,
-)
 from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 
 
@@ -132,12 +126,12 @@ class Player:
         self.node = leader_of(self.c) or self.node
         self.group = [
             self.node,
-            *self.random.sample(rest(self.c, self.node), len(self.c.hosts) - 1),
+            *self.random.sample(self.c.others(self.node), len(self.c.hosts) - 1),
         ]
         if self.c.stage(self.node) is None:
             self.c.call([("reconfigure", self.node)])
         for _ in range(self.random.randint(1, 2)):
-            reach_next_stage(self.c, self.node, rest(self.c))
+            reach_next_stage(self.c, self.node, self.c.ids)
         if probe := self.random.choice([self._poll, self._silence, None]):
             probe()
 
@@ -145,7 +139,7 @@ class Player:
         self._held -= {*map(id, self.c.links[self.group[-1], self.node])}
 
     def _old_message(self) -> None:
-        for sender in rest(self.c, self.node):
+        for sender in self.c.others(self.node):
             if waiting := self.c.links[sender, self.node]:
                 self.c.deliver(sender, self.node, self.random.randrange(len(waiting)), again=True)
 
@@ -166,7 +160,7 @@ def situation_kind(situation: Situation) -> ActionKind:
 
 ACTIONS = {
     "heartbeat": ActionKind(lambda p: p.c.tick(p.node), 3),
-    "propose": ActionKind(lambda p: propose_many(p.c, p.node, p.random.randint(1, 2)), 5),
+    "propose": ActionKind(lambda p: p.c.propose_many(p.node, p.random.randint(1, 2)), 5),
     "elect": ActionKind(Player._elect, 5, "write"),
     "reboot": ActionKind(Player._reboot, 1.5),
     "old_messages": ActionKind(Player._old_messages, 4),
@@ -182,7 +176,7 @@ ACTIONS = {
     "few_events": ActionKind(lambda p: p.chaos.events(20), 5),
     "many_events": ActionKind(lambda p: p.chaos.events(200)),
     "change_leader": ActionKind(lambda p: p.leaders.change(), 0.3, fewest_nodes=3),
-    "stabilize": ActionKind(lambda p: stabilize(p.c), 0.3),
+    "stabilize": ActionKind(lambda p: p.c.stabilize(), 0.3),
     "lower_limits": ActionKind(lambda p: p.chaos.lower_limits()),
 }
 """The table of actions. `Runs.actions` adds the rows of an implementation."""

@@ -10,7 +10,6 @@ from __future__ import annotations
 from random import Random
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.random_runs.situations import pass_time, reboot, rest
 
 ROUNDS = 12
 """Without faults, a membership change ends within so many rounds of messages."""
@@ -32,14 +31,14 @@ class LeaderChanges:
     def change(self) -> None:
         """Cut the next leader off, if the nodes can elect one without its predecessor."""
         c, random = self._cluster, self._random
-        group = rest(c, *self._former[-1:])
+        group = c.others(*self._former[-1:])
         leader = self._elect(group, random.choice([*group, *self._former[-2:-1] * len(group)]))
         if leader is None:
             return
         if random.random() < self._commit_rate:
             self._commit(leader, group)
         # The last node is a spare one, if there is any.
-        reached = random.choice([random.choice(rest(c, leader)), rest(c, leader)[-1]])
+        reached = random.choice([random.choice(c.others(leader)), c.others(leader)[-1]])
         if not self._former or random.random() < 0.85:
             self._request(leader, group, reached)
         if not self._is_abrupt:
@@ -48,12 +47,12 @@ class LeaderChanges:
         for n in c.hosts:
             c.isolate(n)
         if random.random() < 0.4:
-            reboot(c, leader, random.randrange(4))
+            c.reboot(leader, random.randrange(4))
         c.tick(leader)
         if (
             not self._is_abrupt and random.random() < 0.3
         ):  # that node is the first to miss its leader
-            pass_time(c, [reached], 6)
+            c.pass_time([reached], 6)
         self._former.append(leader)
 
     def _spread(self, leader: int, reached: int) -> None:
@@ -63,7 +62,7 @@ class LeaderChanges:
             c.tick(leader)
             c.talk([leader, reached], random.choice([0, 0, 2, 4]))
         else:
-            c.carry(rest(c), lambda message: message.sender != leader or random.random() < 0.6)
+            c.carry(c.ids, lambda message: message.sender != leader or random.random() < 0.6)
 
     def _elect(self, group: list[int], favourite: int) -> int | None:
         """A leader of the group. If it is new, it has sent nothing yet."""
@@ -80,20 +79,20 @@ class LeaderChanges:
         """The leader's entries or its snapshot may replace the work of its predecessor."""
         c, random = self._cluster, self._random
         waits = leader in self._former and "disturb_clock" in self._requests
-        pass_time(c, group, _LONGEST_LEASE if waits else random.randint(1, 2))
+        c.pass_time(group, _LONGEST_LEASE if waits else random.randint(1, 2))
         if self._compacts:
             c.call([("compact", n) for n in group])
         for n in self._former[-1:]:
             c.isolate(n)
         c.report_losses()
-        pass_time(c, rest(c), random.randint(0, 3))
+        c.pass_time(c.ids, random.randint(0, 3))
 
     def _request(self, leader: int, group: list[int], reached: int) -> None:
         c, random = self._cluster, self._random
         if "reconfigure" in self._requests and not self._former and random.random() < 0.6:
             c.call([("change_members", leader, tuple(c.hosts))])
             # Without one node, the change stays open, and the next request replaces it.
-            c.talk(group if self._is_abrupt else rest(c, reached), 8)
+            c.talk(group if self._is_abrupt else c.others(reached), 8)
         for request in random.choices(self._requests, k=random.randint(1, 3)):
             c.call([(request, leader)])
             c.work(leader)

@@ -46,7 +46,7 @@ class RandomEvents:
         self, cluster: ScriptedCluster, random: Random, situations: Sequence[Situation] = ()
     ) -> None:
         self.cluster, self.random = cluster, random
-        self.ids = tuple(cluster.hosts)
+        self.ids = cluster.ids
         kinds = {
             **cluster.weights,
             **cluster.optional_events(),
@@ -100,7 +100,7 @@ class RandomEvents:
         leader = next(
             (n for n in self.ids if self.cluster.role(n) == "leader"), None
         ) or self.random.choice(self.ids)
-        other = self.random.choice([n for n in self.ids if n != leader])
+        other = self.random.choice(self.cluster.others(leader))
         self.happened[happens.__name__] += 1
         happens(self.cluster, leader, other)
 
@@ -157,7 +157,7 @@ class RandomEvents:
             self.cluster.crash(n, self.random.randrange(4))
 
     def _partition(self, n: int) -> None:
-        others = [m for m in self.ids if m != n]
+        others = self.cluster.others(n)
         # A minority, perhaps with a leader.
         company = self.random.sample(others, self.random.randint(0, max(0, (len(others) - 1) // 2)))
         self._apart = frozenset() if self._apart else frozenset((n, *company))

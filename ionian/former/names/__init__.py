@@ -4,8 +4,7 @@
 - `renamed.py`: the present name of each class or function that a module has lost.
 - `dissolved.py`: the same for modules that have no single successor.
 - `modules.py`: reads these three tables.
-- `members.py`: renamed methods, fields and constructor arguments.
-- `methods.py`: the former methods of `Runs`.
+- `members.py`: former methods, fields and constructor arguments.
 - `lookup.py`: finds a former name in these tables when a program asks a module for it.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.
 - `hidden.py`: refuses an alias if the user has such a module, but Python does not find it.

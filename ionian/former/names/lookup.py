@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Mapping, Sequence
-from functools import cache, partial
+from functools import cache, partial, wraps
 from importlib import import_module
 from importlib.machinery import ModuleSpec
+from operator import attrgetter
 from types import ModuleType
+from typing import Any
 
 from ionian.folders import source_of
 from ionian.former.names.members import MEMBERS, add_former_members
@@ -72,7 +74,7 @@ def _former_value(
     if name in renamed:
         home, _, attribute = renamed[name].partition(":")
         owner = import_module(home) if home else module
-        return getattr(owner, attribute) if attribute else owner
+        return _as_released(attrgetter(attribute)(owner), attribute) if attribute else owner
     if name == "__all__" and "__exported__" in vars(module):
         return star_names(module.__exported__, sys._getframe(1).f_globals)
     parts = (vars(import_module(part)) for part in homes)
@@ -87,3 +89,15 @@ def _former_value(
             if name in part:
                 return part[name]
     raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
+
+
+def _as_released(value: Any, attribute: str) -> object:
+    """A function that is now a method of a cluster took that cluster as its argument `c`."""
+    if "Cluster." not in attribute:
+        return value
+
+    @wraps(value)
+    def function(c: object, *arguments: object, **keywords: object) -> object:
+        return value(c, *arguments, **keywords)
+
+    return function

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from functools import wraps
+from importlib import import_module
 from operator import attrgetter
 from types import FunctionType, ModuleType
 from typing import Any
@@ -16,6 +17,7 @@ _JUDGE, _SCENE = "judge=refinement", "scene=pre_state"
 MEMBERS: dict[str, dict[str, str]] = {
     "ionian.cli.shared.output": {"Output": "dominoes=broken_lemmas"},
     "ionian.conformance.campaign": {"Campaign": "subject=system"},
+    "ionian.conformance.oracles.checker": {"RefinementChecker": "abstract_state=checkers:"},
     "ionian.conformance.own_raft.harness.loop": {"NodeLoop": "settle=run_until_idle"},
     "ionian.conformance.raft.cluster": {"RaftCluster": "hand_over=transfer_to_next stand=campaign"},
     f"{_CHECK}.coverage.probes": {"Probes": "sightings=hits"},
@@ -26,7 +28,13 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_CHECK}.stages": {"Pipeline": "climb=run is_unjudged=is_skipped rungs=stages ways=origins"},
     f"{_CHECK}.versions": {"Versions": "judge=checker_files judge_reads=checker_reads"},
     "ionian.conformance.scenarios.outcome": {"Failure": "duty=scenario"},
-    "ionian.conformance.scenarios.runs": {"Runs": "rivalry=diverge_logs strained_runs=outage_runs"},
+    "ionian.conformance.scenarios.runs": {
+        "Runs": (
+            "rivalry=diverge_logs strained_runs=outage_runs chaos=runs: featured=runs: "
+            "guided=runs: interruptions=runs: rivalries=runs: situation=runs: strained=runs: "
+            "successions=runs: simulation=simulated_runs: watch=simulated_runs:"
+        )
+    },
     "ionian.explorer.cluster": {"draw_cluster": "lanes=columns"},
     "ionian.explorer.steps": {
         "Impossible": "lane=column",
@@ -172,6 +180,7 @@ MEMBERS: dict[str, dict[str, str]] = {
 }
 """For each module, and each class or function: `former=present`.
 
+`former=module:` is a method that now exists only as a function in that module of `ionian.former`.
 Compiled functions take only positional arguments, so their parameters are not listed.
 """
 
@@ -195,12 +204,22 @@ def _add_to_class(owner: type[Any], names: Mapping[str, str]) -> None:
             if any(present in parameters for present in names.values()):
                 setattr(owner, name, _with_former_keywords(method, names))
     for former, present in names.items():
+        if present.endswith(":"):
+            setattr(owner, former, _method(present.removesuffix(":"), former))
+            continue
         # A constant is read from the class, where a property would have no value.
         setattr(owner, former, getattr(owner, present) if former.isupper() else _alias(present))
 
 
 def _alias(present: str) -> property:
     return property(attrgetter(present), lambda self, value: setattr(self, present, value))
+
+
+def _method(module: str, name: str) -> Callable[..., object]:
+    def method(*arguments: object, **keywords: object) -> object:
+        return getattr(import_module(f"ionian.former.{module}"), name)(*arguments, **keywords)
+
+    return method
 
 
 def _with_former_keywords(

@@ -22,6 +22,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "conformance.multi_paxos": {"": "Cluster=MultiPaxosCluster"},
     "conformance.multi_paxos.checker": {"conformance.multi_paxos.mapping": "vote=proposal"},
     "conformance.multi_paxos.cluster": {"": "Cluster=MultiPaxosCluster"},
+    "conformance.multi_paxos.scenarios": {
+        "": ("ask=MultiPaxosCluster.ask lead=MultiPaxosCluster.lead tell=MultiPaxosCluster.tell")
+    },
+    "conformance.multi_paxos.timers": {"conformance.oracles.elections": "RESTARTS"},
     "conformance.oracles.driven_cluster": {"": "Cluster=DrivenCluster"},
     "conformance.oracles.liveness": {
         "": (
@@ -29,7 +33,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
             "draw_strain=draw_permanent_faults"
         )
     },
-    "conformance.oracles.liveness_adapter": {"": "RunSubject=ClusterAdapter"},
+    "conformance.oracles.liveness_adapter": {"": "RunSubject=RunAdapter"},
     "conformance.oracles.violation": {
         "conformance.scenarios.outcome": "*",
         "": "BrokenDuty=ContractViolation",
@@ -38,7 +42,6 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "conformance.own_raft.cluster": {"": "Cluster=OwnRaftCluster"},
     "conformance.own_raft.harness.loop": {"": "is_slip=is_programming_error"},
     "conformance.own_raft.host": {"conformance.own_raft.values": "OTHER"},
-    "conformance.own_raft.liveness_adapter": {"": "OwnSubject=OwnRaftAdapter"},
     "conformance.own_raft.output": {"": "Voice=NodeOutput"},
     "conformance.own_raft.steps": {"": "Entangled=AmbiguousOrder"},
     "conformance.paxos": {"": "Cluster=PaxosCluster"},
@@ -47,7 +50,6 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "conformance.raft": {"": "Cluster=RaftCluster"},
     "conformance.raft.actions.diverging_logs": {"": "Rivalry=DivergingLogs"},
     "conformance.raft.cluster": {"": "Cluster=RaftCluster"},
-    "conformance.raft.liveness_adapter": {"": "RaftSubject=RaftAdapter"},
     "conformance.raft.model_based_runs.follow": {"": "Cue=RouteStep"},
     "conformance.raft.refinement.checker": {"": "Followed=TrackedNode"},
     "conformance.raft.refinement.mapping": {
@@ -60,8 +62,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "conformance.raft.refinement.rules.monitor": {"": "Watch=NodeMonitor"},
     "conformance.raft.refinement.rules.replies": {"": "Answers=Replies"},
+    "conformance.raft.refinement.rules.timers": {"conformance.oracles.elections": "RESTARTS"},
     "conformance.raft.refinement.steps": {"": "Guide=RaftSearch Happening=NodeEvent"},
-    "conformance.raft.scenarios": {"": "stand=campaign"},
+    "conformance.raft.scenarios": {"": "stand=campaign tell=RaftCluster.tell"},
     "conformance.raft.scripted_runs.contract": {"": "DUTIES=CONTRACT_RUNS"},
     "conformance.refactor_check.coverage.probes": {"": "Sightings=ProbeHits"},
     "conformance.refactor_check.differential.behaviour": {"": "HASTE=SHRINK_SPEEDUP"},
@@ -80,15 +83,26 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "conformance.scenarios.replay": "*",
         "": "Cluster=ScriptedCluster",
     },
-    "conformance.scenarios.contract": {"": "DUTIES=CONTRACT_RUNS settled=stabilized"},
+    "conformance.scenarios.contract": {
+        "": "DUTIES=CONTRACT_RUNS settled=stabilized",
+        "conformance.scenarios.cluster": "demand=ScriptedCluster.demand",
+    },
     "conformance.scenarios.random_runs.single_events": {
         "former.simulated_runs": "Recorder",
         "": "Chaos=RandomEvents",
     },
-    "conformance.scenarios.random_runs.situations": {"former.runs": "talk", "": "settle=stabilize"},
+    "conformance.scenarios.random_runs.situations": {
+        "conformance.scenarios.cluster": (
+            "MOST_TICKS answer=ScriptedCluster.answer elect_among=ScriptedCluster.elect_among "
+            "pass_time=ScriptedCluster.pass_time propose_many=ScriptedCluster.propose_many "
+            "reboot=ScriptedCluster.reboot rest=ScriptedCluster.others "
+            "round_trip=ScriptedCluster.round_trip settle=ScriptedCluster.stabilize "
+            "talk=ScriptedCluster.talk tell=ScriptedCluster.tell"
+        )
+    },
     "conformance.scenarios.random_runs.stale_messages": {"": "echo=deliver_stale"},
     "conformance.scenarios.runs": {
-        "": "BY_HAND=SCRIPTED ROUTED=MODEL_BASED STRAINED=WITH_OUTAGE",
+        "": ("BY_HAND=SCRIPTED ROUTED=MODEL_BASED STRAINED=WITH_OUTAGE"),
         "former.runs": "CHAOTIC_EVENTS GUIDED",
         "former.simulated_runs": "SIMULATED_TIME",
     },

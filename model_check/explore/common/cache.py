@@ -16,25 +16,26 @@ from pathlib import Path
 from ionian.model_check.shared.process.cache_folder import cache_root
 
 
-def read(description: str) -> bytes:
+def read(description: str, folder: str = "code") -> bytes:
     """The code that was written with this description; empty if there is none."""
     try:
-        digest, _, code = _file(description).read_bytes().partition(b"\n")
+        digest, _, code = file_of(description, folder).read_bytes().partition(b"\n")
     except OSError:
         return b""
     return code if digest == _digest(description, code) else b""
 
 
-def write(description: str, code: bytes) -> None:
+def write(description: str, code: bytes, folder: str = "code") -> None:
     """Keep some code. The description must have everything that its meaning depends on."""
-    file = _file(description)
+    file = file_of(description, folder)
     with suppress(OSError):
-        file.parent.mkdir(parents=True, exist_ok=True)
+        file.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         file.write_bytes(_digest(description, code) + b"\n" + code)
 
 
-def _file(description: str) -> Path:
-    return cache_root() / "code" / _digest(description, b"")[:32].decode()
+def file_of(description: str, folder: str = "code") -> Path:
+    """The file for a description, in a subfolder of the cache."""
+    return cache_root() / folder / _digest(description, b"")[:32].decode()
 
 
 def _digest(description: str, code: bytes) -> bytes:

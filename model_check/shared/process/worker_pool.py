@@ -10,13 +10,12 @@ import multiprocessing
 import os
 import sys
 import threading
-import traceback
 import warnings
 from collections.abc import Callable, Generator, Sequence
 from multiprocessing.connection import Connection, wait
 from typing import Generic, TypeVar
 
-from ionian.model_check.shared.process.workers import signals_held
+from ionian.model_check.shared.process.workers import as_internal_error, signals_held
 from ionian.spec.language.errors import InternalError, IonianError
 
 Job = TypeVar("Job")
@@ -117,9 +116,7 @@ class _Pool(Generic[Job, Result]):
             # A subclass may take other arguments, and then cannot be unpickled.
             pipe.send(error if type(error) is InternalError else IonianError(str(error)))
         except Exception as error:
-            bug = InternalError(f"internal error: {type(error).__name__}: {error}")
-            bug.add_note(traceback.format_exc())
-            pipe.send(bug)
+            pipe.send(as_internal_error(error))
 
 
 def _exit_with_parent() -> None:

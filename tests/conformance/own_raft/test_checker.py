@@ -11,7 +11,6 @@ from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.own_raft.runs import runs_of
-from ionian.conformance.scenarios.random_runs.situations import pass_time
 from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.model_check.shared.given_steps.run import Run
 from tests.conformance.own_raft.changed_rafts import (
@@ -91,7 +90,7 @@ def test_a_bare_majority_must_commit() -> None:
 
 def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
     c = OwnRaftCluster(2, make_node=reference(AnswersEachReplyTwice))
-    pass_time(c, [1, 2], 15)
+    c.pass_time([1, 2], 15)
     assert 10 < max(map(len, c.links.values())) < 100
     assert c.recover()
 

@@ -15,7 +15,6 @@ from ionian.conformance.own_raft.applied import APPLIED
 from ionian.conformance.own_raft.loading import load, reference_to
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.own_raft.situations import votes_just_after_their_election
-from ionian.conformance.scenarios.random_runs.situations import pass_time
 from ionian.conformance.scenarios.runs import UNDECIDED
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
@@ -135,7 +134,7 @@ def test_a_loop_without_await_is_ended_and_named(monkeypatch):
         while True:
             time.sleep(1)
 
-    monkeypatch.setattr("ionian.conformance.own_raft.watchdog.SECONDS", 0.3)
+    monkeypatch.setattr("ionian.conformance.own_raft.limits.SECONDS", 0.3)
     with pytest.raises(IonianError, match=r"test_harness.py:\d+: a node has run for"):
         first_error(changed(start=start))
 
@@ -206,7 +205,7 @@ def test_a_crashed_node_writes_nothing_and_each_node_is_closed():
             self.disk.clear()
 
     c = OwnRaftCluster(2, make_node=reference_to(Closes))
-    pass_time(c, [1, 2], 25)
+    c.pass_time([1, 2], 25)
     c.crash(1)
     c.restart(1)
     assert c.hosts[1].own.term > 0

@@ -17,7 +17,7 @@ from ionian.conformance import multi_paxos, paxos
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS_RUNS
-from ionian.conformance.multi_paxos.scenarios import lead, tell, vote_unknown_to_the_leader
+from ionian.conformance.multi_paxos.scenarios import vote_unknown_to_the_leader
 from ionian.conformance.oracles.checker import Unreadable
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -224,9 +224,9 @@ def test_a_promise_may_report_a_vote_that_the_same_write_replaces(monkeypatch):
     proposals_made_at_the_event(monkeypatch)
     c = led()
     c.propose(1)
-    lead(c, 2, 3)
+    c.lead(2, 3)
     c.propose(2)
-    tell(c, 2, 1)
+    c.tell(2, 1)
     assert [v.command for m in c.links[1, 2] for v in getattr(m, "votes", ())] == [b"command 1"]
     assert c.hosts[1].disk.storage.log.commands(1, 1) == [b"command 2"]
 

@@ -10,7 +10,6 @@ from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.model_based_runs.search import find, searches
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
-from ionian.conformance.scenarios.random_runs.situations import pass_time, rest
 from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.impl.raft.messages import Message
@@ -72,7 +71,7 @@ def test_messages_of_every_kind_come_back():
     c, random = RaftCluster(3, election_ticks=3), Random(0)
     chaos = RandomEvents(c, random, RUNS.situations)
     for situation in RUNS.situations:
-        pass_time(c, rest(c), 8)  # a situation needs a leader that the others know
+        c.pass_time(c.ids, 8)  # a situation needs a leader that the others know
         chaos.situation(situation)
         for n in c.hosts:
             c.restart(n)

@@ -13,7 +13,6 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement.mapping import RaftNode
 from ionian.conformance.raft.scenarios import RUNS
-from ionian.conformance.scenarios.random_runs.situations import round_trip
 from ionian.impl.raft import replication
 from ionian.impl.raft.messages import AppendReply
 from ionian.impl.raft.state import State
@@ -102,7 +101,7 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
     c.propose(1)
     c.calm(4)
     c.campaign(2)
-    round_trip(c, 2, 1)
+    c.round_trip(2, 1)
     c.work(2)
     c.cut(2, 3)
     c.offer(2, 3, 1, last)
@@ -118,11 +117,11 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
 def test_a_follower_may_ignore_entries_that_would_replace_as_many():
     c = RaftCluster(5, election_ticks=2, pre_vote=False, check_quorum=False)
     c.campaign(1)
-    round_trip(c, 1, 2, 3)
-    round_trip(c, 1, 5)
+    c.round_trip(1, 2, 3)
+    c.round_trip(1, 5)
     c.isolate(1)
     c.campaign(2)
-    round_trip(c, 2, 3, 4, 5)
+    c.round_trip(2, 3, 4, 5)
     c.work(2)
     with Replacement("ignores", "replication.handle_append_entries", lambda *_: None).in_place():
         c.deliver_all(2, 5)
@@ -177,11 +176,11 @@ def test_a_read_may_be_answered_before_the_commit_index_rises():
     """The leader has the acknowledgement that commits, but steps down before it uses it."""
     c = RaftCluster(3, election_ticks=2, pre_vote=False)
     c.campaign(1)
-    round_trip(c, 1, 2)
+    c.round_trip(1, 2)
     c.read(1)
     commits_later = Replacement("later", "replication.handle_append_reply", keeping("commit_index"))
     with commits_later.in_place():
-        round_trip(c, 1, 2)
+        c.round_trip(1, 2)
     for _ in range(4):
         c.tick(1)
     c.begin(1)
@@ -199,7 +198,7 @@ def test_a_lease_may_be_renewed_before_the_commit_index_rises(voters):
     c.propose(1)
     commits_later = Replacement("later", "replication.handle_append_reply", keeping("commit_index"))
     with commits_later.in_place():
-        round_trip(c, 1, 2)
+        c.round_trip(1, 2)
     if voters:
         c.change_members(1, voters)
     c.read(1)
@@ -212,7 +211,7 @@ def test_a_read_must_not_wait_for_an_entry_that_no_quorum_holds():
     c = RaftCluster(3, election_ticks=2, pre_vote=False)
     c.elect(1)
     c.read(1)
-    round_trip(c, 1, 2)
+    c.round_trip(1, 2)
     index = c.propose_batch(1, 1)
     node = c.hosts[1].node
     node.read_states = [replace(answer, read_index=index) for answer in node.read_states]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from math import inf
 
+from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.rules.flow_control import Flow, check_sizes
 from ionian.conformance.raft.refinement.rules.leases import Lease
@@ -13,7 +14,7 @@ from ionian.conformance.raft.refinement.rules.options import Options
 from ionian.conformance.raft.refinement.rules.peer_state import KINDS, READ_FROM, Belief, Beliefs
 from ionian.conformance.raft.refinement.rules.reads import Acknowledgements, Reads
 from ionian.conformance.raft.refinement.rules.replies import OwnReads, Replies
-from ionian.conformance.raft.refinement.rules.timers import RESTARTS, ElectionTimer
+from ionian.conformance.raft.refinement.rules.timers import ElectionTimer
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, Raft, Ready, removal
 from ionian.impl.raft.messages import (
@@ -60,12 +61,10 @@ class NodeMonitor:
         self._change = rules.changes.up_to(view.last_term, view.last_index)
         self._belief: Belief | None = None
         self._lease = Lease(host.config)
-        self._acknowledgements = Acknowledgements(0)
         self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
         self.options = Options(host, node)
-        self.flow = Flow(host.config, 0)
         self._answers = Replies(host.id)
-        self._own_reads = OwnReads(host.id)
+        self._begin_term(view)
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
@@ -94,10 +93,8 @@ class NodeMonitor:
         elif type(message) is ReadRequest and message.context != removal.QUESTION:
             rules.reads.arrive(n, message.context)
         if view.role is Role.LEADER:
-            self._follow_acknowledgements(before, message)
-            self._follow_flow(event, before, message)
+            self._follow_leader(event, before, message)
             self._follow_reads(event)
-            self._follow_own_reads(event, before)
             if type(event) in _WRITES and view == before:
                 return None  # the next event shows the same beliefs, and half of all are writes
         last, self._belief = self._belief, rules.beliefs.read(n, self._node)
@@ -131,22 +128,35 @@ class NodeMonitor:
         if appended is not None and (type(event) in _PROPOSALS or type(m) is Proposal):
             self.options.takes_commands(event, appended, before)
 
-    def _follow_flow(self, event: events.Event, before: View, m: Message | None) -> None:
+    def _follow_leader(self, event: events.Event, before: View, m: Message | None) -> None:
         if before.role is not Role.LEADER:
-            self.flow = Flow(self._config, self._view.current_term)
+            self._begin_term(before)
         elif type(m) is AppendReply:
             self.flow.receive(m)
+            if m.success and m.term == self._view.current_term:
+                self._acknowledgements.note(m.sender, m.match_index)
         elif type(event) is events.Tick:
             self.flow.tick()
             if self._host.writing is None and not self._host.has_work():
                 self.flow.check_heartbeats(self._change.members.nodes)
         elif type(event) is events.Transfer:
             self.flow.successors.add(event.target)
-        if event.host not in self._change.members.voters:  # a removed leader chooses by itself
+        elif type(event) is events.Read and not self._config.lease_ticks:
+            self._own_reads.accepts(event.context)
+        elif type(event) is events.FinishWrite and not self._host.has_work():
+            self._own_reads.rests()
+        if (
+            event.host not in self._change.members.voters
+        ):  # a removed leader picks its own successor
             self.flow.successors.update(self._change.members.voters)
-        # A leader at rest has queued no TimeoutNow.
+        # An idle leader has queued no TimeoutNow.
         if self.flow.successors and (self._host.writing is not None or self._host.has_work()):
             self.flow.compare_successors(self._view.last_index)
+
+    def _begin_term(self, before: View) -> None:
+        self.flow = Flow(self._config, self._view.current_term)
+        self._acknowledgements = Acknowledgements(before.last_index)
+        self._own_reads = OwnReads(self._host.id)
 
     def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
         changes = self._rules.changes
@@ -160,20 +170,6 @@ class NodeMonitor:
         changes.check_used(event.host, change.members)
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):
             changes.check_applied(event.host)
-
-    def _follow_acknowledgements(self, before: View, m: Message | None) -> None:
-        if before.role is not Role.LEADER:
-            self._acknowledgements = Acknowledgements(before.last_index)
-        if type(m) is AppendReply and m.success and m.term == self._view.current_term:
-            self._acknowledgements.note(m.sender, m.match_index)
-
-    def _follow_own_reads(self, event: events.Event, before: View) -> None:
-        if before.role is not Role.LEADER:
-            self._own_reads = OwnReads(event.host)
-        elif type(event) is events.Read and not self._config.lease_ticks:
-            self._own_reads.accepts(event.context)
-        elif type(event) is events.FinishWrite and not self._host.has_work():
-            self._own_reads.rests()
 
     def _follow_reads(self, event: events.Event) -> None:
         reads, view = self._rules.reads, self._view

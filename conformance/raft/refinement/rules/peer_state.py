@@ -18,8 +18,8 @@ The spec has neither pre-votes nor numbers of rounds. So these are compared with
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
-from typing import NamedTuple
+from collections.abc import Callable, Mapping
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.raft.refinement.mapping import View
@@ -103,8 +103,13 @@ class Beliefs:
             return None
         if node.role is Role.LEADER:
             self._check_rounds(n, node)
-            return Belief(node.current_term, frozenset(), self._matches(node))
-        votes = self._votes(node) - {n}
+            matches = self._read(
+                MATCHES, lambda: {i: p.match_index for i, p in node.progress.items()}
+            )
+            return Belief(node.current_term, frozenset(), matches)
+        # If `votes` holds other values than True, the report says that none was compared.
+        granted = self._read(VOTES, lambda: {i: v for i, v in node.votes.items() if v is True})
+        votes = frozenset(granted) - {n}
         if node.role is Role.CANDIDATE:
             return Belief(node.current_term, votes, {})
         term = node.current_term + 1
@@ -139,34 +144,28 @@ class Beliefs:
             wrong = f"n{n} counted its own copy of entry {counted} before it had written the entry"
             raise WrongEvent(wrong, NAMED["leader counts what it has written"])
 
-    def _votes(self, node: Raft) -> frozenset[int]:
+    def _read(self, kind: str, read: Callable[[], dict[int, Any]]) -> dict[int, Any]:
+        """A value for each peer. It is empty if the node stores this kind under other names."""
         try:
-            votes = frozenset(voter for voter, granted in node.votes.items() if granted is True)
-        except AttributeError:
-            return frozenset()
-        if votes:  # if `votes` has other values than True, none is ever compared
-            self.shown.add(VOTES)
-        return votes
-
-    def _matches(self, node: Raft) -> dict[int, int]:
-        try:
-            matches = {peer: p.match_index for peer, p in node.progress.items()}
+            found = read()
         except AttributeError:
             return {}
-        if matches:
-            self.shown.add(MATCHES)
-        return matches
+        if found:
+            self.shown.add(kind)
+        return found
 
     def _check_rounds(self, n: int, node: Raft) -> None:
         term = node.current_term
-        try:
-            earlier = self._earlier_rounds.setdefault(term, node.read_round)
-            rounds = [(peer, p.read_round) for peer, p in node.progress.items()]
-        except AttributeError:
-            return
-        if rounds:
-            self.shown.add(CONFIRMATIONS)
-        for peer, believed in rounds:
-            if believed > earlier and believed > self._confirmed[term, peer] and peer != n:
+
+        def rounds() -> dict[int, int]:
+            self._earlier_rounds.setdefault(term, node.read_round)
+            return {peer: p.read_round for peer, p in node.progress.items()}
+
+        for peer, believed in self._read(CONFIRMATIONS, rounds).items():
+            if (
+                believed > self._earlier_rounds[term]
+                and believed > self._confirmed[term, peer]
+                and peer != n
+            ):
                 wrong = f"n{n} believes that n{peer} has confirmed round {believed} of its reads"
                 raise WrongEvent(f"{wrong}, but has no such answer in term {term}", _OF_READS)

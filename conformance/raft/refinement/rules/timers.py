@@ -22,7 +22,10 @@ A leader whose removal is committed steps down within two timeouts.
 
 from __future__ import annotations
 
+from functools import partial
+
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.elections import TimerBounds
 from ionian.conformance.raft.refinement.rules.members import Change, may_campaign_in
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import decides
@@ -40,38 +43,21 @@ NEEDED = "Each node whose vote others may need stands, or a quorum could stay wi
 REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
 CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
 
-RESTARTS = "restarts of the election timer"
-"""The check that needs `election_elapsed`."""
 
 _APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
 _OF_LEADERS = (*_APPENDS, messages.ReadReply, messages.TimeoutNow)
 _CAMPAIGNING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
 
 
-class ElectionTimer:
-    """The bounds on the timer of one node, from its start to its crash. Times are in its ticks.
-
-    It adds RESTARTS to `shown` if the node shows its timer.
-    """
+class ElectionTimer(TimerBounds):
+    """The rules above, for one incarnation of a node."""
 
     def __init__(self, config: Config, node: Raft, change: Change, shown: set[str]) -> None:
-        self._shown = shown
-        self._name = f"n{config.id}"
-        self._config = config
-        self._node = node
-        self._shortest = config.election_ticks
+        super().__init__(config, node, shown)
         self._election_state = node.role, node.current_term, node.voted_for
-        self._now = 0
-        self._allowed = 0
-        """When the timer was last allowed to restart."""
-        self._required = 0
-        """When it last had to restart."""
         self._cause = "started"
         self._heard: int | None = None
         """When the node first heard its leader since its last Ready."""
-        self._messages: dict[int, int] = {}
-        """When it last heard each node."""
-        self._answers: dict[int, int] = {}
         self._told_removal = (0, 0)
         """The term and the index of the latest entry at which a peer has called it no member."""
         self.use(change)
@@ -177,39 +163,24 @@ class ElectionTimer:
         if self._removed is not None and self._now - self._removed >= ticks:
             wrong = f"{self._name} committed its removal {ticks} ticks ago, but still leads"
             raise WrongEvent(wrong, REMOVED)
-        is_due = self._config.check_quorum and self._now - self._allowed >= ticks
-        if is_due and not self._has_heard(self._messages, ticks):
-            wrong = f"{self._name} has heard from no majority for {ticks} ticks, but still leads"
-            raise WrongEvent(wrong, CHECK_QUORUM)
+        self._check_quorum(partial(decides, self._members), CHECK_QUORUM)
 
     def _check_step_down(self) -> None:
         stays_voter = self._config.id in self._members.voters
         if stays_voter and not self._config.check_quorum:
             raise WrongEvent(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
-        if stays_voter and self._has_heard(self._answers, self._shortest):
+        if stays_voter and decides(
+            self._members, self._heard_within(self._shortest, self._answers)
+        ):
             wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
             raise WrongEvent(wrong, CHECK_QUORUM)
 
-    def _has_heard(self, last: dict[int, int], ticks: int) -> bool:
-        heard = [peer for peer, time in last.items() if self._now - time < ticks]
-        return decides(self._members, [self._config.id, *heard])
-
     def _check(self) -> None:
-        waited = self._now - self._allowed
-        if waited > 2 * self._shortest:
-            wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
-            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST_NOT)
-        elapsed = getattr(self._node, "election_elapsed", None)
-        if type(elapsed) is not int:
-            return
-        self._shown.add(RESTARTS)
-        if elapsed < waited and self._config.id not in self._members.voters:
-            raise WrongEvent(
-                f"{self._name} restarted its election timer, but did not stand", NEEDED
-            )
-        if elapsed < waited:
-            wrong = f"{self._name} restarted its election timer"
-            raise WrongEvent(f"{wrong}, but heard no leader and granted no vote", MUST_NOT)
+        if self._config.id in self._members.voters:
+            without, rule = "heard no leader and granted no vote", MUST_NOT
+        else:
+            without, rule = "started no election", NEEDED
+        elapsed = self._check_delay("election_elapsed", without, rule)
         if elapsed > self._now - self._required:
             wrong = f"{self._name}'s election timer has run for {counted(elapsed, 'tick')}"
             raise WrongEvent(f"{wrong}, but {self._last_required()}", MUST)

@@ -9,7 +9,6 @@ import pytest
 
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
-from ionian.conformance.scenarios.random_runs.situations import round_trip
 from ionian.impl.raft import Entries, replication
 from ionian.impl.raft.messages import InstallSnapshot
 from tests.conformance.mutants.injection import Replacement
@@ -23,7 +22,7 @@ def hears_nobody(c: RaftCluster, n: int) -> None:
 
 def elected(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
     c.campaign(n)
-    round_trip(c, n, *voters)
+    c.round_trip(n, *voters)
     assert c.role(n) == "leader"
 
 
@@ -42,7 +41,7 @@ def commits_and_changes_members() -> RaftCluster:
     c.elect(1)
     c.change_members(1, (1, 2, 3, 4))
     for _ in ("the joint configuration", "the new one"):
-        round_trip(c, 1, 2, 3)
+        c.round_trip(1, 2, 3)
     assert c.change_members(1, (1, 2, 3))
     hears_nobody(c, 1)
     return c

@@ -13,7 +13,6 @@ from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.scenarios import RUNS
-from ionian.conformance.scenarios.random_runs.situations import tell
 from ionian.impl.raft import Entries, core
 from ionian.impl.raft.messages import AppendEntries, AppendReply, VoteReply
 from ionian.impl.raft.state import State
@@ -109,7 +108,7 @@ def test_a_vote_that_comes_later_is_still_the_only_one(monkeypatch):
     c = RaftCluster(3, pre_vote=False)
     for candidate in (1, 2):
         c.campaign(candidate)
-        tell(c, candidate, 3)
+        c.tell(candidate, 3)
     c.redeliver(2, 3, 0)
     with pytest.raises(RefinementViolation) as refused:
         c.work(3)

@@ -10,7 +10,6 @@ from ionian.conformance import raft
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from ionian.conformance.raft.scenarios import RUNS as RAFT
-from ionian.conformance.scenarios.random_runs.situations import stabilize
 
 
 @pytest.mark.parametrize("nodes", [2, 3, 5])
@@ -20,7 +19,7 @@ from ionian.conformance.scenarios.random_runs.situations import stabilize
 )
 def test_a_correct_cluster_copes(make, situation, nodes):
     c = make(nodes, election_ticks=4)
-    stabilize(c)
+    c.stabilize()
     leader = next(n for n in c.hosts if c.role(n) == "leader")
     situation(c, leader, 1 + leader % nodes)
     c.recover()
@@ -28,7 +27,7 @@ def test_a_correct_cluster_copes(make, situation, nodes):
 
 def happened(situation):
     c = raft.RaftCluster(3, election_ticks=4)
-    stabilize(c)
+    c.stabilize()
     leader = next(n for n in c.hosts if c.role(n) == "leader")
     situation(c, leader, 1 + leader % 3)
     return c, leader, 1 + leader % 3
