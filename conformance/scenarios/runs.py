@@ -221,13 +221,18 @@ class Runs:
             yield partial(self.scenario, happens, nodes)
         if not self.make_node:  # a user's Raft has no settings
             yield partial(self.beside_another_cluster, seed, nodes)
+        random = Random(f"plan of {seed}")
+        focuses: list[Focus] = []
+        for focus in self.focuses(nodes):
+            mean = focus.runs * (focus.boost if seed < _SCENARIO_SEEDS else 1)
+            focuses += [focus] * int(mean + random.random())
+        planned = [partial(self.generated, self.draw(random, focus, nodes)) for focus in focuses]
         for number, route in enumerate(self.routes):
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
-                yield partial(self.routed, number, seed, nodes)
-        random = Random(f"plan of {seed}")
-        focuses = [f for f in self.focuses(nodes) for _ in range(int(f.runs + random.random()))]
-        for focus in random.sample(focuses, len(focuses)):
-            yield partial(self.generated, self.draw(random, focus, nodes))
+                planned.append(partial(self.routed, number, seed, nodes))
+        first = len(self.situations)  # they find the most bugs for their cost
+        yield from planned[:first]
+        yield from random.sample(planned[first:], len(planned[first:]))
         for ending in _VARIATIONS:
             start = (corpus and corpus.rare(random)) or self.draw_start(random, nodes)
             yield partial(self.generated, self._continued(random, start, ending))
@@ -256,6 +261,10 @@ class Runs:
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             return drawn | SHORT_TIMEOUTS | {"spares": random.randrange(nodes)}
 
+        def roomy(random: Random, _: dict[str, Any]) -> dict[str, Any]:
+            # Only the default limits leave room for steady writes.
+            return SHORT_TIMEOUTS | ({"spares": 1} if self.interruption else {})
+
         brief = (LivenessCheck.BARE_MAJORITY, LivenessCheck.ALL_NODES)
         mostly_brief = (LivenessCheck.FULL, *brief * self.full_ends)
         faulty = (LivenessCheck.BARE_MAJORITY, LivenessCheck.OUTAGE, LivenessCheck.NONE)
@@ -265,6 +274,7 @@ class Runs:
             LivenessCheck.OUTAGE,
             LivenessCheck.FULL_OUTAGE,
         )
+        steady = (LivenessCheck.STEADY_WRITES,)
         mixed = self.featured_runs if self.draw_features else 0
         short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
         leaders = partial(short, "change_leader", features=0.7, settings=impatient)
@@ -278,6 +288,8 @@ class Runs:
             leaders(self.outage_runs, (0, 1, 2, 2, 3), endings=outages),
             leaders(0.8 * mixed, (5,), features=1),
             leaders(self.undefended_runs, (8,), features=0, settings=undefended, stabilized=0),
+            short("reboot", 4, (2, 4), others=(1, 3), stabilized=0, boost=10),
+            changing("propose", 0.3 if mixed else 0, endings=steady, settings=roomy, boost=5),
             diverging(25 if nodes >= 5 else 2),  # the logs of fewer nodes rarely can
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]

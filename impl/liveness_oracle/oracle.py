@@ -180,9 +180,12 @@ class LivenessOracle:
             return
         before = self.leadership()
         await self.demand_commands()
-        if self.leadership() != before:
-            # Another node that timed out in the same tick may still win this election.
-            await self.demand_commands()
+        if (elected := self.leadership()) != before:
+            # A rival that timed out before it heard the new leader may still win. Its requests
+            # are already on their way, so only the next tick is excused, and only once.
+            await self.tick()
+            if self.leadership() != elected:
+                await self.demand_commands()
         leads = await self.demand_leader()
         for _ in range(2 * s.promise.election_ticks + 1):
             await self.tick()

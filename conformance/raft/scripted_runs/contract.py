@@ -132,6 +132,18 @@ def follower_without_a_leader(c: RaftCluster) -> None:
     )
 
 
+@with_settings(spares=0, pre_vote=False, check_quorum=False)
+def removed_node_campaigns(c: RaftCluster) -> None:
+    """A node misses its own removal, and starts an election."""
+    c.elect(1)
+    c.change_members(1, (1, 2))
+    c.pass_time((1, 2), 4)
+    c.campaign(3)
+    c.tell(3, 1)
+    rule = "Members ignore a removed candidate whose log is behind (dissertation, section 4.2.3)."
+    c.demand(c.role(1) == "leader", "n3 was removed, but has deposed n1", rule)
+
+
 @with_settings()
 def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     """The successor lacks an entry, and a client sends one more."""
@@ -277,6 +289,7 @@ CONTRACT_RUNS = {
         silent_followers,
         *OF_LOGS,
         values_of_a_replica,
+        removed_node_campaigns,
     ),
     5: (
         old_acknowledgement,

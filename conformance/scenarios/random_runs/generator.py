@@ -25,7 +25,7 @@ _TOURNAMENT = 16
 
 
 class LivenessCheck(Enum):
-    """The liveness check at the end of a run. The last two cost more than most runs.
+    """The liveness check at the end of a run. The last three cost more than most runs.
 
     Where members can change, the checks with faults also demand a membership change.
     """
@@ -35,12 +35,17 @@ class LivenessCheck(Enum):
     BARE_MAJORITY = "one command, with a bare majority"
     OUTAGE = "one command, under lasting faults"
     FULL_OUTAGE = "all operations, under lasting faults"
+    STEADY_WRITES = "all operations, under permanent faults and steady writes"
     FULL = "all operations, under changing faults"
 
     @property
     def is_outage(self) -> bool:
         """Whether faults last. Clients may then write faster than small limits can bear."""
-        return self in (LivenessCheck.OUTAGE, LivenessCheck.FULL_OUTAGE)
+        return self in (
+            LivenessCheck.OUTAGE,
+            LivenessCheck.FULL_OUTAGE,
+            LivenessCheck.STEADY_WRITES,
+        )
 
     def check(self, cluster: ScriptedCluster, random: Random) -> bool:
         """Returns False if liveness stays undecided. Raises Stuck."""
@@ -54,7 +59,9 @@ class LivenessCheck(Enum):
             world = bare_majority(random, cluster)
         else:
             world = draw_permanent_faults(random, cluster)
-        if self is not LivenessCheck.FULL_OUTAGE:
+        if self is LivenessCheck.STEADY_WRITES:
+            world = replace(world, busy=True)
+        elif self is not LivenessCheck.FULL_OUTAGE:
             world = replace(world, busy=world.busy and random.random() < 0.3)
             world = replace(world, brief=True, same_members=self is LivenessCheck.ALL_NODES)
         return cluster.recover(world)
@@ -76,6 +83,8 @@ class Focus(NamedTuple):
     """Adapts the drawn settings to the action."""
     stabilized: float = 1
     """The share of runs that begin with a leader."""
+    boost: float = 1
+    """The first two seeds multiply `runs` by this, so that a quick check has enough of them."""
 
 
 @dataclass(frozen=True)
