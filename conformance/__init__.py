@@ -1,21 +1,19 @@
 """Checks implementations against their specs.
 
-`ionian refine impl` does so in random runs, and `ionian prove impl` by proof.
+`ionian refine impl` does so with refinement tests, and `ionian prove impl` with a proof.
 
-Nothing in `impl` knows the spec, and nothing in `model_check` knows the implementation. The mapping
-between them knows both, so it stands here. It is a package, not a part of `tests/`, because the
-installed command needs it.
+`impl` does not depend on the specs, and `model_check` does not depend on the implementations. The
+refinement mappings need both, so they are here. This is a package, not a part of `tests/`, because
+the installed command needs it.
 
-`campaign.py` goes through the seeds. Three folders do its three jobs, for any protocol:
-
-- `scenarios/` makes runs: random and scripted ones.
-- `oracles/` judges each event by the spec, and each cluster by whether it serves its clients.
-- `counterexamples/` shortens a run that fails, and says why it fails.
-
-`raft/`, `paxos/` and `multi_paxos/` have what is special to a protocol, above all its mapping.
-`code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.
-`refactor_check/` checks a refactor against a git revision.
-`own_raft/` runs a user's Raft.
+- `campaign.py` runs the seeds and gives the verdict.
+- `scenarios/` generates random and scripted runs.
+- `oracles/` checks each event against the spec, and each cluster for liveness.
+- `counterexamples/` shrinks a failing run, and explains the failure.
+- `raft/`, `paxos/` and `multi_paxos/` have each protocol's mapping, rules and scenarios.
+- `own_raft/` runs a user's Raft.
+- `refactor_check/` compares the working tree with a git revision.
+- `code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.
 """
 
 import time

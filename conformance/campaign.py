@@ -40,27 +40,26 @@ IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PA
 """The implementations that can be checked, by their names on the command line."""
 
 
-def find_implementation(name: str, progress: bool = False) -> Runs:
+def find_implementation(name: str, liveness: bool = False) -> Runs:
     """One of Ionian's implementations, or a user's Raft.
 
-    A user names the function that makes a node, as `module:function` or `path/to/file.py:function`.
+    A user names the function that creates a node, as `module:function` or
+    `path/to/file.py:function`.
 
-    `progress` asks for the judge of progress, which Ionian's implementations always get.
+    `liveness` enables the liveness oracle, which is always on for Ionian's implementations.
     """
-    return runs_of(name, progress) if ":" in name else IMPLEMENTATIONS[name]
+    return runs_of(name, liveness) if ":" in name else IMPLEMENTATIONS[name]
 
 
 SEEDS = 28
-"""The default. With so many, a correct implementation takes a minute or two of one core."""
+"""The default number of seeds. A correct implementation takes about a minute on one core."""
 SIZES = range(1, 10)
 """The numbers of nodes that a cluster can have."""
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
-"""The numbers of nodes of successive seeds, unless one is given.
-Some mistakes show only in a certain size.
-"""
+"""The cluster size of each seed, unless one is given. Some bugs need a particular size."""
 
-UNSEEN_BY_MONITOR = "not seen"
-PROOF_NOT_RUN = "proof of this spec (not run now)"
+UNSEEN_BY_MONITOR = "the safety monitor does not check"
+PROOF_NOT_RUN = "the spec is proved separately by"
 
 
 @dataclass
@@ -107,7 +106,7 @@ class Campaign(BaseResult):
 
     @property
     def invariant_fails(self) -> str:
-        """The words of the caveat about `invariant_failures`."""
+        """The text of the caveat about `invariant_failures`."""
         return f"the invariant of `ionian prove impl {self.system.name}` fails in a real state"
 
     @property
@@ -141,7 +140,7 @@ class Campaign(BaseResult):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """All that the runs could not show. A divergence stands without any."""
+        """The limits of this result. A divergence has none."""
         if self.failure is not None:
             return ()
         stopped = [Caveat("skipped", self.stopped, effect="not_green")] if self.stopped else []
@@ -169,13 +168,13 @@ class Campaign(BaseResult):
         if sizes := [str(nodes) for nodes in sorted({*MIX}) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
         if system.make_node:  # its spec has steps for the habits of many other Rafts
-            yield from not_covered("skipped", "snapshots", "changes of members")
+            yield from not_covered("skipped", "snapshots", "membership changes")
         elif never := [name for name, times in self.step_kinds.items() if not times]:
             steps = "steps" if never[1:] else "step"
             yield from not_covered("never_reached", f"the spec's {steps} {', '.join(never)}")
         if undecided := self.covered[UNDECIDED]:
             runs = counted(undecided, "run")
-            yield from not_covered("skipped", f"progress in {runs} with too many messages")
+            yield from not_covered("skipped", f"liveness in {runs} with too many messages")
         yield from not_covered("switched_off", *self.checks_off)
         if system.draw_features:
             yield from not_covered("skipped", f"clocks beyond {system.clock_bound}", "lost disks")
@@ -197,7 +196,7 @@ class Campaign(BaseResult):
         return self.nodes or MIX[seed % len(MIX)]
 
     def count(self, outcome: Outcome, seed: int) -> None:
-        """Add some runs of a seed."""
+        """Add the outcome of a seed's runs to the totals."""
         self.seed, self.failure = seed, outcome.failure
         self.sizes[self.nodes_of(seed)] += outcome.runs
         self.events += outcome.events
@@ -240,7 +239,7 @@ class Campaign(BaseResult):
             self.stopped = f"the worker of seed {died} died twice"
 
     def run_here(self, seed: int, seen: Failure | None = None) -> Outcome:
-        """Run a seed in this process. If it passes, a failure that a worker has seen stays."""
+        """Run a seed in this process. A worker's failure is kept even if it does not recur."""
         own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
         state = GlobalState([name for name in [*sys.modules] if name.startswith(own)])
         outcome = self.system.run(seed, self.nodes_of(seed))

@@ -1,4 +1,4 @@
-"""The implementations that have a proof, and how to repeat a counterexample to one."""
+"""The implementations that have a proof, and how to reproduce a proof's counterexample."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ _WIDTH: Final = 76
 def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
     """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError.
 
-    That of Raft for ANY_SIZE includes membership changes. A given size has them with `members`.
+    Raft's proof for ANY_SIZE includes membership changes. A given size has them with `members`.
     """
     if name not in PROVABLE:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
@@ -42,7 +42,7 @@ def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
         raise IonianError(f"a proof takes {SIZES[0]} to {SIZES[-1]} nodes; got {nodes!r}")
     if members and name != "raft":
         raise IonianError(f"the members of {name} never change; only raft has such a proof")
-    import_module(f"ionian.impl.{name}")  # an error in the code is not one of the proof
+    import_module(f"ionian.impl.{name}")  # so that an import error is not blamed on the proof
     try:
         if members or (name, nodes) == ("raft", ANY_SIZE):
             changing = import_module("ionian.proofs.code.raft.membership.obligations")
@@ -98,7 +98,7 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
 
 
 def _at_node(node: int, inputs: Inputs) -> Inputs:
-    """Release 0.3.0 named inputs by ids. Now they have places, and the own node has place 0."""
+    """Release 0.3.0 named inputs by ids. They now use positions, with the called node at 0."""
 
     def place(found: re.Match[str]) -> str:
         other = int(found[0])
@@ -114,11 +114,11 @@ def _at_node(node: int, inputs: Inputs) -> Inputs:
 
 def reproduction(proof: CodeProof) -> str:
     """Python that repeats the counterexample of a refuted proof."""
-    outcome, subject = proof.refuted, proof.subject
+    outcome, target = proof.refuted, proof.subject
     assert outcome is not None, "the proof is refuted"
     assert outcome.counterexample is not None, "so is this obligation"
     name = outcome.counterexample.call or outcome.name
-    call = f"{subject.name!r}, {proof.nodes}, {outcome.node}, {name!r}"
+    call = f"{target.name!r}, {proof.nodes}, {outcome.node}, {name!r}"
     lines = ["from ionian.conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
     for item in _unbroken_parts(outcome.counterexample.inputs):
         if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():

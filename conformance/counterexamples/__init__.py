@@ -1,4 +1,4 @@
-"""Shortens a run that fails, and says why it fails.
+"""Shrinks a run that fails, and says why it fails.
 
 - `shorten.py` looks for a shorter run: with fewer nodes, simpler settings, or a variation.
 - `delta_debugging.py` leaves out items of any list; here, events.

@@ -1,4 +1,4 @@
-"""Shortens a failing run by leaving out events: delta debugging (Zeller and Hildebrandt, 2002)."""
+"""Shrinks a failing run by leaving out events: delta debugging (Zeller and Hildebrandt, 2002)."""
 
 from __future__ import annotations
 

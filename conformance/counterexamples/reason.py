@@ -86,7 +86,7 @@ def decisive_refusal(d: RefinementViolation) -> Refusal | None:
 
 
 def _in_words(text: str, words: Mapping[str, str]) -> str:
-    """Replace the spec's ballots and values in a text by those of the implementation."""
+    """Replace the spec's ballots and values in a string by those of the implementation."""
     text = re.sub(
         r"\bballot=\d+\b",
         lambda found: f"ballot={words.get(found[0], found[0].removeprefix('ballot='))}",

@@ -1,11 +1,11 @@
 """Repeats a changed run, so that the events that are left still mean the same.
 
 A cluster's call depends on all calls before it. It names a message by its position on a link, and a
-timer expires after a certain number of ticks. So a run that is shortened consists of steps
-(`Step`), which say what is meant:
+timer expires after a certain number of ticks. So a run that is shrunk consists of steps (`Step`),
+which say what is meant:
 
-- `deliver`, `redeliver` and `lose` name a message by its kind and by the step that caused it.
-  If this step is gone, the message of the nearest step stands for it.
+- `deliver`, `redeliver` and `lose` name a message by its kind and by the step that caused it. If
+  this step is gone, the message of the nearest step replaces it.
 - `expire`: the node's clock ticks until its role or term changes. `resend`: it ticks until the node
   has something to send.
 - Disk writes may be left out. A node then writes when one of its messages is needed, and at the end
@@ -27,7 +27,7 @@ from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.replay import Play
 
 MOST_TICKS = 25
-"""A timer that has not expired after so many ticks is not running."""
+"""A timer that has not expired after this many ticks is not running."""
 WRITES = ("begin", "finish")
 _OFFERS = ("offer", "offer_snapshot")
 _CONNECTIONS = ("disconnect", "keep_connection")
@@ -35,9 +35,7 @@ _BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", *_CONNECTIONS,
 """The methods of ScriptedCluster whose first two arguments are nodes."""
 
 Name: TypeAlias = tuple[type, int, int]
-"""The kind of a message, the number of the step that caused it,
-and its own number among those of this step, kind and link.
-"""
+"""A message's kind, the step that caused it, and its number within that step, kind and link."""
 
 
 class Step(NamedTuple):
@@ -59,7 +57,7 @@ class Repetition:
         self.cluster = play.cluster()
         self.steps: list[Step] = []
         self._causes = dict.fromkeys(self.cluster.hosts, -1)
-        """The last step at each node, except for writes. The latest one stands last."""
+        """The last step at each node, except for writes. The most recent one comes last."""
         self._names: dict[int, Name] = {}
         self._counts: Counter[tuple[int, int, int, type]] = Counter()
         self._named = 0
@@ -69,7 +67,7 @@ class Repetition:
     def record(self, moves: list[Move]) -> list[Step]:
         """Make the calls of a failing run, and return them as steps."""
         c = self.cluster
-        with suppress(Exception):  # the failure that this run is about
+        with suppress(Exception):  # the expected failure
             for number, move in enumerate(moves):
                 name, n, *rest = move
                 if (message := c.message_of(move)) is not None:
@@ -194,7 +192,7 @@ def _nearest(names: list[Name], wanted: Name) -> Name | None:
 
 
 def renamed(steps: list[Step], names: dict[int, int | None]) -> list[Step]:
-    """The steps with other names of nodes. The name None removes a node and its steps."""
+    """The steps with renamed nodes. The name None removes a node and its steps."""
     found = []
     for number, (name, *arguments) in steps:
         if name == "recover":

@@ -3,8 +3,8 @@
 1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`delta_debugging.py`).
    This ends at a run that needs each of its steps.
 2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try
-   another end, or begin a new run. Go on from each variation that fails and is about as short. Stop
-   when many variations have gained nothing.
+   another end, or begin a new run. Continue from each variation that fails and is about as short.
+   Stop when many variations have gained nothing.
 3. **Polish.** Leave out single calls of the shortest run. Afterwards it needs each of them.
 
 The search counts events, not seconds. So it ends with the same run on every machine. It does not
@@ -33,19 +33,15 @@ from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
 
 _PATIENCE = 100
-"""Variations stop after so many events without a gain, times the square of the shortest run's
-length.
-"""
+"""Variations stop after this many events without a gain, times the best length squared."""
 _MOST_EVENTS = 400_000
-"""Variations stop after so many events in all.
+"""Variations stop after this many events in all.
 After three times as many, the whole search stops.
 """
 _LONG = 300
-"""A run with more events takes long to shorten. A new run may get there sooner."""
+"""A run with more events takes long to shrink. A new run may get there sooner."""
 _SLACK = 4
-"""The search goes on from a variation that has at most so many events more than the
-shortest run.
-"""
+"""The search continues from a variation that is at most this much longer than the best run."""
 _KINDS: tuple[Callable[[Step], Hashable], ...] = (
     lambda step: step.move[0] in WRITES or step.move[0],
     lambda step: (step.move[0] in WRITES or step.move[0], step.move[1]),
@@ -68,13 +64,13 @@ class _TooLong(Exception):
 def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
     """Find a shorter run with a failure of the same kind.
 
-    Ctrl-C ends the search with the shortest run so far. With `haste`, each event counts so many
+    Ctrl-C ends the search with the shortest run so far. With `haste`, each event counts this many
     times.
     """
     kind = type(failure.error)
     if not failure.play.moves or type(failure.play.replay()[0]) is not kind:
-        return failure  # a duty holds only for the whole run in which it is demanded
-    # A hurried search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
+        return failure  # a scripted check is only valid for its complete run
+    # A quick search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
     # second one makes the whole check each time.
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
         search, finished = _Search(failure.play, kind, runs, haste), False
@@ -146,7 +142,7 @@ class _Search:
         """Make the steps of a run. Returns what happened, if it fails."""
         try:
             repetition = Repetition(run.play)
-        except Exception:  # settings that do not go together
+        except Exception:  # incompatible settings
             return None
         fails = self._fails(repetition.cluster, lambda: repetition.run(run.steps))
         return _Run(repetition.cluster.play(), repetition.steps) if fails else None
@@ -284,7 +280,7 @@ class _Search:
                 random.randrange(1000),
                 **self._some_settings(),
             )
-        except Exception:  # settings that do not go together
+        except Exception:  # incompatible settings
             return None
         chaos = RandomEvents(cluster, random, self._runs.situations)
 

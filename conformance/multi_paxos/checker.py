@@ -1,14 +1,14 @@
 """Checks a Multi-Paxos cluster against `spec/paxos_family/multi_paxos.py`, event by event.
 
-`mapping.py` says what the spec sees of a node, and `conformance/paxos/acceptors.py` which steps an
-event is, and why no mistake can hide. The spec knows neither clients nor what a node learns. So the
-checker demands more of a node:
+`mapping.py` says what the spec sees of a node, and `conformance/paxos/acceptors.py` which steps
+correspond to an event, and why that misses no bug. The spec models neither clients nor what a node
+learns. So the checker demands more of a node:
 
 - *A ballot is on disk before its Prepare leaves.* Otherwise the node could use the ballot again
   after a crash.
 - *What a node reports as chosen is chosen*: the commit index of each message.
 - *Commands are applied in the order of their slots, each once, none skipped*, and each is the one
-  that was chosen. After a restart the state machine goes on where it is, or starts again.
+  that was chosen. After a restart the state machine continues where it is, or starts again.
 - *No command is chosen more often than it was sent.*
 - *A read covers everything that was chosen when it arrived* (`conformance/oracles/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
@@ -57,11 +57,7 @@ _REPORTS = (messages.Accept, messages.Accepted, messages.Commit, messages.Behind
 
 
 class Checker(PaxosChecker):
-    """Takes the steps of the spec for the events of a cluster.
-
-    Args:
-        hosts: the cluster, before the first event.
-    """
+    """Takes the steps of the spec for the events of a cluster, from its first event on."""
 
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
@@ -230,7 +226,7 @@ class Checker(PaxosChecker):
     ) -> None:
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
-        # A read by lease needs the promises for all further slots. An unused one stands for them.
+        # A read by lease needs the promises for all further slots. An unused one represents them.
         needed += self._has_leases
         if needed <= self.slots:
             return

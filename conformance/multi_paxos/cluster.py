@@ -14,7 +14,7 @@ from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
 from ionian.impl.multi_paxos import ProposalRefused
 
 _ROOM = 1_000
-"""Steady writes need so many open slots. They fill them while a leader waits for its lease."""
+"""Steady writes need this many open slots. They fill them while a leader waits for its lease."""
 
 
 MOST_TICKS = 100
@@ -36,7 +36,7 @@ class _Adapter(RunAdapter):
 
 
 class MultiPaxosCluster(cluster.ScriptedCluster):
-    """Its events, with reads and batches of commands.
+    """Adds the events for clocks, and the steps that scripted runs share.
 
     With `lease_ticks`, time passes with each tick and with `pause`. The setting `max_clock_error`
     says how far `skew` moves a clock.
@@ -72,7 +72,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         super()._handle(event)
 
     def subject(self) -> RunAdapter:
-        """The cluster as the judge of progress sees it."""
+        """The adapter for the liveness oracle."""
         return _Adapter(self)
 
     def pause(self, ticks: float) -> None:
@@ -94,7 +94,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             self.pause(self._lease_ticks * random.choice([0.25, 0.5, 1, 1.5]))
 
     def resume(self, n: int) -> None:
-        """The node restarts from its disk, with a state machine that has survived (duty 8)."""
+        """The node restarts from its disk, with a surviving state machine (requirement 8)."""
         host = self.hosts[n]
         if host.node is None:
             self._note("resume", n)
@@ -106,7 +106,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         self.tell(other, n)
 
     def lead(self, n: int, follower: int) -> None:
-        """A node stands for election until it leads, with the promise of one follower."""
+        """A node starts elections until it leads, with the promise of one follower."""
         for _ in range(MOST_TICKS):
             if self.role(n) in ("", "leader"):
                 return
@@ -116,7 +116,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         rule = "A candidate chooses a ballot above all that it knows of."
         self.demand(
             False,
-            f"n{n} stood for election for {MOST_TICKS} ticks and n{follower} answered each time, "
+            f"n{n} campaigned for {MOST_TICKS} ticks and n{follower} answered each time, "
             f"but n{n} does not lead",
             rule,
         )

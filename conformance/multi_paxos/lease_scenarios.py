@@ -1,4 +1,4 @@
-"""Scripted runs with leases. Each is a correct run, and tempts a node to break one rule."""
+"""Scripted runs with leases. Each gives a node the opportunity to break one rule."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from ionian.conformance.scenarios.runs import with_settings
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR
-"""After so many ticks, a lease has ended on every clock."""
+"""After this many ticks, a lease has ended on every clock."""
 _leased = with_settings(
     check_quorum=False,
     election_ticks=3,

@@ -1,4 +1,4 @@
-"""What the checker of Multi-Paxos sees of a node, in the words of `multi_paxos.py`.
+"""What the checker of Multi-Paxos sees of a node, in terms of `multi_paxos.py`.
 
 The spec has a variable for each of these:
 

@@ -1,7 +1,7 @@
-"""How the implementation is run: settings, and scripted runs that random runs meet too rarely.
+"""The settings of the runs, and scripted runs for cases that random runs rarely reach.
 
-Each of these scenarios is a correct run, and the one that shows some particular mistake. None
-depends on when a node sends a message.
+Correct code passes each scenario, and some particular bug fails it. None depends on when a node
+sends a message.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ def late_vote(c: MultiPaxosCluster) -> None:
     c.tell(1, 2)
     c.propose(1)
     c.begin(1)
-    c.receive(1, 2)  # its vote is on the way, and the leader's own is lost
+    c.receive(1, 2)  # its vote is in flight, and the leader's own is lost
     c.cut(1, 3)
     c.reboot(1)
     c.lead(1, 3)

@@ -3,9 +3,9 @@
 In the spec, a node may begin a ballot at any moment. These are the rules that Raft has
 (`conformance/raft/refinement/rules/timers.py`):
 
-- A timer restarts only for a leader or a candidate that no promise forbids, or with a new role.
-  A follower stands after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a wrong
-  restart is found at once.
+- A timer restarts only for a leader or a candidate that no promise forbids, or with a new role. A
+  follower starts an election after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a
+  wrong restart is found at once.
 - With CheckQuorum, a leader that hears no quorum for two timeouts steps down.
 - Otherwise only a higher ballot deposes a leader. It never steps down within a timeout of its
   election, or of answers from a quorum.
@@ -69,7 +69,7 @@ class ElectionTimer(TimerBounds):
         if isinstance(m, _OF_LEADERS):
             if self._promised is None or m.ballot >= self._promised:
                 self._allowed = self._now
-        # A candidate that hears nobody repeats its request for ever, so only the first counts.
+        # A candidate that hears nobody repeats its request forever, so only the first counts.
         elif self._node.max_bal != self._promised:
             self._allowed = self._now
 
@@ -86,5 +86,5 @@ class ElectionTimer(TimerBounds):
     def _check_election(self) -> None:
         waited, least = self._now - self._required, self._config.election_ticks
         if waited < least:
-            wrong = f"{self._name} stands for election after {waited} of {least} election_ticks"
+            wrong = f"{self._name} starts an election after {waited} of {least} election_ticks"
             raise WrongEvent(wrong, MUST)

@@ -30,12 +30,12 @@ HUGE = 1 << 40
 A run enumerates no terms, ballots, indices or values, so a large scope costs nothing.
 """
 CHECK_OFF = "a check is off: "
-"""Counted in `Outcome.covered`, with the words for that check after it."""
+"""Counted in `Outcome.covered`, followed by the name of that check."""
 
 Cells: TypeAlias = Mapping[tuple[str, tuple[Any, ...]], object]
 """Values by variable and keys."""
 Sent: TypeAlias = Collection[tuple[str, Any]]
-"""Messages in the words of the spec, each with the variable that holds it."""
+"""Messages in terms of the spec, each with the variable that holds it."""
 
 
 class Unreadable(IonianError):
@@ -58,7 +58,7 @@ class Unreadable(IonianError):
 
 
 class WrongEvent(Exception):
-    """The present event is wrong, and no variable of the spec shows it.
+    """The current event is wrong, and no variable of the spec shows it.
 
     The checker turns the message into a RefinementViolation.
     """
@@ -75,7 +75,7 @@ class RefinementChecker(ABC):
 
     Args:
         search: takes the steps.
-        legend: gives what the values of the spec stand for in the implementation.
+        legend: maps the values of the spec to those of the implementation.
     """
 
     def __init__(self, search: StepSearch, legend: Callable[[], Mapping[str, str]]) -> None:
@@ -99,7 +99,7 @@ class RefinementChecker(ABC):
         return ()
 
     def undo(self, mark: int) -> list[Step]:
-        """Take the run back to a mark; the steps taken since."""
+        """Roll the run back to a mark. Returns the steps that were undone."""
         steps = self.run.steps_since(mark)
         self.run.back(mark)
         return steps
@@ -136,7 +136,7 @@ class RefinementChecker(ABC):
 
 
 def different_cells(run: Run, mapped: Cells) -> list[Difference]:
-    """The cells that have another value in the implementation than in the spec."""
+    """The cells whose values differ between the implementation and the spec."""
     return [
         Difference(name, key_of(keys), run.value(name, *keys), value)
         for (name, keys), value in mapped.items()

@@ -1,4 +1,4 @@
-"""Events and messages in words."""
+"""Describes events and messages for reports."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ _ADDRESS = ("sender", "receiver")
 _MINOR = ("prev_log_index", "prev_log_term", "hint_index", "hint_term", "context")
 """A short description leaves these fields out, and those without a value."""
 _ALWAYS = ("success", "vote_granted", "value", "highest_vote", "votes", "own")
-"""It has these also without a value. Only `own` tells a user's messages of kind `other` apart."""
+"""These are shown even if empty. Only `own` distinguishes a user's messages of kind `other`."""
 
 
 def describe_event(event: events.Event, *, short: bool = False) -> str:
@@ -64,7 +64,7 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
 
 
 def describe_message(m: Any, *, short: bool = False) -> str:
-    """A message with its sender and its fields; `short` keeps the few that tell most."""
+    """A message with its sender and its fields; `short` keeps only the main ones."""
     shown = [f.name for f in fields(m) if f.name not in _ADDRESS]
     if short:
         shown = [f for f in shown if f in _ALWAYS or (f not in _MINOR and getattr(m, f))]
@@ -124,7 +124,7 @@ def _effect(fault: faults.Fault) -> str:
 
 
 def node_names(hosts: Iterable[int]) -> str:
-    """The names of nodes in a row. If there are many, the rest is counted."""
+    """A list of node names. A long one ends with the number of the others."""
     names = [f"n{host}" for host in dict.fromkeys(hosts)]
     return listed(abridged(names, _MOST_NAMED))
 
@@ -178,7 +178,7 @@ def _value(value: object) -> str:
 
 
 def name_nodes(text: str) -> str:
-    """A text with each node written as `n1`.
+    """A string with each node written as `n1`.
 
     A Paxos spec says `a1`, and the implementation says `node 1`.
     """

@@ -33,7 +33,7 @@ class DrivenCluster:
         self.moves: list[Move] = []
         """The calls that had an effect."""
         self.calls = 0
-        """Their number, with those that `recover` stands for."""
+        """The number of calls, including those within `recover`."""
         self.sent: list[Any] = []
         """All messages so far."""
         self.history: dict[tuple[int, int], list[Any]] = {link: [] for link in self.links}
@@ -47,17 +47,14 @@ class DrivenCluster:
         """Why a node refused the last request that was refused."""
 
     def role(self, n: int) -> str:
-        """The role that the node takes itself to have.
-
-        Empty if it is down, or if the protocol has no roles.
-        """
+        """The node's role; empty if it is down, or if the protocol has no roles."""
         node = self.hosts[n].node
         return str(node.role.value) if self.has_roles and node is not None else ""
 
     # --- Events at a node
 
     def _handle(self, event: events.Event) -> None:
-        """Make an event happen at its host, which tells the checker."""
+        """Pass an event to its host, which notifies the checker."""
         if sent := self.hosts[event.host].handle(event):
             self._send(sent)
 
@@ -65,7 +62,7 @@ class DrivenCluster:
         self.checker(event)
 
     def _accepts(self, request: events.Event) -> bool:
-        """The same for an event that a node may refuse."""
+        """Pass a request to its host. Returns False if the node refuses it."""
         try:
             self._handle(request)
         except self.refusals as refusal:
@@ -172,7 +169,7 @@ class DrivenCluster:
         self._handle(events.Deliver(receiver, message))
 
     def redeliver(self, sender: int, receiver: int, number: int) -> None:
-        """A copy of an old message arrives. `number` counts all messages of the link, from 0 on."""
+        """A copy of an old message arrives. `number` is its index in the link's history."""
         history = self.history[sender, receiver]
         if number < len(history) and self.hosts[receiver].node is not None:
             self._note("redeliver", sender, receiver, number)
@@ -202,7 +199,7 @@ class DrivenCluster:
         """Called when a message was delivered or lost."""
 
     def report_losses(self) -> None:
-        """Called when the faults end: a sender that must hear of lost messages hears of them."""
+        """Called when the faults end: notify each sender that must learn of lost messages."""
 
     def _send(self, sent: list[Any]) -> None:
         self.sent += sent

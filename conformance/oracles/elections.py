@@ -1,4 +1,4 @@
-"""Notes when nodes start elections, so that a report can show their timeouts."""
+"""Records when nodes start elections, for reports, and checks the bounds of their timers."""
 
 from __future__ import annotations
 

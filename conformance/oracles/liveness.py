@@ -1,7 +1,7 @@
-"""What is demanded at the end of a run, and under which faults.
+"""The liveness check at the end of a run, and the faults under which it takes place.
 
-`impl/liveness_oracle` says what is promised, and judges it. The specs of the runs have no liveness
-properties, so that judge stands in for them. Each run leaves it another state and another `World`.
+`impl/liveness_oracle` defines and checks the guarantee, because the specs of the runs have no
+liveness properties. Each run starts the oracle in a different state and a different `World`.
 
 Single-Decree Paxos has no leader. There, each node that is asked learns the chosen value.
 """
@@ -34,9 +34,7 @@ __all__ = [
 ]
 
 PATIENCE = 1_000
-"""A client that waits for more ticks than this waits for ever.
-In a correct cluster, it waits for at most a fifth.
-"""
+"""A cluster is stuck after this many ticks. A correct one needs at most a fifth of them."""
 _CHANGES_IN_A_ROW = 3
 
 
@@ -97,14 +95,14 @@ def bare_majority(random: Random, cluster: DrivenCluster) -> World:
 
 
 def demand_liveness(cluster: AdaptableCluster, world: World, seed: int = 0) -> None:
-    """Let clients use the cluster in a world. Raises Stuck if they wait for ever.
+    """Let clients use the cluster in a world. Raises Stuck if they wait forever.
 
-    Unless the world is brief or lasting, other nodes are then down instead, and at last none.
+    Unless the world is brief or lasting, other nodes are then down instead, and finally none.
     """
-    # The judge is a coroutine for the sake of `Replica`. Here it never has to wait for anything.
+    # The oracle is a coroutine because it also checks `Replica`. Here it never suspends.
     with suppress(StopIteration):
         Clients(cluster, seed).use_all(world).send(None)
-        raise AssertionError("the judge has stopped before its end")
+        raise AssertionError("the oracle has suspended")
 
 
 class Clients:
@@ -172,7 +170,7 @@ class Clients:
         await oracle.demand_commands()
 
     def _spare_nodes(self) -> tuple[int, ...]:
-        """As many nodes as a quorum can do without: the leader, and those that were well."""
+        """As many nodes as a quorum can do without: the leader, and those without faults."""
         s, leader, well = self._adapter, leader_of(self._cluster), self._oracle.quorum()
         quorum = frozenset(s.nodes)
         for n in sorted(s.nodes, key=lambda n: (n != leader, n not in well, self._random.random())):

@@ -1,4 +1,4 @@
-"""Shows a cluster to the judge of progress: time passes in rounds of writes and deliveries."""
+"""Adapts a cluster to the liveness oracle. Time passes in rounds of writes and deliveries."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _BUSY_PATIENCE = 250
 _SLOW = 3
 """A slow disk or link takes this many rounds, so a reply can overtake the leader's own write."""
 _MISSED = 8
-"""A slow clock misses one tick of so many."""
+"""A slow clock misses one tick of this many."""
 
 
 class RunAdapter:
@@ -39,7 +39,7 @@ class RunAdapter:
         self._all = Members(tuple(self.nodes))
         self._ticks = self._rounds = 0
         self._written_at = 0
-        """The round in which the present write of the slow disk ends."""
+        """The round in which the current write of the slow disk ends."""
         self._repeated: set[int] = set()
         """The messages on the bad link that have arrived once."""
 
@@ -57,7 +57,7 @@ class RunAdapter:
         return self.promise.election_ticks - int(getattr(self.config, "heartbeat_ticks", 1)) - 1
 
     def enter(self, world: World) -> None:
-        """Take on the delays and the load of a world. The judge imposes its outage."""
+        """Apply the delays and the load of a world. The oracle imposes its outage."""
         self.world = replace(world, busy=world.busy and self._has_room())
         lateness = bool(world.slow_clock) + bool(world.slow_disk or world.bad_link)
         is_timely = not lateness and not self.world.busy and self.margin > 0
@@ -71,10 +71,10 @@ class RunAdapter:
             for link in self.cluster.links:
                 self.cluster.cut(*link)
 
-    # --- What the judge asks (`impl/liveness_oracle/adapter.py`)
+    # --- The oracle's interface (`impl/liveness_oracle/adapter.py`)
 
     async def suffer(self, outage: Outage) -> None:
-        """Let these faults last, and end all others."""
+        """Inject these permanent faults, and end all others."""
         self.outage = outage
         for n in self.nodes:
             (self.cluster.crash if n in outage.down else self.cluster.restart)(n)
@@ -169,7 +169,7 @@ class RunAdapter:
                 self._keep_writing()
             self._rounds += 1
             before = len(c.moves)
-            if before != rested:  # a cluster at rest stays so until the next event
+            if before != rested:  # an idle cluster stays idle until the next event
                 self._round(up)
                 rested = -1 if c.writing or any(c.links.values()) else before
 
@@ -232,6 +232,6 @@ def leadership(cluster: DrivenCluster) -> Leadership | None:
 
 
 def leader_of(cluster: DrivenCluster) -> int | None:
-    """The present leader, if there is one."""
+    """The current leader, if there is one."""
     found = leadership(cluster)
     return None if found is None else found.node

@@ -12,7 +12,7 @@ from ionian.model_check.shared.words.wording import listed
 
 @dataclass(frozen=True, repr=False)
 class World:
-    """The faults that stay after a run. By default, there are none."""
+    """The environment of a liveness check: the faults that remain. By default, there are none."""
 
     down: tuple[int, ...] = ()
     """These nodes are down."""
@@ -25,7 +25,7 @@ class World:
     bad_link: tuple[int, int] | None = None
     """Messages from the first of these nodes to the second arrive late, and twice."""
     slow_disk: int | None = None
-    """This node's disk is slower than the way to another node and back."""
+    """This node's disk is slower than a network round trip."""
     slow_clock: int | None = None
     """This node's clock misses some ticks."""
     brief: bool = False
@@ -53,7 +53,7 @@ class World:
         return [f.name for f in fields(self) if getattr(self, f.name) != f.default]
 
     def __str__(self) -> str:
-        """The faults in words."""
+        """A description of the faults."""
         found = [f"{names_with_verb(self.down, 'is', 'are')} down"] if self.down else []
         found += ["the messages in flight are lost"] if self.in_flight_lost else []
         found += [describe_cuts(self.outage.cuts)] if self.outage.cuts else []
@@ -68,7 +68,7 @@ class World:
         return listed(found)
 
     def renamed(self, names: Mapping[int, int | None]) -> World:
-        """The world with other names of nodes. The name None removes a node and its faults."""
+        """The world with renamed nodes. The name None removes a node and its faults."""
 
         def pair(link: tuple[int, int] | None) -> tuple[int, int] | None:
             a, b = (None, None) if link is None else (names[link[0]], names[link[1]])

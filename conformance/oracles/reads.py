@@ -33,7 +33,7 @@ class Reads:
         self._asked_at: defaultdict[bytes, set[int]] = defaultdict(set)
         """The nodes at which a client waits for each read."""
         self._heard = {n: [0] * len(nodes) for n in nodes}
-        """For each node: the time of its latest news from each other node."""
+        """For each node: the latest time of each other node that it has heard of."""
         self._sent: dict[int, tuple[Any, list[int]]] = {}
         """Each message by its identity, with what its sender had heard."""
 
@@ -57,7 +57,7 @@ class Reads:
                 self._sent[id(m)] = m, self._heard[n][:]
 
     def _unheard(self, n: int, context: bytes) -> list[int]:
-        """The nodes from which a node has had no news since a read arrived."""
+        """The nodes from which a node has heard nothing since a read arrived."""
         time, _ = self._asked.get(context, (0, 0))
         return [m for m, heard in enumerate(self._heard[n], 1) if heard < time and m != n]
 
@@ -86,8 +86,8 @@ class Reads:
             unheard = self._unheard(n, answer.context)
             if self._could_commit(answer.context, frozenset(unheard)):
                 return (
-                    f"a stale read is possible: n{n} answers {answer.context!r}, but its news from "
-                    f"{node_names(unheard)} is older than this read. "
+                    f"a stale read is possible: n{n} answers {answer.context!r}, but has not "
+                    f"heard from {node_names(unheard)} since this read arrived. "
                     "That quorum could have committed more"
                 )
         return ""

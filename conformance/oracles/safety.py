@@ -1,6 +1,6 @@
-"""Shows each state of a Raft's nodes to the safety monitor (`model_check/traces/monitor`).
+"""Passes each state of a Raft's nodes to the safety monitor (`model_check/traces/monitor`).
 
-The monitor sees a node's memory right after each event. It knows neither the spec nor the disk.
+The monitor sees a node's memory right after each event. It is independent of the spec and the disk.
 """
 
 from __future__ import annotations
@@ -81,7 +81,7 @@ class Safety:
         monitor.check_commands()
 
     def violation(self, number: int, event: Event) -> RefinementViolation:
-        """The first broken rule, as the fault of an event."""
+        """The first broken rule, attributed to an event."""
         finding = next(iter(self._monitor.findings.values()))
         reason = Reason(finding.why, finding.rule)
         return RefinementViolation(number, describe_event(event), reason=reason)

@@ -17,7 +17,7 @@ DEPTH = 3
 BUDGET = 4_000
 """Steps tried in one search."""
 _BRIEF = 100
-"""Steps tried in one search while a failing run is shortened."""
+"""Steps tried in one search while a failing run is shrunk."""
 _TRIED = 64
 """Choices of arguments tried for one action."""
 
@@ -41,9 +41,9 @@ class CloseStep:
 
 
 def brief_searches() -> AbstractContextManager[object]:
-    """Search less for other steps than the hinted ones, and describe no violation.
+    """Limit the search for alternatives to the hinted steps, and describe no violation.
 
-    A correct run may then be refused, so what is found needs a second look.
+    A correct run may then be refused, so each finding must be confirmed.
     """
     return patch.object(StepSearch, "budget", _BRIEF)
 

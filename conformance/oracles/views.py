@@ -1,6 +1,6 @@
-"""Says in words what the nodes of a cluster know.
+"""Describes the state of each node, for the report on a stuck cluster.
 
-It tells whom each node follows, how far its log is, and what a leader waits for.
+It shows whom each node follows, how far its log is, and what a leader waits for.
 """
 
 from __future__ import annotations
@@ -47,7 +47,9 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
         )
         return [f"n{n} {_role(node)} in term {node.current_term}{votes}: {log}"]
     transfer = (
-        f", hands over to n{node.transfer_target}" if node.transfer_target is not None else ""
+        f", transfers leadership to n{node.transfer_target}"
+        if node.transfer_target is not None
+        else ""
     )
     window = node.config.max_inflight
     return [f"n{n} leads term {node.current_term}{transfer}: {log}"] + [
@@ -101,4 +103,4 @@ def _paxos(n: int, node: PaxosNode) -> list[str]:
 def _role(node: Any) -> str:
     if node.role.value != "follower":
         return f"is a {node.role.value}"
-    return "knows no leader" if node.leader is None else f"follows n{node.leader}"
+    return "has no known leader" if node.leader is None else f"follows n{node.leader}"

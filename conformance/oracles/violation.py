@@ -13,9 +13,9 @@ from ionian.model_check.traces.reasons import Reason, wrong_fields
 from ionian.spec.language.values import show
 
 NO_MESSAGE = "no such message"
-"""Stands for a message that the spec has not sent."""
+"""A placeholder for a message that the spec has not sent."""
 NOT_SENT = "did not send it"
-"""Stands for a message that only the spec has sent."""
+"""A placeholder for a message that only the spec has sent."""
 
 
 @dataclass(frozen=True)
@@ -61,7 +61,7 @@ class Difference:
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
     """The wrong fields of a node's message.
 
-    The text is empty unless the spec sends a message of the same kind.
+    The result is empty unless the spec sends a message of the same kind.
     """
     for sent, wanted in product(differences, repeat=2):
         is_pair = sent.spec == NO_MESSAGE and wanted.implementation == NOT_SENT
@@ -88,8 +88,8 @@ class RefinementViolation(Exception):
     """The first event that no steps of the spec explain.
 
     Attributes:
-        number: The number of the event in the run, from 1 on.
-        event: What happened, in words.
+        number: The number of the event in the run, starting at 1.
+        event: A description of the event.
         changes: The state of the spec before the event and the node's state after it, a line for
             each variable that differs.
         steps: The steps of the spec that come closest.
@@ -97,7 +97,7 @@ class RefinementViolation(Exception):
         differences: What differs after those steps.
         close: Other steps that change the variables that differ.
         note: What is wrong, where the variables of the spec do not show it.
-        words: What the values of the spec stand for in the implementation.
+        words: What the values of the spec represent in the implementation.
         reason: What is wrong and which rule forbids it, where that is known.
         place: Where the spec changes the first variable that differs; empty if no step changes it.
         since: Earlier events at the node that the same disk write makes visible; oldest first.
@@ -139,7 +139,7 @@ class RefinementViolation(Exception):
 
 
 class ContractViolation(RefinementViolation):
-    """A node has not done what a scripted run demands (`duties.py`).
+    """A node has not done what a scripted run demands (`scenarios/contract.py`).
 
     All events are still steps of the spec.
     """

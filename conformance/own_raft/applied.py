@@ -18,8 +18,9 @@ ONLY_COMMITTED = "A node applies entries only up to its commitIndex (Raft, Figur
 def refuse_rewritten(log: Sequence[ShownEntry], proposed: Collection[str]) -> None:
     """Raise IonianError if a log shows the clients' commands in another form.
 
-    They would pass for no-ops. Then a node could skip them unseen, and a sound cluster would seem
-    stuck. An encoded command is known only by this: no leader needs three different no-ops.
+    They would be treated as no-ops. Then a node could skip them unseen, and a sound cluster would
+    seem stuck. An encoded command can only be recognized by one sign: no leader needs three
+    different no-ops.
     """
     others = [(term, str(text)) for term, text in log if text and text not in proposed]
     in_term = Counter(term for term, _ in set(others))

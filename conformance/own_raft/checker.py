@@ -1,12 +1,12 @@
 """Checks the events of a Raft that is not Ionian's own, with the checker of traces.
 
 Each event is a few lines of a trace: the state of the node after it, and the messages that it
-returned. So there is one judge for other people's Rafts, whether they run in this process or wrote
-a file. Here it sees the whole log after each event, not only its last entry.
+returned. So one checker serves all other Rafts, whether they run in this process or wrote a file.
+Here it sees the whole log after each event, not only its last entry.
 
 **Correct Rafts differ.** One leader repeats what a follower already has, another sends an older
-commit index; one follower commits later than it may. None of this can do harm. `any_raft.py`
-has a step for each, and the explorer has checked that all properties of Raft hold with them.
+commit index; one follower commits later than it may. None of this can do harm. `any_raft.py` has a
+step for each, and the model checker has verified that all properties of Raft hold with them.
 """
 
 from __future__ import annotations

@@ -10,7 +10,7 @@ from ionian.conformance.own_raft.limits import events_bounded
 from ionian.conformance.own_raft.output import output_kept
 
 _ends: list[ExitStack] = []
-"""What ends the present run; empty outside `one_run_at_a_time`."""
+"""What ends the current run; empty outside `one_run_at_a_time`."""
 
 
 @contextmanager

@@ -24,23 +24,23 @@ from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee, Outage
 from ionian.model_check.traces.ionian.lines import Header
 
 _PATIENCE = 300
-"""After the faults of a run, clients wait for so many ticks."""
+"""After the faults of a run, clients wait for this many ticks."""
 _CATCHING_UP = 4
-"""They wait so many more ticks for each entry of the longest log.
+"""They wait this many more ticks for each entry of the longest log.
 A leader may repair a log entry by entry.
 """
 _EAGER, _OFTEN, _SELDOM = 100, 8, 32
-"""For so many ticks, clients send a command every 8 ticks; then every 32.
+"""For this many ticks, clients send a command every 8 ticks; then every 32.
 They never stop: a new leader commits earlier entries only with a new one.
 """
 _BUSY, _FULL = 40, 300
-"""A link with so many messages loses repetitions; then it loses all, or its connection breaks.
+"""A link with this many messages loses repetitions; then it loses all, or its connection breaks.
 Otherwise nodes that answer each reply could flood a run.
 """
 _MOST_EVENTS = 30_000
-"""After so many events, it stays undecided whether the cluster is stuck."""
+"""After this many events, it stays undecided whether the cluster is stuck."""
 _ELECTION_TICKS = 20
-"""The manual asks for election timeouts of at most about so many ticks."""
+"""The manual asks for election timeouts of at most about this many ticks."""
 _ROUNDS = 2
 
 
@@ -49,11 +49,11 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     Args:
         nodes: the number of nodes.
-        seed: of Python's own `random`, which the nodes may use.
-        settings: `make_node` names the function that makes a node: `module:function` or
-            `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a mistake in
-            restarts does not hide all others. With `liveness=True`, the judge of
-            `impl/liveness_oracle` takes the place of the milder one here.
+        seed: seeds Python's own `random`, which the nodes may use.
+        settings: `make_node` names the function that creates a node: `module:function` or
+            `path/to/file.py:function`. With `crashes=False`, no node crashes, so that a bug in
+            restarts does not hide all others. With `liveness=True`, the oracle of
+            `impl/liveness_oracle` replaces the weaker check in this class.
     """
 
     protocol = "your-raft"
@@ -72,7 +72,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         self.transcript = Transcript()
-        """What the nodes have printed and logged, in `lives.one_run_at_a_time`."""
+        """What the nodes have printed and logged, in `cleanup.one_run_at_a_time`."""
         self._proposed: set[str] = set()
         # `progress` is the former name of this setting.
         self._checks_liveness = bool(settings.get("liveness") or settings.get("progress"))
@@ -98,7 +98,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         for host in self.hosts.values():
             host.close()
 
-    # --- Events at a node. The messages that it returns are on their way at once.
+    # --- Events at a node. The messages that it returns are in flight at once.
 
     def _handle(self, event: events.Event) -> None:
         if type(event) is events.Propose:
@@ -132,7 +132,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     def disconnect(self, n: int, peer: int) -> None:
         """The connection between two nodes breaks.
 
-        What was on its way is lost, and both are told.
+        What was in flight is lost, and both are told.
         """
         if self._is_connected(n, peer):
             self._note("disconnect", n, peer)
@@ -147,13 +147,13 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             self._connect(n)
 
     def keep_connection(self, n: int, peer: int, up: bool) -> None:
-        """Connect two nodes that rely on connections, or part them."""
+        """Connect two nodes that rely on connections, or disconnect them."""
         if self.connected is not None and self._is_connected(n, peer) is not up:
             self._note("keep_connection", n, peer, up)
             self._change_connection(n, peer, up=up)
 
     def subject(self) -> OwnRaftAdapter:
-        """The cluster as the judge of progress sees it."""
+        """The adapter for the liveness oracle."""
         return OwnRaftAdapter(self, self._patience(), _MOST_EVENTS)
 
     def calm(self, rounds: int = 1) -> None:
@@ -259,7 +259,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         return self.connected is not None and frozenset((n, peer)) in self.connected
 
     def _change_connection(self, n: int, peer: int, *, up: bool) -> None:
-        """Connect two nodes or part them, and tell both."""
+        """Connect two nodes or disconnect them, and tell both."""
         if (
             self.connected is None
             or n == peer
@@ -288,7 +288,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
 
 class Flooded(Exception):
-    """The nodes send too many messages for the judge to wait until its bound."""
+    """The nodes send too many messages for the oracle to wait until its bound."""
 
 
 class OwnRaftAdapter(RunAdapter):

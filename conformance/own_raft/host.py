@@ -195,7 +195,7 @@ class Host(host.Host):
     def _seed_random(self) -> None:
         """Let the random choices of a node depend on its own events alone.
 
-        So a run can be shortened.
+        So a run can be shrunk.
         """
         self._calls += 1
         random.seed(self._calls << 40 | self._seed << 8 | self.position)

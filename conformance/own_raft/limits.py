@@ -1,4 +1,4 @@
-"""Tells the limits of the harness from the errors of a user's Raft."""
+"""Reports the limits of the harness, such as an endless event, separately from bugs of the Raft."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from ionian.conformance.own_raft.values import is_users
 from ionian.spec.language.errors import IonianError, shown_place
 
 SECONDS = 5
-"""Of processor time, so neither a busy machine nor a debugger ends an event."""
+"""The limit in processor time, so neither a busy machine nor a debugger ends an event."""
 
 
 class _Endless(SystemExit):
@@ -56,10 +56,10 @@ def limits_refused() -> Iterator[None]:
         yield
     except BaseException as error:
         frames = traceback.extract_tb(error.__traceback__)
-        if type(error) is SystemExit:  # with status 0, it would pass for CONFORMS
+        if type(error) is SystemExit:  # with status 0, it would look like CONFORMS
             fault = "this line ends the process, which all nodes share; raise an error instead"
         elif _is_of_the_disk(error, frames[-1].filename):
-            fix = "use `disk[key]` with a text as key, and a value that pickle can copy"
+            fix = "use `disk[key]` with a string as key, and a value that pickle can copy"
             fault = f"the disk cannot do this ({error}); {fix}"
         else:
             raise

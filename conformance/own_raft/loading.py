@@ -1,4 +1,4 @@
-"""Finds the function that makes the nodes of a user's Raft."""
+"""Finds the function that creates the nodes of a user's Raft."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def load(reference: str) -> MakeNode:
         ]
         raise IonianError(
             f"{place} has no function `{name}`; "
-            f"{nearest_or(name, own, 'it must have one that makes a node')}"
+            f"{nearest_or(name, own, 'it must have one that creates a node')}"
         )
     found: MakeNode = make_node
     return found

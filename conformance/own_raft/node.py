@@ -1,6 +1,6 @@
 """What Ionian asks of a user's own Raft.
 
-It needs a function that makes a node, and the node needs three methods and five attributes.
+It needs a function that creates a node, and the node needs three methods and five attributes.
 
 `docs/how-to/check-your-own-raft.md` shows them at work, and describes the messages.
 """
@@ -86,7 +86,7 @@ class Node(Protocol):
     def tick(self) -> Iterable[Message] | None:
         """A unit of time passes.
 
-        Returns the messages to send; None stands for no messages, here and below.
+        Returns the messages to send; None means no messages, here and below.
         """
 
     def propose(self, command: str) -> Iterable[Message] | None:
@@ -108,7 +108,7 @@ class ConnectedNode(Protocol):
         """The connection to another node is up."""
 
     def disconnected(self, peer: str) -> Iterable[Message] | None:
-        """The connection to another node is broken. Messages on their way are lost."""
+        """The connection to another node is broken. Messages in flight are lost."""
 
 
 class MakeNode(Protocol):

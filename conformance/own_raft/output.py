@@ -17,7 +17,7 @@ _LONGEST_LINE = 2_000
 
 
 class _Present(local):
-    """Who runs now. Another thread draws the line of progress meanwhile."""
+    """The node that is running. Another thread may draw the progress line meanwhile."""
 
     output: NodeOutput | None = None
     events = 0
@@ -63,7 +63,7 @@ class NodeOutput:
 
 
 class _Stream:
-    """Stands for a standard stream. A logger may keep it from the time of its import."""
+    """Replaces a standard stream. A logger may keep it from the time of its import."""
 
     def __init__(self, real: TextIO) -> None:
         self._real = real
@@ -116,5 +116,5 @@ def output_kept() -> Iterator[None]:
 def _text_of(record: logging.LogRecord) -> str:
     try:
         return logging.Formatter().format(record)
-    except (TypeError, ValueError, KeyError):  # a slip in a log call stops no real node
+    except (TypeError, ValueError, KeyError):  # a malformed log call does not stop a node
         return str(record.msg)

@@ -22,7 +22,7 @@ from ionian.conformance.scenarios.runs import Runs
 from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.any_raft import AnyRaft
 
-_AMBIGUOUS = "entangled runs"
+_AMBIGUOUS = "runs with an ambiguous order"
 _LONGEST_TIMEOUT = 150
 """With longer election timeouts, in ticks, a correct cluster would seem stuck."""
 _MOST_TICKS = 10_000
@@ -33,7 +33,7 @@ class _OwnRuns(Runs):
         return one_run_at_a_time()
 
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
-        """If a mistake has entangled a run, a later run shows it plainly."""
+        """Skip a run with an ambiguous order. If a bug is the cause, a later run shows it."""
         outcome = super().make(planned)
         if outcome.failure is not None and isinstance(outcome.failure.error, AmbiguousOrder):
             return replace(outcome, failure=None, covered=Counter([_AMBIGUOUS]))
@@ -47,18 +47,18 @@ class _OwnRuns(Runs):
             )
 
 
-def runs_of(make_node: str, progress: bool = False) -> Runs:
+def runs_of(make_node: str, liveness: bool = False) -> Runs:
     """The runs of the Raft whose nodes a function makes.
 
-    With `progress`, it gets the judge of progress that Ionian's own Raft gets.
-    IonianError if there is no such function, or if its nodes lack something.
+    With `liveness`, it gets the liveness oracle that Ionian's own Raft gets. IonianError if there
+    is no such function, or if its nodes lack something.
     """
     with one_run_at_a_time():
         _try_a_node(make_node)
         _refuse_slow_timers(make_node)
 
     def draw_settings(random: Random) -> dict[str, Any]:
-        if progress:
+        if liveness:
             return {"make_node": make_node, "liveness": True}
         return {"make_node": make_node, **({} if random.random() < 0.5 else {"crashes": False})}
 
@@ -69,7 +69,7 @@ def runs_of(make_node: str, progress: bool = False) -> Runs:
         {},
         {},
         situations=SITUATIONS,
-        outage_runs=4 if progress else 0,
+        outage_runs=4 if liveness else 0,
         make_node=make_node,
         optional_checks={APPLIED: "applied commands (list them in the node's `applied`)"},
         proof="any-raft",
@@ -107,6 +107,6 @@ def output_of(play: Play) -> list[str]:
         return []
     with one_run_at_a_time():
         cluster = OwnRaftCluster(play.nodes, play.seed, **play.settings)
-        with suppress(Exception):  # the failure that this run is about
+        with suppress(Exception):  # the expected failure
             cluster.call(play.moves)
         return list(cluster.transcript)

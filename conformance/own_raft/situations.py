@@ -38,7 +38,7 @@ def many_refusals_at_once(c: OwnRaftCluster, leader: int, other: int) -> None:
     c.propose_many(leader, _MANY)
     lead(c, leader, c.ids)
     c.propose_many(leader, _MANY)
-    for _ in range(2):  # the second leader does not know where the logs part
+    for _ in range(2):  # the second leader does not know where the logs diverge
         successor = c.elect_among(majority, other)
         c.propose_many(successor, _MANY)
         lead(c, successor, majority)

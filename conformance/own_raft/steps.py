@@ -63,7 +63,7 @@ class _Inbox:
 
 
 class FollowedNode:
-    """One node beside that of the spec. `number` is that of the present event."""
+    """Tracks one node in the spec. `number` identifies the current event."""
 
     def __init__(self, trace: TraceChecker, position: int) -> None:
         self._trace, self._steps, self._run = trace, trace.steps, trace.steps.run
@@ -72,7 +72,7 @@ class FollowedNode:
         self.number = 0
         self.last = Moment(trace.steps.last_shown[position], [], ())
         self._entries: list[Entry] = []
-        """The last log in the words of the spec."""
+        """The last log in terms of the spec."""
         self._inbox, self._unwritten = _Inbox(), Unwritten(self.last)
 
     def start(self, now: Moment) -> None:

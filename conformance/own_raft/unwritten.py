@@ -1,4 +1,4 @@
-"""What a crash may take from a node: the changes on which it has promised nothing yet.
+"""The changes that a node may lose in a crash, because no message depends on them yet.
 
 A node may change its state, await its disk, and reply only then. If it crashes in between, it comes
 up with an earlier state. To all others, that is as if the request had been lost.
@@ -53,7 +53,7 @@ class Unwritten:
         self._votes[:-1] = [v for v in self._votes[:-1] if v == given or v.term > given.term]
 
     def _promise_entries(self, log: list[ShownEntry], last: int) -> None:
-        entry = slice(max(0, last - 1), last)  # by Log Matching, it stands for all before it
+        entry = slice(max(0, last - 1), last)  # by Log Matching, it represents all before it
         self._logs[:-1] = [old for old in self._logs[:-1] if old[entry] == log[entry]]
 
     def is_lost_in(self, start: Moment) -> bool:

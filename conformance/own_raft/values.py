@@ -1,6 +1,6 @@
 """Checks each value of a user's node where it enters Ionian.
 
-A slip in an adapter is an IonianError with a fix. It is never taken for a mistake of the Raft.
+An error in an adapter raises IonianError with a fix. It is never reported as a bug of the Raft.
 """
 
 from __future__ import annotations
@@ -32,7 +32,7 @@ OTHER = "other"
 
 
 class Sent:
-    """A message on its way. Each kind has a subclass, so that reports can show its fields.
+    """A message in flight. Each kind has a subclass, so that reports can show its fields.
 
     Attributes:
         shown: The message as a trace shows it; None if Figure 2 has no such message.
@@ -146,7 +146,7 @@ class Reader:
                 fix = "Terms begin with 1; leave out a placeholder at index 0"
                 raise IonianError(f"{must}; got the term {term!r:.40}. {fix}")
             if type(command) is not str:
-                fix = "Show the text that the client has sent, or None for a no-op"
+                fix = "Show the string that the client has sent, or None for a no-op"
                 raise IonianError(f"{must}; got the command {command!r:.40}. {fix}")
         return entries
 
@@ -198,7 +198,7 @@ class Reader:
     # --- Errors
 
     def _fault(self, bad: BadLine) -> str:
-        """What is wrong with a field, without the words of a trace."""
+        """What is wrong with a field, without the terms of trace files."""
         fault = str(bad).replace("message.", "").replace("`note`", "`own`")
         nodes = ", ".join(map(str, self._header.nodes))
         return fault.replace("a node from the header", f"one of {nodes}")

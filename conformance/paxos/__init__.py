@@ -1,9 +1,9 @@
 """Checks `impl/paxos` against `spec/paxos.py`.
 
-- `mapping.py`: what the spec sees of a node, and the list of all that is read of it.
-- `acceptors.py`: which steps of the spec an event is, why the checker does not care when a message
-  leaves, and why no mistake can hide behind that. Multi-Paxos uses it, too.
-- `checker.py`: what a node takes as chosen must be chosen.
+- `mapping.py`: what the spec sees of a node, and the list of all attributes that are read.
+- `acceptors.py`: the steps of the spec for an event, and why it is safe to ignore when a message
+  leaves. Multi-Paxos uses it, too.
+- `checker.py`: a value that a node considers chosen must be chosen.
 - `translation.py`: ballots and values.
 - `cluster.py` and `scenarios.py`: the runs.
 """

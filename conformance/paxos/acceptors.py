@@ -1,4 +1,4 @@
-"""Takes the steps of the spec for what a node of Paxos or Multi-Paxos says and stores.
+"""Takes the steps of the spec for what a node of Paxos or Multi-Paxos sends and stores.
 
 **What is checked.** *Every message that a node sends is one that the spec has sent by then*, and
 the acceptor's state on disk is that of the spec. Nothing else: a node may send a message late, more
@@ -11,16 +11,15 @@ phases. A reply may leave after the acceptor has written a higher ballot. Then i
 where the acceptor could take it last: before its first step in a higher ballot. The steps after it
 are taken again, and must have the same effects.
 
-**What a mistake could hide behind this: nothing.** What remains is a behaviour of the spec in which
-each message was sent, and in which each acceptor is in the state that its disk holds. All that
-others can see of a node is its messages, and after a crash its disk. So what the spec rules out has
-not happened:
+**Why this misses no bug.** What remains is a behaviour of the spec in which each message was sent,
+and in which each acceptor is in the state that its disk holds. All that others can see of a node is
+its messages, and after a crash its disk. So what the spec rules out has not happened:
 
 - *a promise or vote that leaves before it is on disk*: its step changes the spec's acceptor, and
   the disk differs.
-- *a late reply that is a lie*: an acceptor votes below its promise, say, and claims that it voted
+- *a late reply that is false*: an acceptor votes below its promise, say, and claims that it voted
   earlier. The promise would have had to report this vote. It did not, so the step cannot be taken
-  earlier. Where no promise lies between, the vote does no harm.
+  earlier. If there is no promise in between, the vote does no harm.
 - *a message that is never sent*: if it is needed, clients get no answers, and the run is reported
   as stuck.
 - *a made-up command*: the spec lets a leader propose any value. So the checker also demands that a
@@ -65,12 +64,10 @@ from ionian.spec.language.values.context import activate
 from ionian.spec.paxos import Prepare
 
 Step: TypeAlias = tuple[Ballot, str, Any]
-"""A ballot, an action, and the message that it sends (by a proposer) or answers
-(by an acceptor).
-"""
+"""A ballot, an action, and the message that a proposer sends or an acceptor answers."""
 PREPARE, PROMISE, PROPOSE, VOTE = "phase_1a", "phase_1b", "phase_2a", "phase_2b"
 OUR_PACKAGES = ("builtins", "conformance", "model_check", "spec")
-"""A node has no objects of these."""
+"""A node holds no objects from these packages."""
 
 
 class PaxosChecker(RefinementChecker):
@@ -78,7 +75,7 @@ class PaxosChecker(RefinementChecker):
 
     Args:
         run: the run of the spec.
-        translation: the names of the spec for what the implementation speaks of.
+        translation: maps the implementation's values to those of the spec.
         contract: the class that lists what is read of a node.
         accept: the class of the spec's Accept.
     """

@@ -1,9 +1,9 @@
 """Checks a cluster of Single-Decree Paxos against `spec/paxos.py`, event by event.
 
-`mapping.py` says what the spec sees of a node, and `acceptors.py` which steps an event is, and why
-no mistake can hide. Only two kinds of events can be steps: a disk write that ends, and a crash that
-leaves a part of one. After every event, a value that the node takes as chosen must be chosen: a
-quorum has voted for it in one ballot.
+`mapping.py` says what the spec sees of a node, and `acceptors.py` which steps correspond to an
+event, and why that misses no bug. Only two kinds of events can be steps: a disk write that ends,
+and a crash that leaves a part of one. After every event, a value that the node considers chosen
+must be chosen: a quorum has voted for it in one ballot.
 """
 
 from __future__ import annotations
@@ -25,11 +25,7 @@ from ionian.spec.paxos import Accept, Paxos
 
 
 class Checker(PaxosChecker):
-    """Takes the steps of the spec for the events of a cluster.
-
-    Args:
-        hosts: the cluster, before the first event.
-    """
+    """Takes the steps of the spec for the events of a cluster, from its first event on."""
 
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)

@@ -1,12 +1,12 @@
-"""What the checker of Single-Decree Paxos sees of a node, in the words of `spec/paxos.py`.
+"""What the checker of Single-Decree Paxos sees of a node, in terms of `spec/paxos.py`.
 
 The spec has a variable for each of these:
 
 - `max_bal`, `max_vote`: the acceptor's state on disk. What it holds in memory does not count yet,
   because its replies wait for the write.
 - `prepares`, `promises`, `accepts`, `accepteds`: the messages that ever left a node. Sender and
-  receiver do not matter, because any node may receive a message of the spec. A Nack is no message
-  of the spec: it only tells a proposer to hurry.
+  receiver do not matter, because any node may receive a message of the spec. The spec has no Nack,
+  which only makes a proposer retry sooner.
 """
 
 from __future__ import annotations
@@ -43,7 +43,7 @@ class CheckedNode(Protocol):
 
     @property
     def node(self) -> PaxosNode | None:
-        """The running node: `chosen`, the value that it takes as chosen, or None.
+        """The running node: `chosen`, the value that it considers chosen, or None.
 
         The node itself is None while it is down.
         """

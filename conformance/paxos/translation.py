@@ -32,7 +32,7 @@ class Translation:
         """The quorums whose promises may decide a proposal. The spec has all of them."""
 
     def legend(self) -> dict[str, str]:
-        """What acceptors, ballots and values of the spec stand for."""
+        """What acceptors, ballots and values of the spec represent."""
         acceptors = {repr(a): f"n{n}" for n, a in self._acceptors.items()}
         ballots = {
             f"ballot={number}": describe_ballot(ballot)
@@ -80,7 +80,7 @@ class Translation:
         return found
 
     def command(self, v: Value) -> bytes:
-        """The command that a Value stands for."""
+        """The command that a Value represents."""
         return self._commands[v.number]
 
     def proposal(self, b: impl.Ballot, command: bytes) -> Proposal:

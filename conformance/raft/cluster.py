@@ -33,16 +33,16 @@ from ionian.impl.raft import (
 )
 
 _ROOM = 64
-"""Steady writes need room for so many commands under way."""
+"""Steady writes need room for this many commands in flight."""
 _COMMAND_BYTES = 32
 
 
 class RaftCluster(cluster.ScriptedCluster):
-    """Its events, with reads, snapshots, transfers of leadership, changes of members and clocks.
+    """Adds the events for snapshots, leadership transfers, membership changes and clocks.
 
-    The setting `spares` lets the members change. So many of the last nodes are no members at first.
-    With `lease_ticks`, time passes with each tick and with `pause`.
-    With `traced`, the nodes have a tracer.
+    The setting `spares` lets the members change. This many of the last nodes start as non-members.
+    With `lease_ticks`, time passes with each tick and with `pause`. With `traced`, the nodes have a
+    tracer.
     """
 
     hosts: Mapping[int, RaftHost]
@@ -115,7 +115,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self._handle(events.BeginWrite(n))
 
     def ask_in_vain(self, n: int) -> None:
-        """A node gets the transfers and the change of members that it must refuse."""
+        """A node gets the transfers and the membership change that it must refuse."""
         host = self.hosts[n]
         if host.node is None:
             return
@@ -143,20 +143,20 @@ class RaftCluster(cluster.ScriptedCluster):
         if followers := [follower for follower in self.hosts if follower != n]:
             self.report(n, random.choice(followers), random.random() < 0.5)
 
-    # --- Messages that Raft allows, but the code does not choose (`refinement/sendable_messages.py`)
+    # --- Messages that Raft allows, but that the code does not send
 
     def offer(self, n: int, follower: int, first: int, last: int) -> None:
-        """A leader at rest sends a follower some of its entries."""
+        """An idle leader sends a follower some of its entries."""
         made = partial(sendable_messages.entries_for, self.hosts[n], follower, first, last)
         self._offer(("offer", n, follower, first, last), made)
 
     def offer_snapshot(self, n: int, follower: int) -> None:
-        """A leader at rest sends a follower its snapshot."""
+        """An idle leader sends a follower its snapshot."""
         made = partial(sendable_messages.snapshot_for, self.hosts[n], follower)
         self._offer(("offer_snapshot", n, follower), made)
 
     def offer_any(self, n: int, follower: int) -> None:
-        """A leader at rest sends a follower a random part of its log."""
+        """An idle leader sends a follower a random part of its log."""
         random, last = self._chance(), self.hosts[n].disk.storage.last_index()
         first = random.randint(1, last + 1)
         self.offer(n, follower, first, random.randint(first - 1, last))
@@ -184,14 +184,14 @@ class RaftCluster(cluster.ScriptedCluster):
     def change_members(
         self, n: int, voters: tuple[int, ...], learners: tuple[int, ...] = ()
     ) -> bool:
-        """An operator asks a node for other members. Returns whether the node accepts."""
+        """An operator asks a node to change the members. Returns whether the node accepts."""
         if self.hosts[n].node is None or not self._config.dynamic_members or not voters:
             return False
         self._note("change_members", n, voters, *([learners] if learners else []))
         return self._accepts(events.ChangeMembers(n, voters, learners))
 
     def reconfigure(self, n: int) -> None:
-        """An operator asks a node for random members."""
+        """An operator requests a random membership change."""
         if self.hosts[n].node is not None:
             goal = draw_members(self._chance(), [*self.hosts], members_of(self.hosts[n]))
             self.change_members(n, goal.voters, goal.learners)
@@ -204,7 +204,7 @@ class RaftCluster(cluster.ScriptedCluster):
         return None if members.is_settled and members == self.hosts[n].applied_members else members
 
     def subject(self) -> RaftAdapter:
-        """The cluster as the judge of progress sees it."""
+        """The adapter for the liveness oracle."""
         return RaftAdapter(self, compacts=self._config.dynamic_members and self._seed % 2 == 1)
 
     # --- Clocks
@@ -251,13 +251,13 @@ class RaftCluster(cluster.ScriptedCluster):
             self._observe(event)
 
     def transfer(self, n: int, target: int) -> None:
-        """A leader begins to hand over."""
+        """A leader begins to transfer leadership."""
         if self.role(n) == "leader" and target != n and target in members_of(self.hosts[n]).voters:
             self._note("transfer", n, target)
             self._handle(events.Transfer(n, target))
 
     def transfer_to_next(self, n: int) -> None:
-        """A leader begins to hand over to the next host."""
+        """A leader begins to transfer leadership to the next host."""
         self.transfer(n, 1 + n % len(self.hosts))
 
     def compact(self, n: int, keep: int = 0) -> None:
@@ -278,7 +278,7 @@ class RaftCluster(cluster.ScriptedCluster):
             self._handle(events.ReportSnapshot(n, follower, delivered))
 
     def report_losses(self) -> None:
-        """Hosts hear of each lost snapshot that was not yet reported to them (duty 8)."""
+        """Hosts hear of each lost snapshot that was not yet reported to them (requirement 8)."""
         for (sender, receiver), waiting in self.links.items():
             if (sender, receiver) in self._unreported and not any(
                 type(m) is messages.InstallSnapshot for m in waiting
@@ -292,7 +292,7 @@ class RaftCluster(cluster.ScriptedCluster):
                 self._unreported.add((m.sender, m.receiver))
 
     def arrived(self, message: Any, delivered: bool) -> None:
-        """The sender of a snapshot hears of its fate."""
+        """The sender of a snapshot learns whether it was delivered."""
         if type(message) is messages.InstallSnapshot:
             self.report(message.sender, message.receiver, delivered)
 
@@ -349,18 +349,18 @@ class RaftAdapter(RunAdapter):
         return config.max_inflight >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
 
     def is_quorum(self, nodes: frozenset[int]) -> bool:
-        """Whether nodes decide in the committed configuration, and in their own later ones."""
+        """Whether nodes are a quorum of the committed configuration, and of their later ones."""
         if self.config.dynamic_members and self._looked_at != len(self.cluster.moves):
             self._looked_at = len(self.cluster.moves)
             self._quorums.look_at(self.cluster.hosts)
         return self._quorums(nodes)
 
     def transfer(self, leader: int, target: int) -> None:
-        """Ask a leader to hand over."""
+        """Ask a leader to transfer leadership."""
         self.cluster.transfer(leader, target)
 
     def change(self, leader: int, goal: Members) -> bool:
-        """Ask a leader for other members. Returns whether it accepts."""
+        """Ask a leader to change the members. Returns whether it accepts."""
         return self.cluster.change_members(leader, goal.voters, goal.learners)
 
     def members(self, n: int) -> Members:
@@ -372,7 +372,7 @@ class RaftAdapter(RunAdapter):
         return self.cluster.hosts[n].applied_members
 
     def is_member(self, n: int) -> bool:
-        """Whether a node takes itself for a member."""
+        """Whether a node considers itself a member."""
         node = self.cluster.hosts[n].node
         return node is not None and node.is_member
 

@@ -1,6 +1,6 @@
-"""How the implementation is run: settings, and scripted runs that random runs meet too rarely.
+"""The settings of the runs, and scripted runs for cases that random runs rarely reach.
 
-Each of these scenarios is a correct run, and the one that shows some particular mistake.
+Correct code passes each scenario, and some particular bug fails it.
 """
 
 from __future__ import annotations
@@ -78,7 +78,7 @@ def old_snapshot(c: RaftCluster) -> None:
 
 
 def read_after_the_round(c: RaftCluster) -> None:
-    """A deposed leader accepts a read while a reply to its last heartbeat is still on the way."""
+    """A deposed leader accepts a read while a reply to its last heartbeat is still in flight."""
     c.elect(1)
     c.submit_read(1)
     for follower in (2, 3):
@@ -165,7 +165,7 @@ def answer_of_an_earlier_term(c: RaftCluster) -> None:
 
 
 def campaign(c: RaftCluster, n: int, voters: tuple[int, ...]) -> None:
-    """Node n stands for election, and only these voters hear of it."""
+    """Node n starts an election, and only these voters hear of it."""
     wait(c, n)
     c.round_trip(n, *voters)
     c.work(n)
@@ -224,7 +224,7 @@ def old_entries_with_a_new_commit_index(c: RaftCluster) -> None:
 
 @with_settings()
 def longest_log_has_an_old_term(c: RaftCluster) -> None:
-    """Only n1 can win, and only a refusal can tell it the present term."""
+    """Only n1 can win, and only a refusal can tell it the current term."""
     c.elect(1)
     terms_ahead_of_the_longest_log(c, 1, 2)
     c.recover(World(down=(3,)))

@@ -11,20 +11,20 @@ opened. pytest then runs all checks:
 **The contract.**
 
 - What was written before `sync` returned survives every crash.
-- Of what was written later, a crash leaves a beginning: the first writes, in order. The last one
-  may be torn at any byte.
+- Of what was written later, a crash leaves a prefix: the first writes, in order. The last one may
+  be torn at any byte.
 - An append may be torn between two entries. The old entries that it replaces may already be gone.
   Any other write is there as a whole, or not at all.
-- After a crash the storage opens again, and goes on from there. Zeros at the end of a file are a
+- After a crash the storage opens again, and continues from there. Zeros at the end of a file are a
   torn end, too.
 - Commands and snapshots are any bytes. A write may replace entries of a later term than its own.
 - An index may need more than 32 bits.
 - No write changes what `entries` has returned before.
-- A flipped bit makes `open` raise an error, and change no file. Only the last write may be taken
-  for torn.
+- A flipped bit makes `open` raise an error, and change no file. Only the last write may be treated
+  as torn.
 - A short write or a failed sync raises an error. No later sync succeeds.
-- If you ask for these checks (`storage_tests/faults.py`): the folder is locked, compaction frees space,
-  and the storage refuses a wiped folder, another owner's, and a later format.
+- If you ask for these checks (`storage_tests/faults.py`): the folder is locked, compaction frees
+  space, and the storage refuses a wiped folder, another owner's, and a later format.
 
 **Which writes are tried.** Every sequence of up to five writes, over an alphabet of eight. Then
 Hypothesis, if it is installed, draws sequences of up to sixty (`storage_tests/write_sequences.py`).
@@ -59,7 +59,7 @@ class StorageContract(FaultChecks):
     """The checks. Inherit from this class, and write `open`."""
 
     depth = 5
-    """All sequences of so many writes are tried. Each further write takes six times as long."""
+    """All sequences of this many writes are tried. Each further write takes six times as long."""
     long_sequences = 200
     """The number of sequences that Hypothesis draws."""
 

@@ -27,7 +27,7 @@ from ionian.spec.language.errors import short_path
 
 _MOST_JOBS = 3
 _NICENESS = 5
-"""The runs find most mistakes sooner, so they go first if cores are scarce."""
+"""The runs find most bugs sooner, so they go first if cores are scarce."""
 
 
 class Status(StrEnum):
@@ -66,9 +66,9 @@ class Proof:
     doubts: tuple[Doubt, ...] = ()
     """Those that decide the status come first."""
     reached: Mapping[str, list[int]] = field(default_factory=dict)
-    """Empty unless all is proved: a mistake in a line may show in any obligation."""
+    """Empty unless all is proved: a bug in a line may show in any obligation."""
     any_size: bool = False
-    """Whether the proof is for every number of nodes, and so also for `nodes`."""
+    """Whether the proof is forevery number of nodes, and so also for `nodes`."""
 
     def lines_in(self, file: Path) -> list[int]:
         """The lines of a file that some path has reached."""
@@ -77,9 +77,9 @@ class Proof:
 
 def summary_of(proof: CodeProof) -> Proof:
     """The part of a proof that can go to another process."""
-    subject, refuted = proof.subject, proof.refuted
+    target, refuted = proof.subject, proof.refuted
     about_fields = [
-        doubt for doubt in proof.doubts if doubt.advice in (subject.advice, EDIT_THE_PROOF)
+        doubt for doubt in proof.doubts if doubt.advice in (target.advice, EDIT_THE_PROOF)
     ]
     open_claims = [doubt for doubt in proof.doubts if doubt.is_open_claim]
     refutation = None
@@ -90,7 +90,7 @@ def summary_of(proof: CodeProof) -> Proof:
         refutation = Refutation(call, claim.sentence, claim.place)
     elif proof:
         status = Status.PROVED
-    elif len(proof.outcomes) < len(subject.obligations):
+    elif len(proof.outcomes) < len(target.obligations):
         status = Status.STOPPED
     elif about_fields or (proof.doubts and not open_claims):
         status = Status.NOT_APPLICABLE
@@ -99,8 +99,8 @@ def summary_of(proof: CodeProof) -> Proof:
     return Proof(
         status,
         nodes=proof.nodes,
-        any_size=proof.is_for_any_size if proof else subject.nodes == ANY_SIZE,
-        obligations=len(subject.obligations),
+        any_size=proof.is_for_any_size if proof else target.nodes == ANY_SIZE,
+        obligations=len(target.obligations),
         proved=len(proof.proved),
         reused=sum(outcome.is_reused for outcome in proof.outcomes),
         leaves_out=proof.leaves_out,

@@ -32,7 +32,7 @@ class Refactor(BaseResult):
         campaign: The runs, before the first one.
         revision: The old code, as git names it.
         must_be_same: Whether a difference in behaviour is a failure.
-        on_stage: Gets each step of the check as it ends.
+        on_stage: Called as each stage of the check ends.
     """
 
     def __init__(
@@ -70,9 +70,9 @@ class Refactor(BaseResult):
         *,
         may_skip: bool = False,
     ) -> None:
-        """Climb the ladder. Ctrl-C ends it, with the results so far.
+        """Run all stages. Ctrl-C ends them, with the results so far.
 
-        Only `may_skip` allows the verdict `unchanged`, which earlier programs do not know.
+        Only `may_skip` allows the verdict `unchanged`, which older programs do not expect.
         """
         try:
             self.pipeline.run(seeds, progress, may_skip=may_skip)
@@ -85,7 +85,7 @@ class Refactor(BaseResult):
         self.seconds = self._stages.seconds
 
     def _shorten(self) -> None:
-        """A run that diverges says more than one that differs, so only one is shortened."""
+        """A run that diverges says more than one that differs, so only one is shrunk."""
         runs = self.campaign.system
         self.campaign.shorten_failure(SHRINK_SPEEDUP)
         if self.behaviour.examples and self.campaign.failure is None:
@@ -146,7 +146,7 @@ class Refactor(BaseResult):
 
     @property
     def objection(self) -> str:
-        """Why a check without a failure is not green; empty if it is."""
+        """Why a check without a failure does not pass; empty if it does."""
         found = obstacle(self.caveats)
         return "" if found is None else found.statement
 
@@ -157,7 +157,7 @@ class Refactor(BaseResult):
             return tuple(not_covered("skipped", f"whether {self.revision} itself conforms"))
         of_runs = self.campaign.caveats
         obstacles = [caveat for caveat in of_runs if caveat.effect == "not_green"]
-        # The lines on the monitor and on the spec's proof say nothing of a change.
+        # The lines on the monitor and on the spec's proof say nothing about a change.
         needless = [UNSEEN_BY_MONITOR, PROOF_NOT_RUN]
         if self.proof.status in (Status.NOT_APPLICABLE, Status.OPEN, Status.REFUTED):
             needless.append(self.campaign.invariant_fails)  # the proof itself names the cause

@@ -1,4 +1,4 @@
-"""Gives the recorded events of a run to the new code, without the judge."""
+"""Gives the recorded events of a run to the new code, without the checker."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ionian.impl.raft import MemoryStorage
 
 
 class Replay:
-    """One replay. If the behaviour has twins, the old code gets the events, too."""
+    """One replay. If `behaviour.is_paired`, the old code gets the events, too."""
 
     def __init__(
         self, script: Script, runs: Runs, behaviour: Behaviour, modules: tuple[str, ...]

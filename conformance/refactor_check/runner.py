@@ -1,4 +1,4 @@
-"""Settles one run in the cheapest way: from the cache, by a replay, or afresh.
+"""Gets the result of a run in the cheapest way: from the cache, by a replay, or afresh.
 
 All runs are made afresh after a change to a class's fields, a constant, the spec or the checker.
 Nearly all are if the checker itself calls a changed function, as it does `has_ready`, `Log.entries`
@@ -38,7 +38,7 @@ _MOST_VERSIONS = 16
 
 
 class Origin(StrEnum):
-    """How a run was settled. With the last two, it still needs to be made."""
+    """Where a run's result comes from. The last two mean that it must still be executed."""
 
     KEPT = "kept"
     REPLAYED = "replayed"
@@ -67,7 +67,7 @@ class SeedResult(NamedTuple):
 
 
 class _Distance(NamedTuple):
-    """From the version of some tapes: the functions that differ in the new and in the old code."""
+    """The functions in which the new and the old code differ from a recorded version."""
 
     places: dict[str, int]
     new: Marks
@@ -75,7 +75,7 @@ class _Distance(NamedTuple):
 
 
 class Runner:
-    """Makes runs in this process."""
+    """Executes runs in this process."""
 
     def __init__(self, versions: Versions, *, stops_at_difference: bool = False) -> None:
         self.stops_at_difference = stops_at_difference
@@ -119,7 +119,7 @@ class Runner:
         return SeedResult(runs, [probes.hits for probes in self.probes])
 
     def result_of(self, run: Planned) -> RunResult:
-        """Do what a run's tape allows, or make it afresh.
+        """Reuse or replay a run's recording if possible, and otherwise execute the run.
 
         It has no outcome if a replay has changed global state, which a fresh run would then see.
         """
@@ -139,7 +139,7 @@ class Runner:
         behaviour.recording = None  # it would keep the whole run from being freed while young
         found.differing = behaviour.differing
         self.runs_its_files &= not self._module_values.has_changed()
-        # A change of behaviour is often undone, and the earlier tape then fits again.
+        # A change of behaviour is often undone, and the earlier recording then fits again.
         if (
             outcome.failure is None
             and self.runs_its_files
@@ -155,14 +155,14 @@ class Runner:
         return found
 
     def recall(self, run: Planned, *, may_replay: bool = False) -> RunResult:
-        """The result of a run, as far as its tape gives it."""
+        """The result of a run, as far as its recording gives it."""
         recorded = self.cache.find(name_of(run), RecordedRun) if self.runs_its_files else None
         distance = None if recorded is None else self._distance(recorded.version)
         if recorded is None or distance is None:
             return RunResult(Origin.UNKNOWN)
         entered, changes = recorded.inside | recorded.outside, self._versions.changes
         changed = 0 if self._new in recorded.same_states else distance.new
-        # A tape does not say which lines were reached, so runs go on until the probes know it.
+        # A recording has no line coverage, so runs are replayed until the probes have it.
         wanted = self._unreached(changes.added, self.probes[0], distance.places, distance.new)
         of_old = self._unreached(changes.removed, self.probes[1], distance.places, distance.old)
         if self._old not in (self._new, *recorded.same_states, *recorded.same_outputs):
@@ -184,12 +184,12 @@ class Runner:
     def _unreached(
         self, targets: list[Target], probes: Probes, places: dict[str, int], changed: Marks
     ) -> Marks:
-        """A run can reach a missing target only if its tape has entered one of these functions."""
+        """A run can reach a missing target only if it has entered one of these functions."""
         missing = [target.function for target in targets if not probes.has_reached(target)]
         names = {f"{f.file}:{f.name}" for f in missing if not f.runs_at_import}
         old, new = self._versions.old_digests, self._versions.new_digests
         if any(name not in old.parts and name not in new.parts for name in names):
-            return _ALL  # no tape has a mark for it
+            return _ALL  # no recording has a mark for it
         return _marks(names, places) | changed if names else 0
 
     def _replays_alike(self, recorded: RecordedRun, changed: Marks) -> bool:

@@ -1,4 +1,4 @@
-"""Climbs from the cheapest check of a change to the dearest, until one fails."""
+"""Runs the checks of a change in order of cost, and stops at the first failure."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ PROOF_NODES = 3
 
 
 class Stage(NamedTuple):
-    """A step that has ended, so many seconds after the check began."""
+    """A stage that has ended, this many seconds after the check began."""
 
     name: str
     result: str
@@ -29,7 +29,7 @@ class Stage(NamedTuple):
 
 
 class StageLog:
-    """The steps that have ended since this object was made. Each is reported at once."""
+    """The stages that have ended since this object was made. Each is reported at once."""
 
     def __init__(self, report: Callable[[Stage], None]) -> None:
         self._report, self._began = report, time.perf_counter()
@@ -41,12 +41,12 @@ class StageLog:
         return time.perf_counter() - self._began
 
     def end(self, name: str, result: str) -> None:
-        """A step has ended."""
+        """A stage has ended."""
         self.ended.append(Stage(name, result, round(self.seconds, 3)))
         self._report(self.ended[-1])
 
     def end_trees(self, changed_files: list[str]) -> None:
-        """The first step has ended."""
+        """The first stage has ended."""
         changed = listed(abridged(changed_files, 1)) if changed_files else ""
         self.end("trees", f"changes in {changed}" if changed else "the same syntax trees")
 
@@ -55,7 +55,7 @@ Progress: TypeAlias = Callable[[Campaign | Proof], None]
 
 
 class Pipeline:
-    """Fills a campaign, a comparison and a proof. The proof works beside the runs."""
+    """Collects the results of the runs, the comparison and the proof, which runs in parallel."""
 
     def __init__(
         self, versions: Versions, campaign: Campaign, stages: StageLog, *, must_be_same: bool
@@ -69,11 +69,11 @@ class Pipeline:
         self.proof = Proof(Status.NOT_NEEDED if is_provable else Status.MISSING)
         self.origins = Counter[Origin]()
         self.is_skipped = False
-        """Whether the code is the same as before, and no run was made or found in the cache."""
+        """Whether the code is the same as before, and no run was executed or found in the cache."""
 
     @property
     def has_failed(self) -> bool:
-        """Whether the verdict is red."""
+        """Whether a run, the comparison or the proof has failed."""
         return self._has_failing_run or self.proof.status is Status.REFUTED
 
     @property
@@ -82,9 +82,9 @@ class Pipeline:
         return differs or self._campaign.failure is not None
 
     def run(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
-        """Raises KeyboardInterrupt, and then keeps the results so far.
+        """Run all stages. After a KeyboardInterrupt, the results so far remain.
 
-        With `may_skip`, no run is made for edits that leave the syntax trees the same.
+        With `may_skip`, no run is executed for edits that leave the syntax trees the same.
         """
         self._progress, versions = progress, self._versions
         runner, campaign = self._runner, self._campaign
@@ -108,7 +108,7 @@ class Pipeline:
     # --- Runs
 
     def _count_seeds(self, known: dict[int, SeedResult]) -> bool:
-        """Remove and count seeds, up to a failing run. False if the next one must not use tapes.
+        """Remove and count seeds, up to a failing run. False if the next must bypass the cache.
 
         A refuted proof does not end the runs, or the verdict would depend on which is faster.
         """
@@ -140,13 +140,13 @@ class Pipeline:
             self.origins[Origin.KEPT],
             self.origins[Origin.REPLAYED],
         )
-        result = f"{number(kept)} runs enter no change, {number(alike)} replay alike"
-        self._stages.end("replay", result if kept or alike else "no run in the cache fits")
+        result = f"{number(kept)} runs avoid the changed code, {number(alike)} replay identically"
+        self._stages.end("replay", result if kept or alike else "no cached run can be reused")
         made = counted(self.origins[Origin.FRESH], "fresh run")
         self._stages.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
 
     def _count(self, result: RunResult, seed: int) -> None:
-        assert result.outcome is not None, "the run is settled"
+        assert result.outcome is not None, "the run has a result"
         behaviour, extent = self.behaviour, self.behaviour.extent
         self._campaign.count(result.outcome, seed)
         self._campaign.seconds = self._stages.seconds

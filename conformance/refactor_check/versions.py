@@ -102,7 +102,7 @@ class Versions:
 
     @cached_property
     def changed_defaults(self) -> list[ChangedDefault]:
-        """The options of `Config` that have another default now."""
+        """The options of `Config` whose default has changed."""
         old, new = self.old_code, sys.modules[self.runs.cluster.package()]
         return changed_defaults(old.package.Config, new.Config, old.new_name)
 
@@ -120,7 +120,7 @@ class Versions:
 
     @cached_property
     def changed_files(self) -> list[str]:
-        """Those that differ in more than comments, layout, types and local names."""
+        """The files that differ in more than comments, layout, types and local names."""
         return [file for file in self.edited_files if not self._has_same_tree(file)]
 
     def _has_same_tree(self, file: str) -> bool:

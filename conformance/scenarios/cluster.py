@@ -1,6 +1,6 @@
 """A cluster in which every event is a method call.
 
-So a failing run can be printed as Python, shortened and repeated.
+So a failing run can be printed as Python, shrunk and repeated.
 """
 
 from __future__ import annotations
@@ -39,8 +39,9 @@ class ScriptedCluster(AdaptableCluster):
 
     Args:
         nodes: the number of nodes.
-        seed: of the nodes' random choices, such as election timeouts.
-        settings: of the implementation's Config. With `lax`, the callers are those of `worst_case_caller.py`.
+        seed: seeds the nodes' random choices, such as election timeouts.
+        settings: options of the implementation's Config. `lax` selects the callers of
+            `worst_case_caller.py`.
     """
 
     protocol: ClassVar[str]
@@ -48,7 +49,7 @@ class ScriptedCluster(AdaptableCluster):
     checker_class: ClassVar[type[Any]]
     """The checker of the protocol."""
     needed: ClassVar[tuple[str, ...]] = ()
-    """The settings without which there is no cluster."""
+    """The required settings, which shrinking must keep."""
     brisk: ClassVar[Mapping[str, Any]] = {}
     """The settings with which a run needs few events."""
     weights: ClassVar[Mapping[str, float]] = {
@@ -59,14 +60,12 @@ class ScriptedCluster(AdaptableCluster):
         "crash": 1.5,
         "partition": 0.7,
     }
-    """How often each kind of event happens in a random run:
-    methods of RandomEvents, or of this class with a node as their argument.
-    """
+    """The frequency of each event: a method of RandomEvents, or one of this class for a node."""
     simulated: ClassVar[type[SimulatedCluster]] = SimulatedCluster
     """Creates the hosts, and gives them their ids."""
     hurried: ClassVar[bool] = False
     cost: ClassVar[int] = 1
-    """In the search for a shorter run, each event counts so many times."""
+    """The weight of one event in the budget of the shrinker."""
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         config = dict(settings)
@@ -85,10 +84,7 @@ class ScriptedCluster(AdaptableCluster):
 
     @staticmethod
     def hurrying() -> AbstractContextManager[object]:
-        """New clusters have no checker, and their clients a fifth of the patience.
-
-        So runs of stuck clusters are shortened quickly.
-        """
+        """Speed up shrinking: new clusters have no checker, and a fifth of the usual patience."""
         return patch.object(ScriptedCluster, "hurried", True)
 
     def play(self) -> Play:
@@ -107,7 +103,7 @@ class ScriptedCluster(AdaptableCluster):
         set_limit(self.package(), name, value)
 
     def optional_events(self) -> dict[str, float]:
-        """More `weights`, for what the settings turn on."""
+        """Additional `weights` for the features that the settings enable."""
         return self.events_for(self._settings)
 
     @classmethod
@@ -161,7 +157,7 @@ class ScriptedCluster(AdaptableCluster):
         self.talk(self.ids, rounds)
 
     def talk(self, group: Sequence[int], rounds: int = 3, waiting: Collection[type] = ()) -> None:
-        """The nodes of a group write and hear each other.
+        """The nodes of a group write and exchange messages.
 
         Messages to and from other nodes wait on their links, and so do some kinds of messages.
         """
@@ -215,7 +211,7 @@ class ScriptedCluster(AdaptableCluster):
         self.answer(sender, *receivers)
 
     def pass_time(self, group: Sequence[int], ticks: int) -> None:
-        """The clocks of a group tick, and its nodes hear each other."""
+        """The clocks of a group tick, and its nodes exchange messages."""
         for _ in range(ticks):
             for n in group:
                 self.tick(n)
@@ -269,19 +265,19 @@ class ScriptedCluster(AdaptableCluster):
     # --- Checks
 
     def demand(self, holds: object, otherwise: str, rule: str) -> None:
-        """Raise ContractViolation unless a duty is done. `otherwise` says what is wrong."""
+        """Raise ContractViolation unless a condition holds. `otherwise` says what is wrong."""
         if not holds:
             raise ContractViolation(
                 self.checker.events, "the run ends", reason=Reason(otherwise, rule)
             )
 
     def recover(self, world: World | None = None) -> bool:
-        """End the faults of the run, except those of a world.
+        """End all faults except the permanent ones of `world`, and check liveness.
 
         By default, the cluster's seed chooses the world.
 
         Returns True if clients are served, and False if that could not be decided. Raises Stuck if
-        they wait for ever.
+        they wait forever.
         """
         world = self._draw_world(Random(f"world of {self._seed}")) if world is None else world
         noted = len(self.moves)

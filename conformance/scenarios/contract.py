@@ -1,11 +1,11 @@
-"""What every replicated log owes its caller beyond safety, in scripted runs.
+"""Scripted runs that check what every replicated log guarantees its caller beyond safety.
 
 Random runs cannot show this. There, a node may do less than the spec, because the network could be
 the cause. Here, the run leaves no other cause. The runs use only the public interface of a node,
 and do not depend on when it builds a message.
 
-Such a run ends as soon as its duty is broken, and is not shortened: without some of its events, a
-correct node would fail it, too.
+Such a run ends at its first violation, and is not shrunk: without some of its events, a correct
+node would fail it, too.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ LONG = 60
 
 
 def stabilized(c: ScriptedCluster) -> Sequence[int]:
-    """Let the cluster elect a leader and come to rest. Returns the nodes, the leader first."""
+    """Let the cluster elect a leader and become idle. Returns the nodes, the leader first."""
     c.stabilize()
     leader = c.elect_among(c.ids)
     c.demand(
@@ -60,7 +60,7 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
     """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
     leader, follower, _ = stabilized(c)
     host = c.hosts[leader]
-    assert isinstance(host, LogHost), "these are duties of replicated logs"
+    assert isinstance(host, LogHost), "only a replicated log takes batches"
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
     found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
     c.demand(

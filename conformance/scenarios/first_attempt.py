@@ -33,7 +33,7 @@ timed = with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1)
 def within(
     c: ScriptedCluster, ticks: int, is_done: Callable[[], object], what: str, hops: int = 6
 ) -> None:
-    """Demand that something happens in time, while messages travel so many hops in each tick."""
+    """Demand that something happens in time, while messages travel this many hops in each tick."""
     for _ in range(ticks):
         c.calm(hops)
         if is_done():
@@ -95,4 +95,4 @@ def failover_takes_one_election(c: ScriptedCluster) -> None:
 
 
 FIRST_ATTEMPTS = (requests_need_no_retry, one_retry_repairs_a_loss, failover_takes_one_election)
-"""The runs of every replicated log, for three nodes."""
+"""The runs that apply to every replicated log, for three nodes."""

@@ -1,10 +1,10 @@
-"""Finds the large numbers in the source of a package, and tells limits from the others.
+"""Finds the large numbers in the source of a package, and decides which of them are limits.
 
-Names say nothing, and a number need not have one. What counts is how the code uses it. A limit is
+The decision depends on how the code uses a number, not on its name, which it may lack. A limit is
 only compared with, added, subtracted, sliced by, or given to `range`, `min` and their like. Such
 code should be right with any other limit, too. A mask or a tag must keep its value, and so must a
-number beyond which the code raises an error: the runs' valid input would become invalid. The
-code may also divide by a limit, to count pages.
+number beyond which the code raises an error: the runs' valid input would become invalid. The code
+may also divide by a limit, to count pages.
 
 A number is followed through assignments, defaults and the arguments of the package's functions.
 Equal numbers count as one, because the code may rely on their being equal.
@@ -21,7 +21,7 @@ from dataclasses import dataclass
 LARGE = range(64, (1 << 31) - 1)
 """Smaller limits are reached by every run. Larger numbers are bounds of a type."""
 SETTINGS = "Config"
-"""The numbers of this class are no limits of the code: each run draws its own settings."""
+"""The numbers of this class are not limits of the code: each run draws its own settings."""
 
 _OPERATORS: dict[type, Callable[[int, int], int]] = {
     ast.Add: operator.add,
@@ -36,13 +36,13 @@ _BOUNDED = ("range", "min", "max", "islice", "batched", "deque")
 
 @dataclass(frozen=True)
 class LargeNumber:
-    """A value that stands in the code, perhaps in several places."""
+    """A value that appears in the code, perhaps in several places."""
 
     value: int
     constants: tuple[str, ...]
     """The constants of modules and classes that hold it."""
     place: str
-    """Where it stands first."""
+    """Its first occurrence."""
     is_limit: bool
 
     @property
@@ -75,8 +75,8 @@ def large_numbers(trees: Mapping[str, ast.Module]) -> list[LargeNumber]:
     found = []
     for value, nodes in sorted(literals.items()):
         # A page of 1024 entries may end 1023 entries later. Neither number can change alone.
-        stands_alone = value - 1 not in literals and value + 1 not in literals
-        is_limit = stands_alone and source.is_limit(nodes)
+        is_isolated = value - 1 not in literals and value + 1 not in literals
+        is_limit = is_isolated and source.is_limit(nodes)
         constants = tuple(name for node in nodes for name in source.constants(node))
         found.append(LargeNumber(value, constants, places[value], is_limit))
     return found
@@ -93,7 +93,7 @@ def _literals(node: ast.AST) -> Iterator[tuple[int, ast.expr]]:
 
 
 class _Source:
-    """Follows values through the files of a package. It takes equal names for the same thing."""
+    """Follows values through the files of a package. Equal names count as the same variable."""
 
     def __init__(self, trees: Mapping[str, ast.Module]) -> None:
         self._nodes = [node for tree in trees.values() for node in ast.walk(tree)]
@@ -195,7 +195,7 @@ class _Source:
         return [node for node in named if _name(node) in names and isinstance(node.ctx, ast.Load)]
 
     def _function(self, node: ast.AST) -> ast.FunctionDef | None:
-        """The function in whose body a node stands."""
+        """The function whose body contains a node."""
         while (parent := self._parents.get(node)) is not None:
             if isinstance(parent, ast.FunctionDef) and node in parent.body:
                 return parent
@@ -232,7 +232,7 @@ def _parameter_with_default(arguments: ast.arguments, default: ast.expr) -> str:
 
 
 def _compares_sizes(comparison: ast.Compare) -> bool:
-    """Whether a comparison is about more or less. `==` may test a tag, unless it tests a length."""
+    """Whether a comparison compares magnitudes. `==` may test a tag, unless it tests a length."""
     sides = [comparison.left, *comparison.comparators]
     has_length = any(isinstance(side, ast.Call) and _name(side.func) == "len" for side in sides)
     return has_length or all(isinstance(op, _ORDERS) for op in comparison.ops)

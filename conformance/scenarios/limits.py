@@ -1,7 +1,7 @@
 """Makes the limits in the code of an implementation small, such as the most entries in a batch.
 
-A mistake beyond a limit of 4,096 entries shows only in a run with more entries. With a limit of 2,
-it shows at once. `large_numbers.py` decides which numbers are limits.
+A bug beyond a limit of 4,096 entries shows only in a run with more entries. With a limit of 2, it
+shows at once. `large_numbers.py` decides which numbers are limits.
 """
 
 from __future__ import annotations
@@ -27,20 +27,20 @@ from ionian.conformance.scenarios.large_numbers import (
 from ionian.folders import path_of
 
 Small: TypeAlias = frozenset[tuple[int, int]]
-"""Pairs of a number in the code and its present value."""
+"""Pairs of a number in the code and its current value."""
 
 _WRAPPED = ("__wrapped__", "fget", "fset", "func")
 """Where decorators and properties keep their functions."""
 
 
 _small: dict[str, dict[int, int]] = {}
-"""For each package: what its limits are at present, by their values in the code."""
+"""For each package: what its limits are currently, by their values in the code."""
 _changes = ExitStack()
 """Closing it restores them."""
 
 
 def limits_of(package: str) -> list[str]:
-    """The names of the limits in a package. A limit without a name is called by its digits."""
+    """The names of the limits in a package. A limit without a name is named by its value."""
     return [number.name for number in numbers_of_limits(package)]
 
 
@@ -73,14 +73,14 @@ def set_limit(package: str, name: str, value: int) -> None:
     for number in _numbers(package):
         if name in (*number.constants, str(number.value)):
             _small.setdefault(package, {})[number.value] = value
-    # One function may hold several limits, so all are changed anew.
+    # One function may hold several limits, so all are changed again.
     _changes.close()
     for changed, small in _small.items():
         _lower(changed, small)
 
 
 def small_limits(module: ModuleType) -> Small:
-    """The numbers within the functions of a module that are small at present."""
+    """The numbers within the functions of a module that are small currently."""
     for package, small in _small.items():
         if module in _modules(package):
             return frozenset((n, small[n]) for n in small if n in _literals_in_functions(module))
@@ -139,7 +139,7 @@ class _Lower(ast.NodeTransformer):
 
 @functools.cache
 def lowered_code(module: ModuleType, small: Small) -> dict[CodeType, CodeType]:
-    """For the code of each function in which one of some numbers stands: its code with others."""
+    """The original and the recompiled code of each function that contains a lowered number."""
     if not small:
         return {}
     tree, lowered = _tree(module), deepcopy(_tree(module))

@@ -19,7 +19,7 @@ class Failure:
         play: The run, up to the failure.
         length: How many events the run had when the failure was found.
         minimal: Whether the run is known to need each of its events.
-        duty: Of a ContractViolation: the function that makes the run and demands the duty.
+        scenario: For a ContractViolation: the function that executes and checks the run.
         global_state: A value outside the nodes on which the run may depend, if there is one.
     """
 
@@ -45,7 +45,7 @@ class Outcome:
         failure: The first run that fails, if there is one.
         runs: The number of runs.
         covered: How often each kind of event, each situation and each kind of step happened.
-        states: Of a single run: the way to each of its abstract states.
+        states: For a single run: the schedule that leads to each of its abstract states.
     """
 
     events: int

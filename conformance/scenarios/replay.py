@@ -30,8 +30,8 @@ class Play:
     Attributes:
         make: The class of the cluster.
         nodes: The number of nodes.
-        seed: Of the nodes' random choices.
-        settings: Of the implementation's Config.
+        seed: Seeds the nodes' random choices.
+        settings: Options of the implementation's Config.
         moves: The method calls.
     """
 
@@ -59,7 +59,7 @@ class Play:
         return None, cluster.moves
 
     def decisive(self) -> int | None:
-        """Of a stuck cluster: the position of the event after which it could not recover any more.
+        """For a stuck cluster: the index of the event after which it could not recover any more.
 
         None if a new cluster is stuck, too.
         """
@@ -80,13 +80,13 @@ class Play:
 
     @limits_restored()
     def behaviour(self, most: int) -> Trace:
-        """The last steps of the spec that this run follows, at most so many.
+        """The last steps of the spec that this run follows, at most this many.
 
-        Their `lines` are the numbers of the calls, from 1 on.
+        Their `lines` are the numbers of the calls, starting at 1.
         """
         cluster, lines = self.cluster(), list[int]()
         for line, (name, *arguments) in enumerate(self.moves, start=1):
-            with suppress(Exception):  # the failure that this run is about
+            with suppress(Exception):  # the expected failure
                 getattr(cluster, name)(*arguments)
             length = cluster.checker.run.length
             lines[length:] = [line] * (length - len(lines))
@@ -96,7 +96,7 @@ class Play:
     def as_code(self, scenario: Callable[..., None] | None = None) -> str:
         """The run as Python, with the effect of each call as a comment.
 
-        If it is scripted, its function may stand for the calls.
+        For a scripted run, one call of `scenario` replaces the individual calls.
         """
         package = self.make.__module__.rpartition(".")[0]
         given = {"nodes": self.nodes, "seed": self.seed, **self.settings}
@@ -142,7 +142,7 @@ class Play:
             before = {n: cluster.role(n) for n in cluster.hosts}
             effect = Effect(move, found[-1].number if found else 0)
             found.append(effect)
-            with suppress(Exception):  # the failure that this run is about
+            with suppress(Exception):  # the expected failure
                 effect.message = cluster.message_of(move)
                 if name != "recover":  # it is the last call, and would take long
                     getattr(cluster, name)(*arguments)
@@ -160,7 +160,7 @@ class Effect:
 
     Attributes:
         move: The call.
-        number: Which event of the run it causes, from 1 on; that of the event before where it
+        number: Which event of the run it causes, starting at 1; that of the event before where it
             causes none.
         event: The event, as far as it got before a failure.
         message: What is delivered or lost.

@@ -49,15 +49,15 @@ _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
 SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
-MODEL_BASED = "runs from the explorer"
-WITH_OUTAGE = "runs with lasting faults"
+MODEL_BASED = "model-based runs"
+WITH_OUTAGE = "runs with permanent faults"
 _VARIATIONS = (
     LivenessCheck.FULL,
     LivenessCheck.BARE_MAJORITY,
     LivenessCheck.NONE,
     LivenessCheck.NONE,
 )
-"""The ending of each run of a seed that continues from a rare state."""
+"""The liveness check of each run of a seed that continues from a rare state."""
 _CONTINUATION = 10
 """The number of actions after such a state, or after a route."""
 _LONGEST_PREFIX = 600
@@ -93,7 +93,7 @@ class Route(typing.Protocol):
         """The settings that it needs."""
 
     def follow(self, cluster: Any, random: Random) -> None:
-        """Cause the events of its steps, as far as the nodes go along."""
+        """Cause the events of its steps, as far as the nodes allow."""
 
 
 @dataclass
@@ -105,7 +105,7 @@ class _NoStart(Exception):
 
 @dataclass(frozen=True)
 class Runs:
-    """An implementation, and how its runs are made.
+    """A system under test, and the plan of its runs.
 
     Attributes:
         cluster: The class of its clusters.
@@ -113,18 +113,18 @@ class Runs:
         draw_settings: Draws the settings of a run, as in the implementation's Config.
         scenarios: Scripted runs, by the number of nodes; part of seeds 0 and 1.
         scenario_settings: The settings of the scenarios.
-        situations: Events that belong together. Each is a kind of action.
+        situations: Scripted event sequences. Each is a kind of action.
         weighted: Whether the implementation accepts other quorum systems than majorities.
-        make_node: Of a user's Raft: `module:function` or `path/to/file.py:function`.
+        make_node: For a user's Raft: `module:function` or `path/to/file.py:function`.
         routes: Behaviours of the spec that runs follow.
-        beliefs: What the checker compares if the nodes show it.
+        beliefs: The kinds of peer state that the checker compares if the nodes expose them.
         draw_features: Draws settings that turn optional features on, for a number of nodes.
         proof: The proof of the spec, by its name in `ionian prove`; empty if there is none.
-        full_ends: For each full ending, so many pairs of runs end with one command.
+        full_ends: For each full liveness check, this many pairs of runs end with one command.
         brief_runs: The number of runs of a seed that focus on single events.
-        rivalry: Makes the events of the action `diverge_logs`.
-        interruption: Makes the events of the action `interrupt_changes`.
-        optional_checks: What is checked only if the nodes show it, with the words for its absence.
+        diverge_logs: Implements the action `diverge_logs`.
+        interruption: Implements the action `interrupt_changes`.
+        optional_checks: The checks that need an optional attribute, each with its caveat.
         clock_bound: The setting that says how wrong the clocks of leases may be.
         featured_runs: The number of runs of a seed that mix all small actions.
         outage_runs: The number of runs of a seed whose faults never end.
@@ -170,11 +170,11 @@ class Runs:
         return self.make_node or f"impl/{self.name}"
 
     def surroundings(self) -> AbstractContextManager[None]:
-        """The context in which runs are made and repeated."""
+        """The context in which runs are executed and replayed."""
         return nullcontext()
 
     def refuse_unjudged(self, covered: Counter[str]) -> None:
-        """After runs without a failure: raise IonianError if some were beyond the checker."""
+        """After runs without a failure: raise IonianError if some could not be checked."""
 
     def run(self, seed: int, nodes: int) -> Outcome:
         """The runs of one seed, up to the first that fails."""
@@ -216,7 +216,7 @@ class Runs:
     # --- Planning
 
     def plan(self, seed: int, nodes: int, corpus: Corpus | None = None) -> Iterator[Planned]:
-        """The runs of a seed, not yet made. The last ones vary what the corpus holds by then."""
+        """The planned runs of a seed. The last ones continue from states in the corpus."""
         for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
             yield partial(self.scenario, happens, nodes)
         if not self.make_node:  # a user's Raft has no settings
@@ -251,8 +251,8 @@ class Runs:
     def focuses(self, nodes: int) -> list[Focus]:
         """How a seed divides its random runs among the kinds of action."""
 
-        def impatient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-            # Lasting faults are only survivable with the defaults, such as CheckQuorum.
+        def short_timeouts(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            # Permanent faults are only survivable with the defaults, such as CheckQuorum.
             return random.choice([{}, {}, drawn]) | SHORT_TIMEOUTS if self.draw_features else drawn
 
         def undefended(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
@@ -277,7 +277,7 @@ class Runs:
         steady = (LivenessCheck.STEADY_WRITES,)
         mixed = self.featured_runs if self.draw_features else 0
         short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
-        leaders = partial(short, "change_leader", features=0.7, settings=impatient)
+        leaders = partial(short, "change_leader", features=0.7, settings=short_timeouts)
         changing = partial(short, features=0, settings=with_spares)
         diverging = partial(short, "diverge_logs", features=0, settings=undefended, stabilized=0)
         found = [
@@ -375,8 +375,8 @@ class Runs:
                 before = spec.length
                 player.play(action)
                 if spec.length > before and cluster.calls + cluster.requests < _LONGEST_PREFIX:
-                    way = replace(schedule, actions=schedule.actions[:count])
-                    states.setdefault((spec.actions[-1], abstract_state(cluster)), way)
+                    prefix = replace(schedule, actions=schedule.actions[:count])
+                    states.setdefault((spec.actions[-1], abstract_state(cluster)), prefix)
             player.happened[WITH_OUTAGE] += schedule.ending.is_outage
             player.happened[UNDECIDED] += not schedule.ending.check(cluster, player.random)
 
@@ -394,7 +394,7 @@ class Runs:
         try:
             with limits_restored():
                 go()
-        except Exception as error:  # whatever it is, it is what was looked for
+        except Exception as error:  # any error of the implementation is a finding
             _refuse_unreadable(error)
             failed = play()
             failure = Failure(error, failed, len(failed.moves))
@@ -404,7 +404,7 @@ class Runs:
 
 
 def _refuse_unreadable(error: Exception) -> None:
-    """Raise IonianError if the checker itself has missed an attribute of a node.
+    """Raise IonianError if the error is one, or if the checker cannot read a node's attribute.
 
     Such an error does not show that the implementation is wrong.
     """

@@ -1,6 +1,6 @@
 """Runs two differently configured clusters in one process, as a server with two groups does.
 
-State that nodes share by mistake, such as a cache of quorums, then reaches the wrong cluster.
+State that nodes share by accident, such as a cache of quorums, then reaches the wrong cluster.
 """
 
 from __future__ import annotations

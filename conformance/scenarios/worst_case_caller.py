@@ -1,8 +1,8 @@
-"""A caller that uses every freedom of its duties, and a storage that uses those of its contract.
+"""A worst-case caller and storage, which do everything that their contracts permit.
 
-The shipped hosts and storages are kinder than they must be, and a node could come to rely on that.
-Any run already has late and torn writes, late compactions, late reports and a wild network. With
-the setting `lax`, these are added:
+The shipped hosts and storages behave better than they have to, and a node could come to rely on
+that. Any run already has late and torn writes, late compactions, late reports and an unreliable
+network. With the setting `lax`, these are added:
 
 - The caller sends `messages_after_write`, and takes further events before it calls `advance`.
 - The caller reuses its list of commands after `propose_batch`.
@@ -52,7 +52,7 @@ class LaxStorage:
         self._storage = storage
         self.writing: Ready | None = None
         self.calls_until_lack = -1
-        """After so many calls of `snapshot`, one returns None. A negative number means never."""
+        """After this many calls of `snapshot`, one returns None. A negative number means never."""
         self.has_lacked = False
         self._lent: Entries | None = None
         self._copy: tuple[list[int], list[bytes]] = ([], [])
@@ -98,7 +98,7 @@ class LaxStorage:
         return found
 
     def __getstate__(self) -> object:
-        """For the checksums of `--against`. The judge reads here too, so what is lent may vary."""
+        """For the checksums of `--against`. The checker's own reads may change `_lent`."""
         lacks = self.calls_until_lack, self.has_lacked
         return self._storage, self.writing, lacks, self._is_lent_changed()
 
@@ -130,7 +130,7 @@ class LaxCaller(Host):
             super()._handle_other(event)
 
     def has_work(self) -> bool:
-        """Also while `advance` is due."""
+        """A pending `advance` also counts as work."""
         return self.owes_advance or super().has_work()
 
     def advance(self) -> None:
@@ -138,7 +138,7 @@ class LaxCaller(Host):
         self.owes_advance = False
 
     def crash(self, surviving: int = 0) -> None:
-        """Lose the node, and so what is owed to it."""
+        """A crash cancels the pending `advance`."""
         self.owes_advance = False
         super().crash(surviving)
 
@@ -212,7 +212,7 @@ class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
     """Extends a host of Multi-Paxos."""
 
     def restart(self) -> None:
-        """Often start with an old commit index (duty 2), or the old state machine (duty 8)."""
+        """Often start with an old commit index or the old state machine (requirements 2, 8)."""
         true = self.disk.storage
         if true.log.commit_index and self.chance.random() < 0.5:
             true.log.commit_index = self.chance.randrange(true.log.commit_index)
@@ -254,12 +254,12 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
         super().advance()
 
     def can_compact(self) -> bool:
-        """Not before `advance` (duty 7)."""
+        """Not before `advance` (requirement 7)."""
         return not self.owes_advance and super().can_compact()
 
 
 def relaxed(hosts: Mapping[int, Host], seed: int) -> dict[int, Host]:
-    """Lax hosts in the place of new ones."""
+    """Replace newly created hosts by worst-case ones."""
     found: dict[int, Host] = {}
     for n, host in hosts.items():
         kind: type = type(host)

@@ -85,7 +85,7 @@ def test_the_correct_refactor_passes(ionian):
     arguments, shown = CONFORMS
     status, printed = ionian(CORRECT, f"{arguments} --seeds 2")
     assert status == 0
-    proof = "proof of this spec (not run now): ionian prove deployed-raft"
+    proof = "the spec is proved separately by: ionian prove deployed-raft"
     for start in (
         "covered: impl/raft against deployed_raft.py, ",
         "  runs:",

@@ -18,7 +18,7 @@ _Function: TypeAlias = Callable[..., object]
 
 _START = 1_000.0
 _SHORTEST_SLEEP = 1e-6
-"""A task may sleep for the rest until a deadline. Rounding must not keep it there for ever."""
+"""A task may sleep for the rest until a deadline. Rounding must not keep it there forever."""
 _MOST_AT_ONCE = 100_000
 _CANCELLATIONS = 3
 """A task may catch its cancellation, or start another task while it ends."""
@@ -70,7 +70,7 @@ class NodeLoop:
             asyncio._set_running_loop(outer)
 
     def run_until_idle(self) -> None:
-        """Run until all tasks wait. Raises the first error that nobody has looked at."""
+        """Run until all tasks wait. Raises the first error that no task has retrieved."""
         for _ in range(_MOST_AT_ONCE):
             if not self._ready:
                 break
@@ -87,7 +87,7 @@ class NodeLoop:
             raise error
 
     def _look_at(self, task: asyncio.Task[Any]) -> None:
-        # asyncio itself tells of such an error only when the task is freed, in any later event.
+        # asyncio itself reports such an error only when the task is freed, in any later event.
         error = task.exception() if task._log_traceback else None
         while isinstance(error, ExceptionGroup):  # of a TaskGroup
             error = error.exceptions[0]

@@ -23,7 +23,7 @@ from ionian.spec.language.errors import IonianError
 
 _ELECTION_TICKS = 12
 _CALL_TICKS = 40
-"""A call fails after so many ticks without a reply."""
+"""A call fails after this many ticks without a reply."""
 _TRIALS = 10
 _MOST_TIMERS = 50_000
 _HOOKS = ("start", "handle", "submit")
@@ -340,7 +340,7 @@ class AsyncNode:
             "not those of `datetime` or threads"
         )
 
-    # --- Slips in the adapter
+    # --- Errors in the adapter
 
     def _blamed(self, error: Exception) -> Exception:
         """An error in the adapter's own lines says nothing about the Raft."""

@@ -15,7 +15,7 @@ from my_raft import Raft  # name your own module and class here
 
 
 class {name}(AsyncNode):
-    # Fields of messages and entries that Figure 2 calls otherwise: {{"granted": "vote_granted"}}
+    # Fields of messages and entries whose names differ from Figure 2: {{"granted": "vote_granted"}}
     names = {{}}
 
     async def start(self):

@@ -1,1 +1,6 @@
-"""The actions of random runs that only Raft has."""
+"""The actions of random runs that only Raft has.
+
+- `situations.py`: scripted sequences with reads, leadership transfers and snapshots.
+- `diverging_logs.py`: successive leaders overwrite each other's entries.
+- `interrupted_changes.py`: a node crashes during a membership change.
+"""

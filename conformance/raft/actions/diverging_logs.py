@@ -1,4 +1,4 @@
-"""The action `diverge_logs`: logs diverge, as in Figure 8 of the paper, beside a slow disk.
+"""The action `diverge_logs`: logs diverge, as in Figure 8 of the paper, while a disk is slow.
 
 Leaders follow each other, and former ones return. Their entries reach few nodes, so logs differ in
 several terms, and sometimes by thousands of entries. One node hears all of these leaders, but none
@@ -19,11 +19,11 @@ _ELECTIONS = 3
 _BURSTS = {4: 17, 40: 2, 2_000: 1}
 """The most commands that arrive together in a run, and how often each size is drawn."""
 _ROOM = 100
-"""A burst has at most one command for so many bytes of a batch, or it would need many messages."""
+"""A burst has at most one command per this many bytes of a batch, to need few messages."""
 
 
 class DivergingLogs:
-    """Makes the events of one such action."""
+    """Generates the events of one such action."""
 
     def __init__(self, cluster: RaftCluster, random: Random) -> None:
         self._cluster = cluster
@@ -66,7 +66,7 @@ class DivergingLogs:
     # --- Elections
 
     def _elect(self) -> int | None:
-        """A node that can win stands. Before it, one that must lose may try."""
+        """A node that can win campaigns. Before it, one that must lose may try."""
         random = self._random
         hopeless = [n for n in self._former if not self._can_win(n)]
         if hopeless and self._campaign(candidate := random.choice(hopeless), 2):

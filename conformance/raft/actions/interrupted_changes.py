@@ -1,4 +1,4 @@
-"""The action `interrupt_changes`: a node crashes at some stage of a change of members.
+"""The action `interrupt_changes`: a node crashes at some stage of a membership change.
 
 A stage lasts only one round of messages, so a crash at a random moment nearly always misses it.
 """

@@ -1,4 +1,4 @@
-"""Situations of Raft alone: rounds of reads, transfers of leadership, and snapshots."""
+"""Situations specific to Raft: rounds of reads, leadership transfers, and snapshots."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ionian.impl.raft.messages import InstallSnapshot
 
 
 def lose_all(c: RaftCluster, sender: int, receiver: int) -> None:
-    """All messages of a link are lost. The sender of a snapshot hears of it (duty 8)."""
+    """All messages of a link are lost. A snapshot's sender is notified (requirement 8)."""
     for message in list(c.links[sender, receiver]):
         c.lose(sender, receiver)
         c.arrived(message, False)
@@ -21,8 +21,8 @@ def lose_all(c: RaftCluster, sender: int, receiver: int) -> None:
 def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> None:
     """A leader restarts and is elected again.
 
-    Only then its old request for a read is answered. The answer arrives during a new read, when
-    others lead.
+    Only then is its old read request answered. The answer arrives during a new read, when others
+    lead.
     """
     c.submit_read(leader)
     c.reboot(leader)
@@ -36,7 +36,7 @@ def request_from_before_a_restart(c: RaftCluster, leader: int, other: int) -> No
 
 
 def cut_off_as_it_hands_over(c: RaftCluster, leader: int, other: int) -> None:
-    """A leader is cut off just as it hands over.
+    """A leader is cut off just as it transfers leadership.
 
     Its successor commits more, and then a read arrives at the old leader.
     """
@@ -80,7 +80,7 @@ def snapshot_under_way(c: RaftCluster, leader: int, other: int) -> None:
 
 
 def snapshot_is_lost(c: RaftCluster, leader: int, other: int) -> None:
-    """A snapshot is lost, and its sender hears of it."""
+    """A snapshot is lost, and its sender is notified."""
     snapshot_under_way(c, leader, other)
     lose_all(c, leader, other)
 

@@ -3,7 +3,7 @@
 The code does more than the spec: a leader opens its term with an entry, and probes its followers.
 So a step names its message only by kind, sender and term.
 
-A cluster may have more nodes than the route. Each further node doubles one node of the route, and
+A cluster may have more nodes than the route. Each further node mirrors one node of the route, and
 receives the same requests. Or it votes in all elections, and receives no entries.
 """
 
@@ -22,7 +22,7 @@ FILE = Path(__file__).with_name("routes.json")
 _LEASE = 20
 """Ticks. It outlasts the elections of a route."""
 _PROBES = 6
-"""After so many round trips, a leader has found where a follower's short log agrees."""
+"""After this many round trips, a leader has found where a follower's short log agrees."""
 
 
 class RouteStep(NamedTuple):
@@ -37,7 +37,7 @@ class RouteStep(NamedTuple):
     last_term: int = 0
     """The term of its last entry; 0 if it has none."""
     voters: tuple[int, ...] = ()
-    """Those of a new configuration."""
+    """The voters of a new configuration."""
 
 
 class Route(NamedTuple):
@@ -61,7 +61,7 @@ class Route(NamedTuple):
         }
 
     def follow(self, cluster: RaftCluster, random: Random) -> None:
-        """Cause the events that the steps stand for, as far as the nodes go along."""
+        """Cause the events that the steps represent, as far as the nodes allow."""
         driver = _Driver(cluster, self.nodes, random)
         driver.slow_disks = {step.node for step in self.cues if step.action == "lose_unwritten"}
         for step in self.cues:
@@ -69,7 +69,7 @@ class Route(NamedTuple):
 
 
 def stored_routes() -> dict[str, Route]:
-    """The routes that the explorer has found, by their names."""
+    """The routes that the model checker has found, by their names."""
     routes = {}
     for name, (nodes, rows, *switches) in json.loads(FILE.read_text(encoding="utf-8")).items():
         cues = [RouteStep(*row) for row in rows]

@@ -1,4 +1,4 @@
-"""Rare states of Raft. Each invariant denies one, so its counterexample is the way there."""
+"""Rare states of Raft. Each invariant denies one, so its counterexample leads there."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ class Goals(Raft):
 
     @invariant
     def leads_while_another_commits(self) -> bool:
-        """A node takes itself for the leader, while a later one has committed."""
+        """A node considers itself the leader, while a later one has committed."""
         return not any(
             self.role[n] == Role.LEADER and self.current_term[n] < self.commit_terms[i]
             for n in Node

@@ -1,4 +1,4 @@
-"""Lets the explorer find routes.
+"""Finds routes with the model checker.
 
 Run `python -m ionian.conformance.raft.model_based_runs.search [PART_OF_A_NAME]`.
 """
@@ -87,7 +87,7 @@ def _number(node: object) -> int:
 
 
 def main(part: str = "") -> None:
-    """Find the routes whose names contain a text, and store each at once."""
+    """Find the routes whose names contain a string, and store each at once."""
     routes = dict(stored_routes())
     for wanted in searches():
         if part in wanted:

@@ -1,4 +1,4 @@
-"""What happens in a run of Raft besides the events of its hosts. Only the checker sees it."""
+"""Events of a Raft run that do not pass through a host. Only the checker receives them."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ class Offer(events.Event):
 
     def __str__(self) -> str:
         if not self.messages:
-            return f"the run cannot make a message for n{self.host}"
+            return f"the run cannot build a message for n{self.host}"
         (message,) = self.messages
         sent = describe_message(message, short=True)
         return f"the run sends n{message.receiver} {sent}, as Raft allows"

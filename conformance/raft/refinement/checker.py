@@ -66,7 +66,7 @@ OF_OTHER_EVENTS = (
     "read_by_lease",
     "expire_lease",
 )
-"""Steps that only the start, a crash, a restart, a compaction, a read or a clock can be."""
+"""The steps that only explain a start, a crash, a restart, a compaction, a read or a clock."""
 _PARTS_OF_READY = attrgetter(*Ready.__slots__)
 
 
@@ -88,10 +88,7 @@ class TrackedNode:
 class Checker(RefinementChecker):
     """Takes the steps of the spec for the events of a cluster.
 
-    It compares both sides after each Ready, crash and restart.
-
-    Args:
-        hosts: the cluster, before the first event.
+    Create it before the first event. It compares both sides after each Ready, crash and restart.
     """
 
     search: RaftSearch
@@ -247,7 +244,7 @@ class Checker(RefinementChecker):
             )
         self._empty = 0 if any(_PARTS_OF_READY(ready)) else self._empty + 1
         if self._empty >= ENDLESS:
-            raise WrongEvent(f"n{s.host.id} hands out empty Readys without end")
+            raise WrongEvent(f"n{s.host.id} hands out empty Readys forever")
         self.reads.check_answers(event.host, ready)
         self._monitors[event.host].hands_out(ready)
 
@@ -339,10 +336,7 @@ class Checker(RefinementChecker):
     def _explain_otherwise(
         self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]
     ) -> bool:
-        """Search for other steps than the guessed ones.
-
-        If there are none, take the guessed ones again.
-        """
+        """Search for alternatives to the guessed steps. If there are none, restore the guess."""
         self.run.back(mark)
         if self.search.reach(
             lambda: not self.comparison.of_view(t.state, e.view),

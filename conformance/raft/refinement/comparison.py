@@ -122,7 +122,7 @@ class Comparison:
     def applied(self, s: NodeState, ready: Ready) -> str:
         """What is wrong with the entries that a node applies.
 
-        The text is empty if they are the next committed ones.
+        The result is empty if they are the next committed ones.
         """
         name, committed = f"n{s.host.id}", ready.committed
         if ready.snapshot is not None:

@@ -1,10 +1,7 @@
 """The refinement mapping computes the state of `deployed_raft.py` from that of a cluster.
 
-Other nodes learn of a change only through a Ready. So the spec sees each node *as it was when it
-handed out the last Ready that is on its disk*. A crash loses only younger changes, and the spec
-never had those. A leader is ahead of its disk, because it sends entries while it writes them: the
-spec sees it as it was when it handed out its last Ready. `docs/how-to/compare-with-a-revision.md` explains why
-this is enough.
+The spec sees each node as of the last Ready that is on its disk, and a leader as of the last Ready
+that it has handed out. `__init__.py` in this folder explains why that is enough.
 """
 
 from __future__ import annotations
@@ -46,7 +43,7 @@ class RaftLog(Protocol):
 class RaftNode(Protocol):
     """What the checker reads of a node after each event: variables of Figure 2.
 
-    How a node stores everything else is its own business.
+    A node may store everything else in any way.
 
     What `rules/` reads besides is optional.
     """
@@ -77,7 +74,7 @@ class View(NamedTuple):
 
 
 def view_of(node: RaftNode) -> View:
-    """The present variables of a node. Raises Unreadable if the node does not have one of them."""
+    """The current variables of a node. Raises Unreadable if the node does not have one of them."""
     try:
         log = node.log
         return View(
@@ -94,7 +91,7 @@ def view_of(node: RaftNode) -> View:
 
 def entries_of(node: RaftNode, first: int, last: int) -> Entries:
     """Entries of a node's log, any number of them."""
-    log = copy(node.log)  # a log notes what it has handed out, and a look must change nothing
+    log = copy(node.log)  # a log notes what it has handed out, and reading must not change that
     found = log.entries(first, last, 1 << 60)
     while found.last_index < last:
         more = log.entries(found.last_index + 1, last, 1 << 60)

@@ -10,7 +10,7 @@ from ionian.impl.host import RaftHost
 from ionian.impl.raft import Entries
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 
-UNMADE = "messages that Raft allows a leader, which `conformance/raft/refinement/sendable_messages.py` could not make"
+UNMADE = "messages that Raft allows a leader, which `sendable_messages.py` could not build"
 """What the report lists as not covered if a refactor has changed the fields of these messages."""
 
 

@@ -1,4 +1,4 @@
-"""Guesses which steps of the spec an event is.
+"""Guesses which steps of the spec correspond to an event.
 
 The guess starts from the message that the node received, and from the variables that the event
 changed. It does not look at the code of the implementation. First comes the step that handles the
@@ -110,7 +110,7 @@ class RaftSearch(StepSearch):
     def _grants_vote(
         self, n: Node, e: NodeEvent, m: messages.RequestVote, sent: Sequence[messages.Message]
     ) -> bool:
-        # A denied vote tells only the term.
+        # A denied vote conveys only the term.
         granted = VoteReply(Term(m.term), n, Node(m.sender - 1), True)
         if granted in self.run.peek("vote_replies"):
             return False
@@ -121,7 +121,7 @@ class RaftSearch(StepSearch):
         self, n: Node, e: NodeEvent, m: messages.AppendEntries, sent: Sequence[messages.Message]
     ) -> bool:
         if m.term != e.view.current_term:
-            return False  # a refusal tells only the term
+            return False  # a refusal conveys only the term
         last = m.prev_log_index + len(m.entries.terms)
         reply = AppendReply(Term(m.term), n, True, Index(last))
         if not e.changed and reply in self.run.peek("append_replies"):
@@ -165,7 +165,7 @@ class RaftSearch(StepSearch):
         self.take("change_members", n, value, voters, bool(members.old_voters))
 
     def _end_old_leases(self, n: Node) -> None:
-        """End the leases in a leader's log. `refinement/rules/leases.py` has checked that it has waited."""
+        """End the leases in a leader's log. `rules/leases.py` has checked that it has waited."""
         run = self.run
         for peer, term in run.peek("current_term").items():
             if run.peek("role", peer) is not LEADER or term >= run.peek("current_term", n):

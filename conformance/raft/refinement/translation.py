@@ -16,7 +16,7 @@ from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Vote
 SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
 Translated = tuple[str, SpecMessage] | None
 """A message of the spec and the variable that holds it.
-None for a message that the spec does not have, and for refusals: they tell only a term.
+None for a message that the spec does not have, and for refusals: they convey only a term.
 """
 
 
@@ -39,7 +39,7 @@ class Names(Protocol):
         """The entries of an AppendEntries."""
 
     def snapshot(self, snapshot: Snapshot) -> Window[Index, Entry]:
-        """The entries that a snapshot stands for."""
+        """The entries that a snapshot represents."""
 
 
 def spec_message(m: messages.Message, names: Names) -> Translated:
@@ -76,12 +76,12 @@ class Translation:
         self._agreed = agreed
         self._values: dict[bytes, Value] = {}
         self.configurations: set[Value] = set()
-        """The values that stand for configurations."""
+        """The values that represent configurations."""
         self._entry = cache(lambda term, command: Entry(Term(term), self.value(command)))
         self._messages: dict[int, tuple[messages.Message, Translated]] = {}
 
     def legend(self) -> dict[str, str]:
-        """What the values of the spec stand for.
+        """What the values of the spec represent.
 
         Its nodes have the same names as those of the cluster.
         """
@@ -130,7 +130,7 @@ class Translation:
         return Window(Index, after, self.entries(run))
 
     def snapshot(self, snapshot: Snapshot) -> Window[Index, Entry]:
-        """The entries that a snapshot stands for."""
+        """The entries that a snapshot represents."""
         return Window(Index, 0, self.prefix(snapshot.last_index, snapshot.last_term))
 
     def prefix(self, last_index: int, last_term: int) -> tuple[Entry, ...]:

@@ -1,1 +1,1 @@
-"""Scripted runs for what a node guarantees beyond safety."""
+"""Scripted runs for guarantees beyond safety (`contract.py`) and timing (`first_attempt.py`)."""

@@ -1,4 +1,4 @@
-"""What a Raft node owes its caller beyond safety: sentences of the paper and of `Config`, as runs.
+"""Scripted runs for what the Raft paper and `Config` guarantee beyond safety.
 
 See `conformance/scenarios/contract.py`.
 """
@@ -48,7 +48,7 @@ def demand_commit(c: RaftCluster, rule: str) -> None:
 
 
 def old_acknowledgement(c: RaftCluster) -> None:
-    """A follower's acknowledgements arrive in the wrong order. The older one takes nothing back."""
+    """A follower's acknowledgements arrive in the wrong order. The older one has no effect."""
     c.elect(1)
     for _ in range(2):
         c.submit(1)
@@ -157,7 +157,7 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
     )
     c.demand(
         not c.propose(leader),
-        f"n{leader} accepted a command while it handed over to n{other}",
+        f"n{leader} accepted a command during its leadership transfer to n{other}",
         rule,
     )
     c.pass_time(c.ids, c.hosts[leader].config.election_ticks - 1)
@@ -171,7 +171,7 @@ def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
 
 @with_settings()
 def slow_transfer(c: RaftCluster) -> None:
-    """The successor's snapshot is on its way for a long time."""
+    """The successor's snapshot is in flight for a long time."""
     leader, *followers, other = stabilized(c)
     c.propose(leader)
     c.pass_time([leader, *followers], 2)
@@ -250,13 +250,13 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     c.demand(
         found == index,
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",
-        "Each entry is applied once (duty 3).",
+        "Each entry is applied once (requirement 3 of the caller's contract).",
     )
 
 
 @with_settings()
 def values_of_a_replica(c: RaftCluster) -> None:
-    """A second cluster has large ids and changing members. Its commands are no text, and repeat.
+    """A second cluster has large ids and changing members. Its commands are binary, and repeat.
 
     All other runs count their members from 1, and give each command a number of its own.
     """

@@ -1,1 +1,1 @@
-"""The tests behind `StorageContract`."""
+"""The parts of `StorageContract`: `random_writes.py`, `write_sequences.py` and `faults.py`."""

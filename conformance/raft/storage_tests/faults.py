@@ -23,7 +23,7 @@ from ionian.conformance.raft.storage_tests.random_writes import (
 from ionian.impl.raft import Entries, HardState
 
 _FLIPS = 40
-"""In each file of each run."""
+"""The number of bit flips in each file of each run."""
 
 
 class FaultChecks(ABC):
@@ -174,7 +174,7 @@ class FaultChecks(ABC):
             )
 
     def test_a_later_format_is_refused(self) -> None:
-        """An old release must not take a new format for a torn end."""
+        """An old release must not treat a new format as a torn write."""
         with new_run(0) as run:
             with self._opened(run.folder) as storage:
                 run.write_all(storage, lambda _: True)

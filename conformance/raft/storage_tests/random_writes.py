@@ -98,7 +98,7 @@ class Run:
         getattr(storage, method)(*arguments)
 
     def note_sync(self, file: int) -> None:
-        """Stands for `os.fsync`."""
+        """Replaces `os.fsync`."""
         if self.sync_fails:
             raise OSError(errno.EIO, os.strerror(errno.EIO))
         inode = os.fstat(file).st_ino
@@ -158,7 +158,7 @@ class Run:
         return folder
 
     def allowed(self, number: int) -> list[Any]:
-        """The states that a crash may leave after so many writes, and within the next."""
+        """The states that a crash may leave after this many writes, and within the next."""
         found = [state(self.expected[number + 1])]
         for before, (method, arguments) in list(zip(self.expected, self.writes, strict=False))[
             self.synced[number] : number + 1

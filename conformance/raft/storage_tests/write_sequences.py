@@ -1,7 +1,7 @@
 """Sequences of writes for `StorageContract`: all short ones, and long ones from Hypothesis.
 
 A storage can go wrong in what it keeps in memory, in what it reads back, or in what it gathers for
-one sync. So each short sequence is tried three times: opened anew after each write, opened anew
+one sync. So each short sequence is tried three times: opened again after each write, opened again
 only after the last one, and with one sync at its end. The third try also has early terms.
 """
 
@@ -32,18 +32,18 @@ _START: Write = "set_hard_state", (HardState(1000),)
 """It comes before each sequence. So each write can have a new term, without another write."""
 _MOST_STEPS = 60
 _SIZES = (0, 1, 4, 40, 5000)
-"""Of commands and snapshots, in bytes. A new leader's first command is empty."""
+"""Sizes of commands and snapshots, in bytes. A new leader's first command is empty."""
 _FAR = 1 << 40
 """An old cluster has indexes that need more than 32 bits."""
 _AWKWARD = b"\xff\n\0"
-"""Commands and snapshots are not text. These bytes are often taken for an end, or for padding."""
+"""Commands and snapshots are not text. These bytes are often read as terminators or padding."""
 
 
 class Then(Enum):
     """What happens after a write. All but the first begin with a sync."""
 
-    GATHER = "go on without a sync"
-    GO_ON = "go on"
+    GATHER = "continue without a sync"
+    GO_ON = "continue"
     CLOSE = "close the storage, and open it again"
     KILL = "kill the process, and open the storage again"
 
@@ -61,7 +61,7 @@ class Step:
     """The bytes of each command, or of the snapshot."""
     then: Then = Then.GO_ON
     is_early: bool = False
-    """Whether it goes on with the term before its place. So it may replace a later term."""
+    """Whether it continues with the term before its place. So it may replace a later term."""
     ahead: int = 2
     """By how many entries a snapshot after the log's end is ahead of that end."""
 
@@ -137,7 +137,7 @@ def try_short_ones(open_storage: Open, folder: Path, depth: int) -> None:
 
 
 def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
-    """Let Hypothesis choose long sequences, and shorten one that fails."""
+    """Let Hypothesis choose long sequences, and shrink one that fails."""
     try:
         import hypothesis.strategies  # noqa: PLC0415  # a user need not have it
     except ImportError:

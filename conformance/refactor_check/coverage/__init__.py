@@ -1,1 +1,1 @@
-"""Which changed lines and branches the runs and the proof reach."""
+"""Coverage of the changed code: `probes.py` measures it, and `reach.py` lists the gaps."""

@@ -26,7 +26,7 @@ from ionian.conformance.scenarios.limits import Small, lowered_code, nested_code
 T = TypeVar("T")
 
 _SELF = "\0the probes"
-"""A constant that stands for the probes until the code is compiled. So a module needs no global."""
+"""A placeholder for the probes until the code is compiled, so that a module needs no global."""
 _MOST_OPERANDS = 64
 """A chain of comparisons may end early, and then leaves its operands behind."""
 
@@ -123,7 +123,7 @@ class Probes:
     def weigh(self, number: int, value: T) -> T:
         """The last operand of a bound has a value."""
         bound, held = self._bounds[number], self._operands[number]
-        # A probe must not make the code fail. A bound that it cannot judge stays unreached.
+        # A probe must not make the code fail. A bound that it cannot evaluate stays unreached.
         with suppress(TypeError, ValueError, IndexError, OverflowError):
             earlier = [held.pop() for _ in bound.operands[1:]]
             self._seen.add((number, bound.takes_effect(*reversed(earlier), value)))
@@ -148,7 +148,7 @@ class Probes:
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
         """The same for several files, whenever they were imported."""
-        gc.unfreeze()  # a frozen function would get no mark, so no tape would seem to enter it
+        gc.unfreeze()  # a frozen function would get no mark, and so seem never to be called
         # This also finds the functions that only a table, a property or a closure holds.
         functions = [f for f in gc.get_objects() if type(f) is FunctionType]
         for file, module in modules.items():
@@ -189,7 +189,7 @@ class Probes:
         return [_Swap(function, lowered.get(code, code), codes[code]) for function, code in known]
 
     def _with_probes(self, node: ast.AST, small: dict[int, int]) -> list[ast.AST]:
-        """A copy of a node with its probes. That of a statement stands before it."""
+        """A copy of a node with its probes. A statement's probe precedes it."""
         probed = self._with_inner_probes(node, small)
         if isinstance(probed, ast.expr):
             return [ast.copy_location(self._watched(node, probed), node)]

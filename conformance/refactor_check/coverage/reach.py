@@ -56,7 +56,7 @@ def reach_of(changes: Changes, new: Probes, old: Probes | None, proved: ProvedLi
 
 
 def _is_proved(target: Target, proved: ProvedLines) -> bool:
-    """The proof knows only lines. That it reaches `return rare or x` says nothing of `rare`."""
+    """The proof has only line coverage: reaching `return rare or x` says nothing about `rare`."""
     if target.has_new_threshold:
         return False  # to give up beyond a threshold is safe, so the proof would not object
     lines = proved(target.function.file)
@@ -72,7 +72,7 @@ def _lost_cases(
     changes: Changes, missed: list[Target], old: Probes, proved: ProvedLines
 ) -> list[Target]:
     """Removed code that no run needed, such as a guard for a rare case. No output could differ."""
-    # If the new function has a rare case, too, then that one is judged instead.
+    # If the new function has a rare case, too, then that one is checked instead.
     replaced = {target.function for target in missed if not target.exemption}
     found = []
     for target in changes.removed:

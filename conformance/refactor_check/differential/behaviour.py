@@ -1,4 +1,4 @@
-"""Makes the runs of the plain command with twins, and shortens one in which they differ."""
+"""Executes the plain command's runs on both versions, and shrinks a run in which they differ."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from ionian.impl.raft.messages import Message
 SHRINK_SPEEDUP = 8
 """The search for a shorter run gets only a part of its usual events."""
 _CANDIDATES = 5
-"""So many of the shortest differing runs are kept, because a scripted one may not be repeatable."""
+"""Several differing runs are kept, because a scripted one may not be repeatable."""
 
 
 @dataclass(frozen=True)
@@ -64,7 +64,7 @@ class Behaviour:
     def pair(
         self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
     ) -> PairedHosts:
-        """The twins for the hosts of a new run."""
+        """Pair the hosts of a new run with hosts of the old code."""
         return PairedHosts(self.old, hosts if self.is_paired else {}, play, end)
 
     @contextmanager
@@ -88,7 +88,7 @@ class Behaviour:
             probes.insert()
 
     def watching(self, runs: Runs) -> Runs:
-        """The same runs, with twins."""
+        """The same runs, executed on both versions."""
         given = {part.name: getattr(runs, part.name) for part in fields(runs)}
         given["cluster"] = _paired(runs.cluster, self)
         return _WatchedRuns(**given, behaviour=self, plain=runs.cluster)
@@ -194,7 +194,7 @@ class _WatchedRuns(Runs):
     plain: type[ScriptedCluster]
 
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
-        """A failing run loses its twins and probes, so it is shortened as in the plain command."""
+        """A failing run is returned without old hosts and probes, so that it shrinks as usual."""
         with self.behaviour.probed():
             outcome = super().make(planned)
         if outcome.failure is None:

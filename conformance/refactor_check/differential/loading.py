@@ -1,4 +1,4 @@
-"""Imports a version of `impl` under another name, beside the present one."""
+"""Imports a version of `impl` under another name, beside the current one."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class Copy(Loader):
         self._files, self._probes = files, probes
         self._name = f"impl_copy_{next(_numbers)}"
         self._builtins = vars(builtins) | {"__import__": self._import}
-        # Whoever makes limits small reads the source of a module from its file.
+        # `scenarios/limits.py` reads the source of a module from its file.
         self._folder = Path(tempfile.mkdtemp(prefix="ionian-"))
         weakref.finalize(self, shutil.rmtree, self._folder, ignore_errors=True)
         sys.meta_path.insert(0, self)
@@ -64,7 +64,7 @@ class Copy(Loader):
         own = name if level else self._name_of(name)
         found = __import__(own, globals, locals, fromlist, level)
         if not level and (name if fromlist else name.partition(".")[0]) == "ionian":
-            # The statement goes on with `ionian.impl`, which must be this copy.
+            # The statement continues with `ionian.impl`, which must be this copy.
             found = ModuleType("ionian")
             vars(found).update(impl=self.module("impl"), __getattr__=partial(getattr, ionian))
         return found

@@ -15,14 +15,14 @@ from ionian.impl.host.events import BeginWrite, Compact, Deliver, Event, FinishW
 from ionian.impl.host.host import Host
 
 Outputs: TypeAlias = dict[str, Sequence[object]]
-"""The things that a host has put out, by a verb such as `sends`."""
+"""A host's outputs, keyed by a verb such as `sends`."""
 
 _ADDRESS = ("sender", "receiver")
 
 
 @dataclass(frozen=True)
 class OutputDiff:
-    """The first output that differs, in words."""
+    """A description of the first output that differs."""
 
     old: str
     new: str
@@ -49,7 +49,7 @@ class _Record:  # noqa: PLW1641  # its dict has no hash anyway
 
 
 def outputs_of(host: Host, kind: type[Event], event: Event, applied: int, answered: int) -> Outputs:
-    """The outputs of an event. Before it, the host had so many commands and reads to collect."""
+    """The outputs of an event. Before it, the host had this many commands and reads to collect."""
     found: Outputs = {}
     if kind is BeginWrite:
         found["sends"] = getattr(event, "messages", ())

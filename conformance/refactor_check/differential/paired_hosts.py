@@ -1,4 +1,4 @@
-"""Gives each host of a run a twin with the old code, and passes each event to both."""
+"""Pairs each host of a run with one that runs the old code, and passes each event to both."""
 
 from __future__ import annotations
 
@@ -107,10 +107,10 @@ class OldCode:
 
 
 class PairedHosts:
-    """The twins of one run.
+    """The old and the new hosts of one run.
 
     Args:
-        old: Their code.
+        old: The old code.
         hosts: The hosts with the new code, before their first event. Without any, there is
             nothing to compare.
         play: The settings and the seed of the run.
@@ -127,7 +127,7 @@ class PairedHosts:
         self._old, self._hosts, self._on_end = old, hosts, end
         self._old_hosts: Mapping[int, Host] = {}
         self._messages: dict[int, tuple[object, object]] = {}
-        """Each message with its twin, by its id. The entry keeps that id in use."""
+        """Each message with its old counterpart, by its id. The entry keeps that id in use."""
         self._new_limit = ""
         try:
             self._old_hosts = old.hosts(play, tuple(hosts)) if hosts else {}
@@ -157,7 +157,7 @@ class PairedHosts:
             self._end(Obstacle(f"the old code has other fields in {type(message).__name__}"))
 
     def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
-        """Let `handle` pass an event to its host. Then pass it to the twin, and compare."""
+        """Let `handle` pass an event to its host. Then pass it to the old host, and compare."""
         if not self._old_hosts:
             return handle(event)
         host = self._hosts[event.host]
@@ -188,7 +188,7 @@ class PairedHosts:
         if old:
             old_host.completed.clear()
             old_host.answered.clear()
-        # Most events put out nothing, or only numbers and bytes.
+        # Most events output nothing, or only numbers and bytes.
         found = None if old == new else contrast(old, new, self._old.new_name)
         if found is None:
             if "sends" in new:
@@ -200,7 +200,7 @@ class PairedHosts:
             self._end(Difference(describe_event(event, short=True), found))
 
     def _translated(self, event: Event) -> Event:
-        """The same event for the old code. It delivers what the twin of the sender has sent."""
+        """The same event for the old code. It delivers what the old sender has sent."""
         kind = type(event)
         make = self._old.events[kind]
         if type(event) is Deliver:

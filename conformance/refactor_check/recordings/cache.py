@@ -1,4 +1,4 @@
-"""The files of tapes. A file that is damaged, stale or unwritable is left out."""
+"""The cache of recordings. A file that is damaged, stale or unwritable is left out."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ _FOLDER = "tapes"  # as in earlier releases, so that their files are trimmed too
 
 
 class Cache:
-    """The values of one judge. `key` must change with all that a value depends on."""
+    """The values for one version of the checker. `key` must cover all their inputs."""
 
     def __init__(self, key: object) -> None:
         self._key = digest_of(key)
@@ -35,7 +35,7 @@ class Cache:
         return None
 
     def keep(self, name: object, value: object) -> None:
-        """Write a value. The seal shows if two writers have mixed theirs."""
+        """Write a value. A checksum detects concurrent writes."""
         cache.write(repr((self._key, name)), pickle.dumps(value), _FOLDER)
 
     def trim(self) -> None:

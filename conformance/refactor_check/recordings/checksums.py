@@ -1,6 +1,6 @@
 """Checksums of all that a host holds: its node, its disk and its state machine.
 
-A pickle has every field, and also shows which objects are shared. So no list of what the judge
+A pickle has every field, and also shows which objects are shared. So no list of what the checker
 reads is needed. Equal states may have different pickles, which only costs a fresh run.
 """
 

@@ -23,7 +23,7 @@ class ModuleValues:
         owners: list[object] = [*loaded, *{c for c in classes if c.__module__ in modules}]
         named = [item for owner in owners for item in vars(owner).items() if item[0][:2] != "__"]
         self.constants = digest_of(sorted({(n, text) for n, v in named if (text := _text(v))}))
-        """The source may not say what they are: one can come from a file or the environment."""
+        """A digest of the values, which may come from a file or the environment."""
         self._state = GlobalState(modules)
 
     def has_changed(self) -> bool:

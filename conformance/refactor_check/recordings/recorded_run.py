@@ -16,7 +16,7 @@ Marks: TypeAlias = int
 
 @dataclass
 class Extent:
-    """The largest figures of the runs. A mistake beyond them cannot show."""
+    """The largest figures of the runs. A bug beyond them cannot show."""
 
     log: int = 0
     lag: int = 0
@@ -84,4 +84,4 @@ class RecordedRun:
     same_states: list[str] = field(default_factory=list)
     """The latest versions that have replayed alike."""
     same_outputs: list[str] = field(default_factory=list)
-    """The latest versions whose twins have followed the run to its end."""
+    """The latest versions whose outputs were the same throughout the run."""

@@ -1,4 +1,4 @@
-"""Records a run while it is judged."""
+"""Records a run while it is checked."""
 
 from __future__ import annotations
 
@@ -48,11 +48,11 @@ class Recording:
         return self._as_set(marks)
 
     def note_outside(self) -> None:
-        """All functions since the last event were called by the judge or by the run."""
+        """All functions since the last event were called by the checker or by the run."""
         self.outside |= self._take_marks()
 
     def make_checker(self, make: Callable[[Mapping[int, Host]], T], hosts: Mapping[int, Host]) -> T:
-        """A replay repeats the start of the hosts, but not the judge's first look at them."""
+        """A replay repeats the start of the hosts, but not the checker's first look at them."""
         self.inside |= self._take_marks()
         return make(hosts)
 
@@ -94,7 +94,7 @@ class Recording:
         return tuple([value[:] if type(value) is list else value for value in values])
 
     def end_event(self, event: Event, error: Exception | None = None) -> None:
-        """The host has ended an event. Call this before the judge looks at the host."""
+        """The host has ended an event. Call this before the checker looks at the host."""
         if event is not self._event or self._script is None:
             return
         self._event, entered = None, self._take_marks()

@@ -1,8 +1,8 @@
 """What a change has added and removed: statements, and the branches within them.
 
-A branch is one outcome of a condition. Each new operand of `and` and `or` is a condition, too.
-So `return lag > 10_000 or ...` hides no more than the same mistake on two lines. Where a
-threshold is involved, so is each comparison, and each bound must take effect.
+A branch is one outcome of a condition. Each new operand of `and` and `or` is a condition, too. So
+`return lag > 10_000 or ...` hides no more than the same bug on two lines. Where a threshold is
+involved, so is each comparison, and each bound must take effect.
 """
 
 from __future__ import annotations
@@ -49,12 +49,12 @@ class Target:
     exemption: str
     """Why it need not be reached; empty if it must."""
     outcome: bool | None = None
-    """Of a branch: the value of its condition."""
+    """For a branch: the value of its condition."""
     next_line: int | None = None
-    """Of a branch: a line that runs only after it, if there is one."""
+    """For a branch: a line that runs only after it, if there is one."""
     bound: Bound | None = None
     has_new_threshold: bool = False
-    """Of a branch: whether it depends on a number that the old code lacks there."""
+    """For a branch: whether it depends on a number that the old code lacks there."""
 
 
 @dataclass(eq=False)
@@ -64,7 +64,7 @@ class _Edit:
     function: Function
     statements: list[Statement]
     renamed: Callable[[str], str] = str
-    """Gives a text of this function the names of the new version."""
+    """Gives a string of this function the names of the new version."""
     other: _Edit | None = None
     """The other version of the function."""
 
@@ -226,7 +226,7 @@ class _Targets:
         exemptions = self._own.exemptions
         exemption = exemptions.of_conditions(whole.statement)
         is_new = self._are_added and self._has_new_threshold(edit, node)
-        # Correct nodes know nothing of a new threshold, so a message beyond it may be valid.
+        # Correct nodes are unaware of a new threshold, so a message beyond it may be valid.
         if is_new and exemption == INVALID_INPUT and exemptions.may_reject_peers(edit.function):
             exemption = ""
         text = ast.unparse(node)
@@ -250,7 +250,7 @@ class _Targets:
         return edit.cases.of(statement, outcome) <= edit.other.cases.all
 
     def _is_in_kept_case(self, edit: _Edit, statement: Statement) -> bool:
-        """Whether this is the way out of such a branch, as the `return` of a guard is."""
+        """Whether a statement exits such a branch, like the `return` of a guard."""
         parent, node = statement.parent, statement.node
         if parent is None or not isinstance(parent.node, ast.If):
             return False

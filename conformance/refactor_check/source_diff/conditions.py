@@ -123,7 +123,7 @@ class Case:
 
 
 class Cases:
-    """The cases of one function. `renamed` gives a text the names of the new version."""
+    """The cases of one function. `renamed` gives a string the names of the new version."""
 
     def __init__(self, function: Function, renamed: Callable[[str], str]) -> None:
         self._function, self._renamed = function, renamed
@@ -133,7 +133,7 @@ class Cases:
         """A condition without the function's own abbreviations, such as `log` for `self.log`."""
         try:
             return ast.parse(self._meanings(ast.unparse(condition)), mode="eval").body
-        except SyntaxError:  # the name is also a parameter of a lambda, or a word in a text
+        except SyntaxError:  # the name is also a parameter of a lambda, or a word in a string
             return condition
 
     def of(self, statement: Statement, outcome: bool) -> set[Case]:
@@ -148,7 +148,7 @@ class Cases:
             case _:
                 return set()
         earlier = self._function.statements[: self._function.statements.index(statement)]
-        # Guards that only leave in the same way may stand in any order.
+        # Guards that only leave in the same way may come in any order.
         before = [s.text for s in earlier if _acts(s) and [s.text] != after]
         texts = [tuple(map(self._renamed, part)) for part in (before, after)]
         causes = _causes(self.expanded(test), outcome)
@@ -156,7 +156,7 @@ class Cases:
 
     @cached_property
     def all(self) -> set[Case]:
-        """Those of all statements."""
+        """The cases of all statements."""
         statements = self._function.statements
         return {case for s in statements for case in self.of(s, True) | self.of(s, False)}
 

@@ -64,7 +64,7 @@ class Digests:
 
 
 def digest_of(value: object) -> str:
-    """Of a value whose `repr` shows all of it."""
+    """The digest of a value whose `repr` is complete."""
     return hashlib.sha256(repr(value).encode()).hexdigest()[:32]
 
 
@@ -156,7 +156,7 @@ def _is_wrapped(function: ast.FunctionDef) -> bool:
 
 
 def _head_matters(function: ast.FunctionDef) -> bool:
-    """Python calls `__eq__` unasked, runs a property at a mere look, and keeps a default."""
+    """Python calls `__eq__` implicitly, runs a property on access, and keeps a default."""
     defaults = [*function.args.defaults, *filter(None, function.args.kw_defaults)]
     is_special = function.name.startswith("__") or bool(function.decorator_list)
     return is_special or not all(isinstance(value, ast.Constant) for value in defaults)

@@ -68,7 +68,7 @@ class Exemptions:
         """Whether a check may reject more than the arguments of the node's own caller."""
         constants = [n.value for n in ast.walk(function.node) if isinstance(n, ast.Constant)]
         if _describes(function) and "" not in constants:
-            return False  # it always has a text, so it decides nothing
+            return False  # it always has a string, so it decides nothing
         name = function.short_name
         users = (f for f in self._functions if not f.runs_at_import and name in names_in([f.node]))
         errors = _raised(function) or {error for user in users for error in _raised(user)}
@@ -97,7 +97,7 @@ class Exemptions:
         return found
 
     def _rejects(self, block: list[ast.stmt]) -> bool:
-        """Whether every way through a block raises an error for invalid input."""
+        """Whether every path through a block raises an error for invalid input."""
         if not block or not self._is_rejection(block[-1]):
             return False
         return not any(isinstance(node, _JUMPS) for node in _nodes(block))
@@ -200,7 +200,7 @@ def _has_other_effect(statement: Statement) -> bool:
 
 
 def _describes(function: Function) -> bool:
-    """Whether a function composes a text. A node needs texts only for its errors."""
+    """Whether a function composes a string. A node needs strings only for its errors."""
     node = function.node
     if not isinstance(node, ast.FunctionDef) or node.returns is None:
         return False

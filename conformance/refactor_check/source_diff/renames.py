@@ -27,7 +27,7 @@ class Renames:
     pattern: re.Pattern[str] = _ANY_NAME
 
     def __call__(self, text: str) -> str:
-        """A text with the new names."""
+        """A string with the new names."""
         if not self.names:
             return text
         return self.pattern.sub(lambda found: self.names.get(found[0], found[0]), text)
@@ -74,7 +74,7 @@ def _texts(functions: Sequence[Function]) -> list[str]:
 def _paired(
     gone: set[str], fresh: set[str], before: list[str], after: list[str], pattern: re.Pattern[str]
 ) -> Renames:
-    """Pair the names that stand at the same places of the same statements."""
+    """Pair the names that appear at the same positions of the same statements."""
     old_uses, new_uses = _uses(gone, before, pattern), _uses(fresh, after, pattern)
     shared = Counter[tuple[str, str]]()
     for old in sorted(old_uses):

@@ -16,7 +16,7 @@ Files: TypeAlias = Mapping[str, bytes]
 """The content of each file, by a path such as `impl/raft/log.py`."""
 
 _FOLDERS = ("impl", "conformance", "spec", "proofs/code")
-"""The code, and what judges it."""
+"""The code, its checker, its specs and its proofs."""
 _BARE_IMPORT = re.compile(rb"^( *from )(?=impl[. ])", re.MULTILINE)
 
 
@@ -61,7 +61,7 @@ def read_working_tree(root: Path) -> Files:
 
 
 def _commit(root: Path, name: str) -> str:
-    # A name must not pass for an option. A range gives no line, and `^main` no plain hash.
+    # A name must not be read as an option. A range gives no line, and `^main` no plain hash.
     found = _git(root, "rev-parse", "--verify", "--quiet", "--end-of-options", name)
     first = found.stdout.decode(errors="replace").strip()
     if not found.returncode and first.isalnum():

@@ -25,7 +25,7 @@ class Statement:
     """The same without its blocks. Both share their expressions."""
     text: str
     context: str
-    """Where it stands in its function. A statement that moves to another block has changed."""
+    """Its place in its function. A statement that moves to another block has changed."""
     rest: list[ast.stmt]
     """Its block, from this statement on."""
     parent: Statement | None

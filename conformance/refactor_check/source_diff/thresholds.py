@@ -1,7 +1,7 @@
 """Finds the numbers on which an expression depends, such as the 10,000 in `lag > MAX_LAG`.
 
-A mistake behind a threshold shows only in a run that crosses it. A number is followed by name:
-through all constants, and through the assignments, calls and results of the changed statements.
+A bug behind a threshold shows only in a run that crosses it. A number is followed by name: through
+all constants, and through the assignments, calls and results of the changed statements.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from ionian.conformance.scenarios.large_numbers import SETTINGS, value_of
 _SMALLEST = 3
 """Smaller numbers are arithmetic, as in `len(voters) // 2 + 1`."""
 _NEVER_CROSSED = 1 << 62
-"""No cluster counts so far."""
+"""No counter of a cluster reaches this."""
 
 
 @dataclass(frozen=True)
@@ -101,7 +101,7 @@ class Thresholds:
 
 
 def _constants(function: Function) -> Iterator[_Flow]:
-    """The assignments of a module or class. Texts and tables hold no thresholds."""
+    """The assignments of a module or class. Strings and tables hold no thresholds."""
     for statement in function.statements:
         node = statement.node
         if isinstance(node, ast.Assign | ast.AnnAssign):

@@ -24,7 +24,7 @@ class Action(NamedTuple):
 
     kind: str
     node: int
-    """0 means the present leader."""
+    """0 means the current leader."""
     peers: tuple[int, ...]
     """All nodes, in the order in which they are reached."""
     reach: int
@@ -47,7 +47,7 @@ class ActionKind(NamedTuple):
 
 
 class Player:
-    """Plays the actions of one run. `node`, `group` and `random` are those of the present one."""
+    """Plays the actions of one run. `node`, `group` and `random` are those of the current one."""
 
     def __init__(
         self, cluster: ScriptedCluster, table: Mapping[str, ActionKind] | None = None, seed: int = 0
@@ -122,7 +122,7 @@ class Player:
             self.c.work(self.node)
 
     def _next_stage(self) -> None:
-        """Some stages, such as a joint configuration, are too short to be met by chance."""
+        """Some stages, such as a joint configuration, are too brief to be hit by chance."""
         self.node = leader_of(self.c) or self.node
         self.group = [
             self.node,

@@ -1,7 +1,7 @@
 """Draws the schedules of random runs from the table of actions.
 
 A new schedule focuses on one kind of action, and mixes in others with its own weights (`swarm.py`).
-A variation repeats the way to a rarely covered state, and continues differently from there.
+A variation replays the path to a rarely covered state, and continues differently from there.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from ionian.conformance.scenarios.random_runs.swarm import varied
 SHORT_TIMEOUTS = {"election_ticks": 3, "heartbeat_ticks": 1}
 """Settings with which elections take few events."""
 _TOURNAMENT = 16
-"""A variation starts from the rarest of so many random states."""
+"""A variation starts from the rarest of this many random states."""
 
 
 class LivenessCheck(Enum):
@@ -33,14 +33,14 @@ class LivenessCheck(Enum):
     NONE = "none"
     ALL_NODES = "one command, with all nodes"
     BARE_MAJORITY = "one command, with a bare majority"
-    OUTAGE = "one command, under lasting faults"
-    FULL_OUTAGE = "all operations, under lasting faults"
+    OUTAGE = "one command, under permanent faults"
+    FULL_OUTAGE = "all operations, under permanent faults"
     STEADY_WRITES = "all operations, under permanent faults and steady writes"
     FULL = "all operations, under changing faults"
 
     @property
     def is_outage(self) -> bool:
-        """Whether faults last. Clients may then write faster than small limits can bear."""
+        """Whether faults stay. Clients may then write faster than small limits allow."""
         return self in (
             LivenessCheck.OUTAGE,
             LivenessCheck.FULL_OUTAGE,
@@ -104,21 +104,21 @@ class Corpus:
     def __init__(self) -> None:
         self.visits: Counter[Hashable] = Counter()
         """The number of runs that have reached each state."""
-        self._ways: dict[Hashable, Schedule] = {}
+        self._prefixes: dict[Hashable, Schedule] = {}
 
-    def add(self, ways: Mapping[Hashable, Schedule]) -> None:
+    def add(self, prefixes: Mapping[Hashable, Schedule]) -> None:
         """Note the states of one run."""
-        for state, way in ways.items():
+        for state, prefix in prefixes.items():
             self.visits[state] += 1
-            if len(way.actions) <= len(self._ways.get(state, way).actions):
-                self._ways[state] = way
+            if len(prefix.actions) <= len(self._prefixes.get(state, prefix).actions):
+                self._prefixes[state] = prefix
 
     def rare(self, random: Random) -> Schedule | None:
-        """The way to a rarely visited state, if any state is known."""
-        if not self._ways:
+        """The schedule that leads to a rarely visited state, if any state is known."""
+        if not self._prefixes:
             return None
-        states = random.choices([*self._ways], k=_TOURNAMENT)
-        return self._ways[min(states, key=self.visits.__getitem__)]
+        states = random.choices([*self._prefixes], k=_TOURNAMENT)
+        return self._prefixes[min(states, key=self.visits.__getitem__)]
 
 
 def abstract_state(c: ScriptedCluster) -> Hashable:
@@ -144,7 +144,7 @@ def weights_of(
 
 
 def draw_kinds(random: Random, weights: Mapping[str, float], count: int) -> list[str]:
-    """Kinds of action, in a mix of their own."""
+    """Draw kinds of action, with new random weights."""
     return random.choices([*weights], varied(weights, random, ("elect", "propose")), k=count)
 
 
@@ -160,7 +160,7 @@ def draw_action(random: Random, kind: str, nodes: int) -> Action:
 def draw_focused(
     random: Random, focus: Focus, weights: Mapping[str, float], start: Schedule
 ) -> Schedule:
-    """Give a new schedule its actions and its ending."""
+    """Give a new schedule its actions and its liveness check."""
 
     def without_hops(kind: str) -> Action:
         return draw_action(random, kind, start.nodes)._replace(hops=0)

@@ -12,7 +12,7 @@ from random import Random
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 
 ROUNDS = 12
-"""Without faults, a membership change ends within so many rounds of messages."""
+"""Without faults, a membership change ends within this many rounds of messages."""
 _LONGEST_LEASE = 12
 
 

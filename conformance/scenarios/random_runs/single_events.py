@@ -18,14 +18,14 @@ _NEEDED = ("message", "write", "tick", "propose")
 _PATIENCE = 60
 """After this many messages, other links and disks become slow."""
 _SLOW = 0.03
-"""The pace of a slow link or disk."""
+"""The relative speed of a slow link or disk."""
 _FULL = 20
 """A link with more messages than this loses some."""
 _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
 
 Situation: TypeAlias = Callable[[Any, int, int], None]
-"""Events that belong together and rarely follow each other by chance.
+"""A scripted sequence of events that rarely occurs by chance.
 Its arguments: the cluster, its leader, another node.
 """
 
@@ -80,7 +80,7 @@ class RandomEvents:
                 self.cluster.limit(name, self.random.choice(_LIMITS))
 
     def events(self, count: int) -> None:
-        """Make so many events happen."""
+        """Make this many events happen."""
         for _ in range(count):
             self.event()
 

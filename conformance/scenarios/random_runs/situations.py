@@ -1,8 +1,8 @@
-"""Situations of replicated logs: events that belong together, but rarely meet by chance.
+"""Situations: scripted event sequences of replicated logs that rarely occur by chance.
 
-Random runs put them anywhere (`single_events.py`). As a run of its own, each one starts in a cluster at
-rest and ends with `recover`. In each, the first node is the leader, unless a random run has none at
-that moment, and the second is any other node. Nodes may be down.
+Each is an action of random runs (`actions.py`), and the focus of one run of each seed. In each, the
+first node is the leader, unless a random run has none at that moment, and the second is any other
+node. Nodes may be down.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ def read_kept_over_a_loss_of_leadership(c: ScriptedCluster, leader: int, other: 
 
 
 def overlapping_reads(c: ScriptedCluster, leader: int, other: int) -> None:
-    """A second read arrives at any node while the confirmations of the first are on their way."""
+    """A second read arrives at any node while the confirmations of the first are in flight."""
     for first, second in product((leader, other), repeat=2):
         c.read(first)
         c.tell(first, leader)
@@ -104,7 +104,7 @@ def many_commands(c: ScriptedCluster, leader: int, other: int) -> None:
 
 
 def everybody_restarts(c: ScriptedCluster, leader: int, other: int) -> None:
-    """All nodes crash while messages are on their way.
+    """All nodes crash while messages are in flight.
 
     A new leader is elected, and the old messages arrive.
     """

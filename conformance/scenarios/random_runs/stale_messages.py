@@ -27,7 +27,7 @@ def deliver_stale(cluster: ScriptedCluster, n: int, random: Random) -> None:
 
 
 def kind_of(message: object) -> Hashable:
-    """The class of a message and its flags. So a refusal is another kind than a success."""
+    """The class of a message and its flags. A refusal thus differs from a success."""
     kind: type = type(message)
     return kind, *[getattr(message, name) for name in _flags(kind)]
 

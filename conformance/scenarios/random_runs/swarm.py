@@ -1,6 +1,6 @@
 """Gives each run its own mix of events (swarm testing: Groce et al., 2012).
 
-With one mix for all runs, events undo each other: restarts hide what a long life would show, and
+With one mix for all runs, events undo each other: restarts hide what a long uptime would show, and
 compactions hide long logs. So the weights differ widely, and some kinds do not happen at all.
 """
 

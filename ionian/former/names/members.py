@@ -16,9 +16,13 @@ _RAFT_CODE = "ionian.proofs.code.raft"
 _JUDGE, _SCENE = "judge=refinement", "scene=pre_state"
 MEMBERS: dict[str, dict[str, str]] = {
     "ionian.cli.shared.output": {"Output": "dominoes=broken_lemmas"},
-    "ionian.conformance.campaign": {"Campaign": "subject=system"},
+    "ionian.conformance.campaign": {
+        "Campaign": "subject=system",
+        "find_implementation": "progress=liveness",
+    },
     "ionian.conformance.oracles.checker": {"RefinementChecker": "abstract_state=checkers:"},
     "ionian.conformance.own_raft.harness.loop": {"NodeLoop": "settle=run_until_idle"},
+    "ionian.conformance.own_raft.runs": {"runs_of": "progress=liveness"},
     "ionian.conformance.raft.cluster": {"RaftCluster": "hand_over=transfer_to_next stand=campaign"},
     f"{_CHECK}.coverage.probes": {"Probes": "sightings=hits"},
     f"{_CHECK}.differential.behaviour": {"Behaviour": "has_twins=is_paired twins=pair"},

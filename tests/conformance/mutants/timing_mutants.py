@@ -112,7 +112,7 @@ NEEDLESS = {
         "any follower that is up to date takes over",
         "transfer.hand_over_when_ready",
         _hands_over_to_anyone,
-    ): "is no successor",
+    ): "is not the target of a transfer",
     Replacement(
         "a transfer keeps the timer of the last one",
         "transfer.transfer_leadership",

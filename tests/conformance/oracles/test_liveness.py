@@ -268,7 +268,9 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
         "clients are served until this happens:\n    n3 crashes\n"
         "    n1 is asked to transfer leadership to n3\n" in report
     )
-    assert "n1 leads term 1, hands over to n3: log up to 2, committed 2, applied 2" in report
+    assert (
+        "n1 leads term 1, transfers leadership to n3: log up to 2, committed 2, applied 2" in report
+    )
     assert "sees n3: replicate, match_index 2, next_index 3, 0 of 256 in flight" in report
 
 

@@ -68,7 +68,7 @@ def test_the_state_machine_must_keep_up(progress):
 
 
 def test_the_judge_of_progress_takes_an_adapter():
-    runs = runs_of(reference_to(changed(pre_vote=False)), progress=True)
+    runs = runs_of(reference_to(changed(pre_vote=False)), liveness=True)
     with runs.surroundings():
         outcome = runs.strained(0, 0, 3)
     assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 0)
@@ -102,7 +102,7 @@ def test_an_error_in_a_task_fails_the_run():
         (rafts.rewriting("{};id".format, rafts.SkipsAnEntry), "to your Raft unchanged"),
         (rafts.rewriting("SET key {}".format), "to your Raft unchanged"),
         (rafts.rewriting(str.upper), "to your Raft unchanged"),
-        (rafts.at_a_call(lambda node: node.disk.get(1)), "with a text as key"),
+        (rafts.at_a_call(lambda node: node.disk.get(1)), "with a string as key"),
         (rafts.at_a_call(lambda node: node.disk.update(f=lambda: 0)), "that pickle can copy"),
         (rafts.at_a_call(lambda node: node.disk.copy()), "the disk cannot do this"),
         (rafts.at_a_call(lambda _: sys.exit(0)), "this line ends the process"),

@@ -37,7 +37,7 @@ def _with(line: str, instead: str = "    def tick(self): return []") -> str:
 @pytest.mark.parametrize(
     ("text", "message"),
     [
-        ("", "raft.py has no function `Node`; it must have one that makes a node"),
+        ("", "raft.py has no function `Node`; it must have one that creates a node"),
         (
             PLAIN.replace("class Node", "class Nodes"),
             "raft.py has no function `Node`; did you mean `Nodes`?",
@@ -62,7 +62,7 @@ def _with(line: str, instead: str = "    def tick(self): return []") -> str:
             PLAIN.replace("0, []", "0, [1]"),
             'Node.log must be a list of (term, "command") pairs; got [1]',
         ),
-        (PLAIN.replace("0, []", "0, [(1, b'x')]"), "got the command b'x'. Show the text"),
+        (PLAIN.replace("0, []", "0, [(1, b'x')]"), "got the command b'x'. Show the string"),
         (_with("    async def tick(self): pass"), "for asyncio, extend ionian.AsyncNode"),
         (PLAIN + "    applied = [(1, 'x')]", "`applied` must list the commands"),
         (

@@ -1,11 +1,11 @@
 """Rules on what the mapping does not see: a node's memory and its clock. Every run checks them.
 
 - `peer_state.py`: a node believes no more about the others than the spec lets it know.
-- `members.py`: it uses the latest configuration in its log.
-- `timers.py`: when its election timer may and must restart, and when a leader steps down.
+- `members.py`: a node uses the latest configuration in its log.
+- `timers.py`: when an election timer may and must restart, and when a leader steps down.
 - `leases.py`: when a lease ends, and how long a new leader waits.
 - `reads.py`: the steps of the spec for reads, and the answers that these allow.
 - `options.py`, `flow_control.py`: what the other options of `Config` promise.
-- `replies.py`: an answer goes to the node that has asked.
-- `monitor.py`: shows each event to all of these.
+- `replies.py`: each reply goes to the requester.
+- `monitor.py`: passes each event to all of these.
 """

@@ -48,12 +48,12 @@ class Flow:
         self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
         """For each follower: the last index of each batch that waits for its answer."""
         self.successors: set[int] = set()
-        """The nodes to which the leader may hand over in this term."""
+        """The nodes to which the leader may transfer leadership in this term."""
         self._caught_up: set[int] = set()
         """The successors that have had its whole log since its last Ready."""
 
     def compare_successors(self, last_index: int) -> None:
-        """The leader has an occasion to send TimeoutNow."""
+        """The leader has an opportunity to send TimeoutNow."""
         self._caught_up.update(n for n in self.successors if self._acknowledged[n] >= last_index)
 
     def tick(self) -> None:
@@ -65,14 +65,14 @@ class Flow:
         self._is_excused = True
 
     def changes_members(self, members: Iterable[int]) -> None:
-        """The leader has other members. One that has left and comes back begins anew."""
+        """The members have changed. A node that leaves and rejoins starts afresh."""
         self._unanswered.clear()
         staying = self._members.intersection(members)
         self._last_sent = {n: time for n, time in self._last_sent.items() if n in staying}
         self._members = staying
 
     def receive(self, m: AppendReply) -> None:
-        """An answer has arrived. After a refusal, the leader may take all batches for lost."""
+        """An answer has arrived. After a refusal, the leader may treat all batches as lost."""
         if m.term != self._term:
             return
         if m.success:
@@ -100,7 +100,9 @@ class Flow:
     def _check_successor(self, n: int) -> None:
         if n not in self._caught_up:
             lack = (
-                "has not acknowledged its whole log" if n in self.successors else "is no successor"
+                "has not acknowledged its whole log"
+                if n in self.successors
+                else "is not the target of a transfer"
             )
             raise WrongEvent(f"n{self._config.id} sent TimeoutNow to n{n}, which {lack}", SUCCESSOR)
 

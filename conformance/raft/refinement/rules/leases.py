@@ -1,7 +1,7 @@
 """The clocks of leases. The spec has only their order: old leases end before a new leader commits.
 
-Each node is judged by its own clock, as if the other clocks drifted as badly as `max_drift` allows.
-So a wait that is a little too short is found without a run in which it does harm.
+Each node is checked against its own clock, as if the other clocks drifted as badly as `max_drift`
+allows. So a wait that is a little too short is found without a run in which it does harm.
 """
 
 from __future__ import annotations

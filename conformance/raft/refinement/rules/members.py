@@ -86,11 +86,13 @@ class Changes:
         """Raise WrongEvent if a node is told of a removal that is not committed."""
         members = self.up_to(m.term, m.read_index).members
         if m.read_index > commit_index or m.receiver in members.nodes:
-            wrong = f"n{m.sender} tells n{m.receiver} that it is no member at entry {m.read_index}"
+            wrong = (
+                f"n{m.sender} tells n{m.receiver} that it is not a member at entry {m.read_index}"
+            )
             raise WrongEvent(f"{wrong}, but that is not committed", _REMOVAL)
 
     def _check_change(self, n: int, last: Change, new: Members) -> None:
-        """What the spec's step cannot say: it computes the old voters, and has no learners."""
+        """Check what the spec cannot: it computes the old voters, and has no learners."""
         if new.old_voters and {*new.old_voters} != {*last.members.voters}:
             raise _mismatch(f"n{n} appends", new, last.members, _JOINT)
         for voter in sorted({*new.voters} - {n, *last.members.voters}):
@@ -100,6 +102,6 @@ class Changes:
                 raise WrongEvent(wrong, _CATCH_UP)
 
 
-def _mismatch(subject: str, found: Members, right: Members, rule: str) -> WrongEvent:
-    wrong = f"{subject} {describe_members(found)}, but its log has {describe_members(right)}"
+def _mismatch(claim: str, found: Members, right: Members, rule: str) -> WrongEvent:
+    wrong = f"{claim} {describe_members(found)}, but its log has {describe_members(right)}"
     return WrongEvent(wrong, rule)

@@ -1,4 +1,4 @@
-"""Shows each event of a run to the rules of this folder. They raise WrongEvent."""
+"""Passes each event of a run to the rules of this folder. They raise WrongEvent."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ OPTIONAL_CHECKS = {
     **{kind: f"beliefs about {kind}, which no node showed in {READ_FROM[kind]}" for kind in KINDS},
     RESTARTS: f"{RESTARTS}, which no node showed in `election_elapsed`",
 }
-"""The checks that a rename turns off, each with the words in which the report then lists it."""
+"""The checks that a rename turns off, each with its caveat for the report."""
 
 _WRITES = (events.BeginWrite, events.FinishWrite)
 _PROPOSALS = (events.Propose, events.ProposeBatch)
@@ -41,7 +41,7 @@ _CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
 
 
 class Rules:
-    """What the rules know of a whole run."""
+    """The state that the rules keep for a whole run."""
 
     def __init__(self, run: Run, hosts: Mapping[int, RaftHost]) -> None:
         self.beliefs = Beliefs(run)
@@ -50,7 +50,7 @@ class Rules:
 
 
 class NodeMonitor:
-    """Follows one node from its start to its crash."""
+    """Monitors one incarnation of a node."""
 
     def __init__(self, rules: Rules, host: RaftHost, node: Raft, view: View) -> None:
         self._rules = rules
@@ -68,10 +68,7 @@ class NodeMonitor:
         rules.reads.waiting[host.id].clear()
 
     def observe(self, event: events.Event, view: View, appended: Entries | None) -> Belief | None:
-        """Check the node after an event.
-
-        Returns its belief if that is new, for the spec to judge.
-        """
+        """Check the node after an event. Returns its peer state if that has changed."""
         n, rules = event.host, self._rules
         before, self._view = self._view, view
         message = event.message if type(event) is events.Deliver else None

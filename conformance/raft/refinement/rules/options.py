@@ -1,7 +1,7 @@
 """What the options of `Config` promise for the calls that a node accepts, and for its elections.
 
-`flow_control.py` has the options that limit what a leader sends, `timers.py` has `election_ticks`, and
-`leases.py` has `max_drift`.
+`flow_control.py` has the options that limit what a leader sends, `timers.py` has `election_ticks`,
+and `leases.py` has `max_drift`.
 """
 
 from __future__ import annotations
@@ -21,15 +21,15 @@ PRE_VOTE = "A node asks for pre-votes if pre_vote is on, and only then."
 STICKS = "With check_quorum, a voter that hears a leader ignores candidates (dissertation, 4.2.3)."
 FIXED = "Members change only with dynamic_members."
 LEASE = "A leader with a lease answers reads alone, for at least half of lease_ticks."
-ONLY_LEADERS = "Only a leader hands over, to another voter, or changes the members."
+ONLY_LEADERS = "Only a leader transfers leadership, to another voter, or changes the members."
 NO_EFFECT = "A refused call has no effect."
 
 _UNREACHED = 1 << 24
-"""No run has so many bytes of commands."""
+"""No run has this many bytes of commands."""
 
 
 class Options:
-    """Follows one node from its start to its crash. Its methods raise WrongEvent."""
+    """Monitors one incarnation of a node. Its methods raise WrongEvent."""
 
     def __init__(self, host: RaftHost, node: Raft) -> None:
         self._name = f"n{host.id}"
@@ -57,7 +57,7 @@ class Options:
         leads = before.role is Role.LEADER
         if commands := _commands_of(request):
             if not leads and not self._config.forward_proposals:
-                raise WrongEvent(f"{self._name} is no leader, but accepts a command", FORWARDS)
+                raise WrongEvent(f"{self._name} is not the leader, but accepts a command", FORWARDS)
             if not leads:
                 for command in commands:
                     self._forwarded.setdefault(command, False)
@@ -66,11 +66,13 @@ class Options:
             if not self._config.dynamic_members:
                 raise WrongEvent(f"{self._name} accepts a change of fixed members", FIXED)
             if not leads:
-                raise WrongEvent(f"{self._name} is no leader, but accepts a change", ONLY_LEADERS)
+                raise WrongEvent(
+                    f"{self._name} is not the leader, but accepts a change", ONLY_LEADERS
+                )
         elif type(request) is events.Transfer:
             target = request.target
             if not leads or target == request.host or target not in members.voters:
-                raise WrongEvent(f"{self._name} accepts to hand over to n{target}", ONLY_LEADERS)
+                raise WrongEvent(f"{self._name} accepts a transfer to n{target}", ONLY_LEADERS)
 
     def takes_commands(self, request: events.Event, appended: Entries, before: View) -> None:
         """A leader has appended commands, of its own clients or of a follower's."""
@@ -86,7 +88,7 @@ class Options:
             raise WrongEvent(wrong, UNCOMMITTED)
 
     def reads_by_lease(self, context: bytes, left: float) -> None:
-        """A client's read has reached a leader whose lease has so many ticks left."""
+        """A client's read has reached a leader whose lease has this many ticks left."""
         if 2 * left > self._config.lease_ticks + 1e-6:
             self._leased.append(context)
 

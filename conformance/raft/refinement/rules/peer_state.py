@@ -1,8 +1,8 @@
 """Compares what a node believes about other nodes with what the spec lets it know.
 
 A wrong belief does harm only in a rare run, but it shows in many. A node may believe less than it
-could know. It need not show its beliefs: what it stores under other names is not compared, and the
-report says so.
+could know. It need not expose its beliefs: what it stores under other names is not compared, and
+the report says so.
 
 | belief | where a node shows it | at most |
 |---|---|---|
@@ -98,7 +98,7 @@ class Beliefs:
             raise WrongEvent(wrong, _OF_PRE_VOTES)
 
     def read(self, n: int, node: Raft) -> Belief | None:
-        """What the spec must judge later. Raises WrongEvent for a belief that messages refute."""
+        """The belief to compare with the spec. Raises WrongEvent if messages refute it."""
         if node.role is Role.FOLLOWER:
             return None
         if node.role is Role.LEADER:

@@ -1,4 +1,4 @@
-"""An answer goes to a node that has asked, and a leader forgets none.
+"""Checks that each reply goes to the requester, and that a leader forgets no read.
 
 The spec cannot tell: it has no refusals and no pre-votes, and it may lose any message.
 """
@@ -8,8 +8,8 @@ from __future__ import annotations
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.impl.raft import Ready, messages
 
-TO_THE_ASKER = "An answer goes to the node that has asked."
-NO_LOST_READ = "Only a change of leader loses a read that the leader has accepted."
+TO_THE_ASKER = "A reply goes to the node that sent the request."
+NO_LOST_READ = "Only a leader change loses a read that the leader has accepted."
 
 _ANSWERS: dict[type, type] = {
     messages.RequestVote: messages.VoteReply,
@@ -20,7 +20,7 @@ _ANSWERS: dict[type, type] = {
 
 
 class Replies:
-    """Follows one node from its start to its crash."""
+    """Monitors one incarnation of a node."""
 
     def __init__(self, n: int) -> None:
         self._n = n

@@ -1,18 +1,18 @@
 """When an election timer may and must restart. In the spec, a node may time out at any moment.
 
-The timer **must** restart when the node starts, stands for election, grants a vote, or answers an
+The timer **must** restart when the node starts, starts an election, grants a vote, or answers an
 AppendEntries or a snapshot of its leader, also with a refusal (Raft, Figure 2). Otherwise the node
 disturbs a leader that it hears.
 
 It **may** also restart when the node changes its role, hears anything else from its leader, repeats
-a vote, or learns of a later term from another message than a RequestVote.
+a vote, or learns of a later term from any message except a RequestVote.
 
 It **must not** restart at any other event. Otherwise a node that cannot win keeps others waiting.
 
-It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts.
-If the node shows `election_elapsed`, a wrong restart is found at once.
-Voters and next voters stand, until the configuration without them is committed
-(`candidates.py`). The timer of any other node is free, but that node must not stand.
+It ends after 1 to 2 times `election_ticks`. That is checked by the elections that a node starts. If
+the node shows `election_elapsed`, a wrong restart is found at once. Voters and next voters start
+elections until the configuration without them is committed (`candidates.py`). The timer of any
+other node is unconstrained, but that node must not campaign.
 
 With CheckQuorum, a leader that hears no quorum for two timeouts steps down. A leader that has heard
 a quorum within one timeout stays. Its election counts, and so does a refusal of its entries.
@@ -34,12 +34,12 @@ from ionian.model_check.shared.words.wording import counted
 
 MUST = (
     "An election timer restarts when the node answers its leader, grants a vote, "
-    "or stands for election (Raft, Figure 2)."
+    "or starts an election (Raft, Figure 2)."
 )
 MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
 ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
-ONLY_VOTERS = "Only voters and next voters stand, and those who have just been removed."
-NEEDED = "Each node whose vote others may need stands, or a quorum could stay without a leader."
+ONLY_VOTERS = "Only voters, next voters and voters that were just removed start elections."
+NEEDED = "Each node whose vote may be needed starts elections, or a quorum could stay leaderless."
 REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
 CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
 
@@ -59,11 +59,11 @@ class ElectionTimer(TimerBounds):
         self._heard: int | None = None
         """When the node first heard its leader since its last Ready."""
         self._told_removal = (0, 0)
-        """The term and the index of the latest entry at which a peer has called it no member."""
+        """The term and the index of the latest entry at which a peer has reported its removal."""
         self.use(change)
 
     def use(self, change: Change) -> None:
-        """The node has another configuration."""
+        """The node's configuration has changed."""
         self._members = change.members
         self._index = change.index
         self._removed: int | None = None
@@ -131,7 +131,7 @@ class ElectionTimer(TimerBounds):
             self._allowed = self._now
 
     def _change(self, event: events.Event) -> None:
-        """The node has another role, term or vote."""
+        """The node's role, term or vote has changed."""
         node = self._node
         role, term, _ = self._election_state
         message = event.message if type(event) is events.Deliver else None
@@ -140,7 +140,7 @@ class ElectionTimer(TimerBounds):
         self._answers = dict.fromkeys(self._members.nodes, self._now)
         if node.role in _CAMPAIGNING and (node.role is not role or type(event) is events.Tick):
             self._check_election(event, role, term)
-            self._require("stood for election")
+            self._require("started an election")
         elif type(message) is messages.RequestVote and node.voted_for == message.sender:
             self._require("granted a vote")
         elif node.role is not role or type(message) is not messages.RequestVote:
@@ -148,9 +148,9 @@ class ElectionTimer(TimerBounds):
 
     def _check_election(self, event: events.Event, role: Role, term: int) -> None:
         if not self._may_campaign:
-            raise WrongEvent(f"{self._name} stands for election, but is no voter", ONLY_VOTERS)
+            raise WrongEvent(f"{self._name} starts an election, but is not a voter", ONLY_VOTERS)
         if type(event) is events.Tick and not self._may_end():
-            wrong = f"{self._name} stands for election, but {self._last_required()}"
+            wrong = f"{self._name} starts an election, but {self._last_required()}"
             raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST)
         if type(event) is events.Deliver and role is not Role.PRE_CANDIDATE:
             m = event.message

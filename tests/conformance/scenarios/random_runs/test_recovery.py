@@ -139,4 +139,4 @@ def test_a_users_raft_gets_the_judge_only_if_it_asks(monkeypatch):
         OwnRaftCluster(3, make_node=name, progress=True).recover(world)
     monkeypatch.setattr(Node, "pre_vote", False, raising=False)
     assert OwnRaftCluster(3, make_node=name, progress=True).recover(world)
-    assert find_implementation(name, progress=True).strained(0, 0, 3).failure is None
+    assert find_implementation(name, liveness=True).strained(0, 0, 3).failure is None

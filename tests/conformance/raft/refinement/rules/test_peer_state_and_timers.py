@@ -50,6 +50,6 @@ def test_a_hidden_timer_is_judged_by_its_elections(monkeypatch):
     with Replacement(
         "early", "replication.handle_append_entries", keeping("election_elapsed")
     ).in_place():
-        assert "stands for election, but" in str(first_failure().error)
+        assert "starts an election, but" in str(first_failure().error)
     with Replacement("late", "election.stand", lambda *_: None).in_place():
         assert "starts no election" in str(first_failure().error)
