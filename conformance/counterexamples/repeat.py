@@ -110,10 +110,7 @@ class Repetition:
                 self._begin(step)
                 effect = self._timers[timer]
                 before = effect(n)
-                for _ in range(MOST_TICKS):
-                    c.tick(n)
-                    if effect(n) != before:
-                        break
+                c.tick_until(n, lambda: effect(n) != before, MOST_TICKS)
             case (name, *arguments):
                 if name in _OFFERS:
                     self._write(arguments[0], lambda: False)

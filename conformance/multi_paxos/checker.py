@@ -22,7 +22,7 @@ steps are still enabled.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import Any
 
 from ionian.conformance.multi_paxos.leases import Leases
@@ -145,7 +145,7 @@ class Checker(PaxosChecker):
         self._make_room(event, sent, written)
         host, a = self.hosts[event.host], self.translation.acceptor(event.host)
         translated: list[tuple[str, SpecMessage]] = []
-        for m in self._once_for_all_nodes(sent):
+        for m in {_content(m): m for m in sent}.values():
             if isinstance(m, (messages.Prepare, messages.Accept)):
                 self._check_ballot(event, m)
             translated += translate(m, self.translation, self._accept_in, self.slots)
@@ -158,18 +158,6 @@ class Checker(PaxosChecker):
                 f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to "
                 f"{len(self._chosen)} are"
             )
-
-    @staticmethod
-    def _once_for_all_nodes(sent: Iterable[messages.Message]) -> Iterator[messages.Message]:
-        """The messages, without each Accept that only repeats the one before for another node."""
-        before = None
-        for m in sent:
-            accept = (
-                (m.ballot, m.first_slot, id(m.commands)) if isinstance(m, messages.Accept) else None
-            )
-            if accept is None or accept != before:
-                yield m
-            before = accept
 
     def _check_ballot(self, event: events.Event, m: messages.Prepare | messages.Accept) -> None:
         """A node remembers the ballots that it has used (Paxos Made Simple, section 2.4)."""
@@ -295,6 +283,11 @@ def _rules_out(step: TakenStep, m: LeaseGrant) -> bool:
     if step.action == _GRANT:
         return (given["b"], given["until"]) > (m.ballot, m.until)
     return step.action in (PROMISE, VOTE) and given["m"].ballot > m.ballot
+
+
+def _content(m: messages.Message) -> Hashable:
+    """Equal for the copies of one Accept to several nodes, so that it is translated only once."""
+    return (m.ballot, m.first_slot, id(m.commands)) if isinstance(m, messages.Accept) else id(m)
 
 
 def _last_slot(m: messages.Message) -> int:

@@ -37,40 +37,27 @@ class CheckedNode(Protocol):
     A refactor may change everything else.
     """
 
-    @property
-    def id(self) -> int:
-        """The node's number."""
+    id: int
+    """The node's number."""
+    config: Any
+    """The node's Config: its timeouts, `check_quorum`, `lease_ticks` and `quorums`."""
+    node: Any
+    """Its `role` and `max_bal`; with leases, also `commit_index`. None while it is down."""
+    max_clock_error: float
+    """With leases: by how many ticks the time of an event may be wrong."""
+    disk: MemoryDisk[MemoryStorage, Any]
+    """The state on disk.
 
-    @property
-    def config(self) -> Any:
-        """The node's Config: its timeouts, `check_quorum`, `lease_ticks` and `quorums`."""
+    The checker reads `storage.max_bal` and, with leases, `storage.lease_vote`.
+    `storage.log.votes_from(slot)` gives the votes, each with its slot, ballot and command.
+    """
+    writing: Ready | None
+    """The Ready that the node has handed out.
 
-    @property
-    def node(self) -> Any:
-        """Its `role` and `max_bal`; with leases, also `commit_index`. None while it is down."""
-
-    @property
-    def max_clock_error(self) -> float:
-        """With leases: by how many ticks the time of an event may be wrong."""
-
-    @property
-    def disk(self) -> MemoryDisk[MemoryStorage, Any]:
-        """The state on disk.
-
-        The checker reads `storage.max_bal` and, with leases, `storage.lease_vote`.
-        `storage.log.votes_from(slot)` gives the votes, each with its slot, ballot and command.
-        """
-
-    @property
-    def writing(self) -> Ready | None:
-        """The Ready that the node has handed out.
-
-        The checker reads `committed`, `read_states`, and `votes` with the slots that are written.
-        """
-
-    @property
-    def applied_index(self) -> int:
-        """The last slot that the node's state machine has applied."""
+    The checker reads `committed`, `read_states`, and `votes` with the slots that are written.
+    """
+    applied_index: int
+    """The last slot that the node's state machine has applied."""
 
 
 def slot(number: int) -> Slot:

@@ -127,10 +127,7 @@ def catching_up(c: MultiPaxosCluster) -> None:
 
 def late_request(c: MultiPaxosCluster) -> None:
     """A Prepare arrives again at a follower that has voted in its ballot and restarted."""
-    for _ in range(MOST_TICKS):
-        c.tick(1)
-        if c.role(1) != "follower":
-            break
+    c.tick_until(1, lambda: c.role(1) != "follower", MOST_TICKS)
     c.work(1)
     c.deliver(1, 2, again=True)
     c.tell(2, 1)

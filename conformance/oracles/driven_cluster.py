@@ -182,10 +182,10 @@ class DrivenCluster:
             self._note("lose", sender, receiver, *([position] if position else []))
             waiting.pop(position)
 
-    def cut(self, sender: int, receiver: int) -> None:
-        """All messages of a link are lost."""
-        for _ in list(self.links[sender, receiver]):
-            self.lose(sender, receiver)
+    def cut(self, sender: int, receiver: int, keep: int = 0) -> None:
+        """All messages of a link are lost, except the oldest `keep`."""
+        for _ in self.links[sender, receiver][keep:]:
+            self.lose(sender, receiver, keep)
 
     def message_of(self, move: Move) -> Any:
         """The message that a call is about to deliver or lose; None for any other call."""

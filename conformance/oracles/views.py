@@ -38,13 +38,8 @@ def _raft(n: int, node: raft.Raft, applied: int) -> list[str]:
     if node.members != raft.Members(node.config.voters):
         log += f", {describe_members(node.members)}"
     if node.role is not raft.Role.LEADER:
-        votes = (
-            ", "
-            "with votes from "
-            f"{node_names(v for v, granted in node.votes.items() if granted) or 'nobody'}"
-            if node.votes
-            else ""
-        )
+        voters = node_names(voter for voter, granted in node.votes.items() if granted)
+        votes = f", with votes from {voters or 'nobody'}" if node.votes else ""
         return [f"n{n} {_role(node)} in term {node.current_term}{votes}: {log}"]
     transfer = (
         f", transfers leadership to n{node.transfer_target}"

@@ -83,8 +83,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         """The pairs of nodes that are connected; None if the nodes do not rely on connections."""
         if isinstance(self.hosts[1].own, ConnectedNode):
             self.connected = set()
-            for n in self.hosts:
-                self._connect(n)
+            for n, peer in combinations(self.hosts, 2):
+                self._change_connection(n, peer, up=True)
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         make_node = load(settings["make_node"])
@@ -144,7 +144,8 @@ class OwnRaftCluster(cluster.ScriptedCluster):
             n == peer or self._is_connected(n, peer) for peer in self.hosts
         ):
             self._note("connect", n)
-            self._connect(n)
+            for peer in self.hosts:
+                self._change_connection(n, peer, up=True)
 
     def keep_connection(self, n: int, peer: int, up: bool) -> None:
         """Connect two nodes that rely on connections, or disconnect them."""
@@ -250,10 +251,6 @@ class OwnRaftCluster(cluster.ScriptedCluster):
     def _patience(self) -> int:
         logs = [len(host.log()) for host in self.hosts.values() if host.node is not None]
         return min(self.patience, _PATIENCE) + _CATCHING_UP * max(logs, default=0)
-
-    def _connect(self, n: int) -> None:
-        for peer in self.hosts:
-            self._change_connection(n, peer, up=True)
 
     def _is_connected(self, n: int, peer: int) -> bool:
         return self.connected is not None and frozenset((n, peer)) in self.connected

@@ -93,8 +93,7 @@ def _refuse_slow_timers(make_node: str) -> None:
     ticks = 0
     with suppress(Exception), hurried():  # the runs report all else
         cluster = OwnRaftCluster(3, make_node=make_node)
-        while not cluster.sent and cluster.calls < _MOST_TICKS:
-            cluster.tick(1)
+        cluster.tick_until(1, lambda: cluster.sent, _MOST_TICKS)
         ticks = cluster.calls if cluster.sent else 0
     if ticks > _LONGEST_TIMEOUT:
         found = f"{make_node} waits {ticks} ticks before it starts an election"

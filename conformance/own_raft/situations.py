@@ -6,7 +6,6 @@ Nobody can make their batches small, so these take many entries.
 from __future__ import annotations
 
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
-from ionian.conformance.scenarios.cluster import MOST_TICKS
 from ionian.conformance.scenarios.random_runs import situations
 
 _MANY = 12
@@ -100,9 +99,7 @@ def _campaign(c: OwnRaftCluster, n: int) -> None:
     node = c.hosts[n].node
     if node is not None:
         term = node.current_term
-        for _ in range(MOST_TICKS):
-            if node.current_term == term:
-                c.tick(n)
+        c.tick_until(n, lambda: node.current_term != term)
 
 
 _IMPOSSIBLE = (

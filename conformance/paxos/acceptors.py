@@ -144,7 +144,7 @@ class PaxosChecker(RefinementChecker):
         steps += self._reported_votes(a, missing)
         ordered = [
             step
-            for step in sorted(dict.fromkeys(steps), key=_rank)
+            for step in sorted(dict.fromkeys(steps), key=lambda step: step[:2])
             if not (self._is_late(a, step) and self._take_earlier(a, step))
         ]
         mark = run.mark()
@@ -319,13 +319,8 @@ def _replies(sent: Iterable[Any]) -> list[Any]:
     return [m for m in sent if type(m).__name__ in ("Promise", "Accepted", "LeaseGrant")]
 
 
-def _rank(step: Step) -> tuple[Ballot, str]:
-    """The place of a step among those of an acceptor."""
-    return step[0], step[1]
-
-
 def _is_reply_after(other: TakenStep, a: Acceptor, step: Step) -> bool:
     """Whether a step is one of the same acceptor, in a higher ballot or a later phase."""
     if other.action not in (PROMISE, VOTE) or other.arguments[0][1] != a:
         return False
-    return (other.arguments[1][1].ballot, other.action) > _rank(step)
+    return (other.arguments[1][1].ballot, other.action) > step[:2]

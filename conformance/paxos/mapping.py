@@ -29,24 +29,17 @@ class CheckedNode(Protocol):
     A refactor may change everything else.
     """
 
-    @property
-    def id(self) -> int:
-        """The node's number."""
+    id: int
+    """The node's number."""
+    config: Any
+    """The node's Config: `quorums`, where the cluster does not use majorities."""
+    disk: MemoryDisk[PaxosStorage, Any]
+    """The state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
+    node: PaxosNode | None
+    """The running node: `chosen`, the value that it considers chosen, or None.
 
-    @property
-    def config(self) -> Any:
-        """The node's Config: `quorums`, where the cluster does not use majorities."""
-
-    @property
-    def disk(self) -> MemoryDisk[PaxosStorage, Any]:
-        """The state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
-
-    @property
-    def node(self) -> PaxosNode | None:
-        """The running node: `chosen`, the value that it considers chosen, or None.
-
-        The node itself is None while it is down.
-        """
+    The node itself is None while it is down.
+    """
 
 
 def stored(host: CheckedNode, translation: Translation) -> Cells:

@@ -301,9 +301,8 @@ class RaftCluster(cluster.ScriptedCluster):
         node = self.hosts[n].node
         if node is not None:
             before = node.role, node.current_term
-            for _ in range(2 * self.hosts[n].config.election_ticks):
-                if (node.role, node.current_term) == before:
-                    self.tick(n)
+            longest = 2 * self._config.election_ticks
+            self.tick_until(n, lambda: (node.role, node.current_term) != before, longest)
 
     def elect(self, n: int) -> None:
         """The node starts an election before the others, and the network is calm for a while."""

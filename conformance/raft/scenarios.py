@@ -33,9 +33,7 @@ SETTINGS = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 def flush(c: RaftCluster, sender: int, receiver: int) -> None:
     """The sender writes, and all its messages arrive except snapshots."""
     c.work(sender)
-    waiting = c.links[sender, receiver]
-    while others := [i for i, m in enumerate(waiting) if not isinstance(m, InstallSnapshot)]:
-        c.deliver(sender, receiver, others[0])
+    c.carry((sender, receiver), lambda m: m.sender != sender or isinstance(m, InstallSnapshot))
 
 
 def wait(c: RaftCluster, n: int) -> None:
@@ -63,8 +61,7 @@ def old_snapshot(c: RaftCluster) -> None:
     c.propose(1)
     flush(c, 1, 2)
     flush(c, 2, 1)
-    while len(c.links[1, 3]) > 1:
-        c.lose(1, 3, 1)
+    c.cut(1, 3, keep=1)
     c.propose(1)
     held = c.hosts[3].disk.storage.last_index()
     for _ in range(MOST_TICKS):
@@ -134,8 +131,7 @@ def snapshot_within_the_log(c: RaftCluster) -> None:
     for position in (0, 1, 0):
         c.deliver(1, 3, position)
     c.work(3)
-    while len(c.links[3, 1]) > 1:
-        c.lose(3, 1, 1)
+    c.cut(3, 1, keep=1)
     c.deliver(1, 2)
     c.deliver(1, 2)
     flush(c, 2, 1)

@@ -124,18 +124,12 @@ class Prover:
 
     def poll(self) -> Proof:
         """The proof so far. Raises the IonianError of the process, if it has had one."""
-        with suppress(EOFError, ConnectionError):
-            while self._pipe.poll():
-                self._receive()
-        return self._latest
+        return self._receive(0, lambda _: None)
 
     def wait(self, progress: Callable[[Proof], None]) -> Proof:
         """The whole proof, or all of it before its process has died."""
-        with suppress(EOFError, ConnectionError):
-            while True:
-                progress(self._latest)
-                self._receive()
-        return self._latest
+        progress(self._latest)
+        return self._receive(None, progress)
 
     def stop(self) -> None:
         """End the proof. Its proved obligations stay in the cache."""
@@ -143,11 +137,14 @@ class Prover:
         self._pipe.close()
         self._process.join()
 
-    def _receive(self) -> None:
-        found = self._pipe.recv()
-        if isinstance(found, IonianError):
-            raise found
-        self._latest = found
+    def _receive(self, timeout: float | None, progress: Callable[[Proof], None]) -> Proof:
+        with suppress(EOFError, ConnectionError):
+            while self._pipe.poll(timeout):
+                if isinstance(found := self._pipe.recv(), IonianError):
+                    raise found
+                self._latest = found
+                progress(found)
+        return self._latest
 
 
 def _prove(name: str, nodes: int, pipe: Connection) -> None:

@@ -217,6 +217,13 @@ class ScriptedCluster(AdaptableCluster):
                 self.tick(n)
             self.talk(group)
 
+    def tick_until(self, n: int, is_done: Callable[[], object], most: int = MOST_TICKS) -> None:
+        """Only one node's clock ticks, until a condition holds or `most` ticks have passed."""
+        for _ in range(most):
+            if is_done():
+                return
+            self.tick(n)
+
     def elect_among(self, group: Sequence[int], first: int | None = None) -> int:
         """Time passes in a group until one of its nodes leads.
 

@@ -48,9 +48,7 @@ def elect_at_once(c: ScriptedCluster, n: int, losses: int = 0) -> None:
     for _ in range(losses + 1):
         c.work(n)
         c.isolate(n)
-        for _tick in range(2 * TIMEOUT):
-            if not c.hosts[n].has_work():
-                c.tick(n)
+        c.tick_until(n, c.hosts[n].has_work, 2 * TIMEOUT)
     within(c, 3, lambda: "leader" in map(c.role, c.hosts), f"n{n}'s election did not succeed")
     c.calm(4)
 

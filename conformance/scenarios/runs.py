@@ -13,7 +13,6 @@ from functools import cached_property, partial
 from random import Random
 from typing import Any, TypeAlias
 
-from ionian.conformance.oracles.checker import RefinementChecker
 from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
@@ -94,13 +93,6 @@ class Route(typing.Protocol):
 
     def follow(self, cluster: Any, random: Random) -> None:
         """Cause the events of its steps, as far as the nodes allow."""
-
-
-@dataclass
-class _NoStart(Exception):
-    """A node has raised an error before the first event of a run."""
-
-    failure: Failure
 
 
 @dataclass(frozen=True)
@@ -199,19 +191,9 @@ class Runs:
         """One run of `plan`."""
         try:
             return planned()
-        except _NoStart as stopped:
-            return Outcome(0, 0, stopped.failure)
         except SystemExit as ended:  # its status could be 0
             problem = "a node exits the process; raise an error instead"
             raise IonianError(f"{place_of(ended)}: {problem}") from None
-
-    def _start(self, nodes: int, seed: int, **settings: Any) -> ScriptedCluster:
-        play = Play(self.cluster, nodes, seed, settings)
-        try:
-            return play.cluster()
-        except Exception as error:
-            _refuse_unreadable(error)
-            raise _NoStart(Failure(error, play, 0)) from error
 
     # --- Planning
 
@@ -329,19 +311,12 @@ class Runs:
 
     def cluster_for(self, scenario: Scenario, nodes: int) -> ScriptedCluster:
         """A new cluster with the settings of a scenario."""
-        return self._start(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
+        return self.cluster(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A scripted run."""
-        cluster = self.cluster_for(happens, nodes)
-        outcome = self._followed(
-            lambda: happens(cluster), cluster.checker, cluster.play, Counter([SCRIPTED])
-        )
-        if outcome.failure is not None and (
-            isinstance(outcome.failure.error, ContractViolation) or not cluster.moves
-        ):
-            return replace(outcome, failure=replace(outcome.failure, scenario=happens))
-        return outcome
+        start = Play(self.cluster, nodes, 0, {**_own_settings.get(happens, self.scenario_settings)})
+        return execute(start, happens, Counter([SCRIPTED]), needs_scenario=ContractViolation)
 
     def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
         """A run while a second cluster with other settings works in the same process."""
@@ -349,11 +324,8 @@ class Runs:
         settings = self.draw_settings(random)
         if self.draw_features is not None and seed % 4 != 2:
             settings |= self.draw_features(random, 1) | self.draw_features(random, 1)
-        cluster = self._start(nodes, seed, **settings)
-        outcome = self._followed(partial(two_clusters, cluster), cluster.checker, cluster.play)
-        if outcome.failure is None:
-            return outcome
-        return replace(outcome, failure=replace(outcome.failure, scenario=two_clusters))
+        start = Play(self.cluster, nodes, seed, settings)
+        return execute(start, two_clusters, Counter(), needs_scenario=Exception)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and continues with random actions."""
@@ -365,11 +337,13 @@ class Runs:
 
     def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
         """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""
-        cluster = self._start(schedule.nodes, schedule.seed, **deepcopy(schedule.settings))
-        player, spec = Player(cluster, self.actions, schedule.seed), cluster.checker.run
+        start = Play(self.cluster, schedule.nodes, schedule.seed, deepcopy({**schedule.settings}))
+        covered = Counter({WITH_OUTAGE: int(schedule.ending.is_outage)})
         states: dict[Hashable, Schedule] = {}
 
-        def go() -> None:
+        def go(cluster: ScriptedCluster) -> None:
+            player, spec = Player(cluster, self.actions, schedule.seed), cluster.checker.run
+            player.chaos.happened = covered
             prologue(cluster)
             for count, action in enumerate(schedule.actions, 1):
                 before = spec.length
@@ -377,46 +351,42 @@ class Runs:
                 if spec.length > before and cluster.calls + cluster.requests < _LONGEST_PREFIX:
                     prefix = replace(schedule, actions=schedule.actions[:count])
                     states.setdefault((spec.actions[-1], abstract_state(cluster)), prefix)
-            player.happened[WITH_OUTAGE] += schedule.ending.is_outage
-            player.happened[UNDECIDED] += not schedule.ending.check(cluster, player.random)
+            covered[UNDECIDED] += not schedule.ending.check(cluster, player.random)
 
-        outcome = self._followed(go, cluster.checker, cluster.play, player.happened)
-        return replace(outcome, states=states)
-
-    @staticmethod
-    def _followed(
-        go: Callable[[], None],
-        checker: RefinementChecker,
-        play: Callable[[], Play],
-        covered: Counter[str] | None = None,
-    ) -> Outcome:
-        failure = None
-        try:
-            with limits_restored():
-                go()
-        except Exception as error:  # any error of the implementation is a finding
-            _refuse_unreadable(error)
-            failed = play()
-            failure = Failure(error, failed, len(failed.moves))
-        steps = checker.run.actions
-        seen = Counter([*steps, *checker.covered()]) + Counter(covered)
-        return Outcome(checker.events, len(steps), failure, covered=seen)
+        return replace(execute(start, go, covered), states=states)
 
 
-def _refuse_unreadable(error: Exception) -> None:
-    """Raise IonianError if the error is one, or if the checker cannot read a node's attribute.
+@limits_restored()
+def execute(
+    start: Play, go: Scenario, covered: Counter[str], needs_scenario: type[Exception] | None = None
+) -> Outcome:
+    """Create a cluster and call `go`. Raises IonianError if the nodes cannot be checked.
 
-    Such an error does not show that the implementation is wrong.
+    An error of the class `needs_scenario` is only reproduced by `go`, not by the cluster's calls.
     """
-    if isinstance(error, IonianError):
-        raise error
-    place = place_of(error)
-    if (
-        isinstance(error, AttributeError)
-        and error.obj is not None
-        and place.startswith("conformance/")
-    ):
-        raise IonianError(
-            f"{type(error.obj).__name__} has no attribute `{error.name}`, which {place} reads. "
-            "Restore it, or change that line"
-        ) from error
+    cluster = failure = None
+    try:
+        cluster = start.cluster()
+        go(cluster)
+    except IonianError:
+        raise
+    except Exception as error:  # any error of the implementation is a finding
+        place = place_of(error)
+        # If the checker itself misses an attribute, the implementation need not be wrong.
+        if (
+            isinstance(error, AttributeError)
+            and error.obj is not None
+            and place.startswith("conformance/")
+        ):
+            missing = f"{type(error.obj).__name__} has no attribute `{error.name}`"
+            fix = "Restore it, or change that line"
+            raise IonianError(f"{missing}, which {place} reads. {fix}") from error
+        if cluster is None:
+            return Outcome(0, 0, Failure(error, start, 0))
+        is_scripted = needs_scenario and (isinstance(error, needs_scenario) or not cluster.moves)
+        failure = Failure(
+            error, cluster.play(), len(cluster.moves), scenario=go if is_scripted else None
+        )
+    steps = cluster.checker.run.actions
+    seen = Counter([*steps, *cluster.checker.covered()]) + covered
+    return Outcome(cluster.checker.events, len(steps), failure, covered=seen)

@@ -17,7 +17,8 @@ from ionian.conformance.scenarios.random_runs import generator
 from ionian.conformance.scenarios.random_runs.actions import ACTIONS, Action, Player
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
-from ionian.conformance.scenarios.runs import UNDECIDED, Runs
+from ionian.conformance.scenarios.replay import Play
+from ionian.conformance.scenarios.runs import UNDECIDED, Runs, execute
 
 GUIDED = "guided runs"
 CHAOTIC_EVENTS = 2_000
@@ -76,9 +77,9 @@ def guided(
 ) -> Outcome:
     """The run of a guide's next schedule. The cluster must then serve clients in a given world."""
     schedule, covered = guide.draw(), Counter([GUIDED])
-    c = runs._start(nodes, schedule.seed, **runs._settings(Random(schedule.seed), nodes))
+    start = Play(runs.cluster, nodes, schedule.seed, runs._settings(Random(schedule.seed), nodes))
 
-    def go() -> None:
+    def go(c: ScriptedCluster) -> None:
         player, states = Player(c), []
         for action in schedule.actions:
             player.play(action)
@@ -87,22 +88,24 @@ def guided(
         if world is not None:
             covered[UNDECIDED] += not c.recover(world(Random(len(c.moves)), c))
 
-    return runs._followed(go, c.checker, c.play, covered)
+    return execute(start, go, covered)
 
 
 def chaos(runs: Runs, seed: int, nodes: int, count: int = CHAOTIC_EVENTS) -> Outcome:
     """A run of single events, after which the cluster must recover."""
     random = Random(f"chaos {seed}")
     caller = runs._caller(Random(f"callers of chaos {seed}"))
-    c = runs._start(nodes, seed, **runs._settings(random, nodes), **caller)
-    events = RandomEvents(c, random, runs.situations)
+    start = Play(runs.cluster, nodes, seed, runs._settings(random, nodes) | caller)
+    covered = Counter[str]()
 
-    def go() -> None:
+    def go(c: ScriptedCluster) -> None:
+        events = RandomEvents(c, random, runs.situations)
+        events.happened = covered
         events.lower_limits()
         events.events(count)
-        events.happened[UNDECIDED] += not c.recover()
+        covered[UNDECIDED] += not c.recover()
 
-    return runs._followed(go, c.checker, c.play, events.happened)
+    return execute(start, go, covered)
 
 
 def _focused(kind: str, position: int = 0) -> Callable[[Runs, int, int, int], Outcome]:

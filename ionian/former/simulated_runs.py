@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from random import Random
 
 from ionian.conformance.oracles.checker import RefinementChecker
 from ionian.conformance.oracles.driven_cluster import Move
+from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.runs import Runs, execute
 from ionian.impl.host import Host, events
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.nemesis import draw_faults
@@ -39,15 +40,20 @@ def simulation(runs: Runs, seed: int, nodes: int) -> Outcome:
     recorder = Recorder(runs.cluster.checker_class(simulation.hosts), simulation.hosts.values())
     simulation.strict = True
 
-    def go() -> None:
-        with recorder.noting_errors():
-            simulation.run(SIMULATED_TIME)
+    def go(cluster: ScriptedCluster) -> None:
+        cluster.checker = recorder.checker  # this cluster only carries the simulator's results
+        try:
+            with recorder.noting_errors():
+                simulation.run(SIMULATED_TIME)
+        except Exception:
+            cluster.moves = recorder.moves()
+            raise
 
     def play() -> Play:
         return Play(runs.cluster, nodes, seed, settings, recorder.moves())
 
     runs.watch(simulation, play)  # type: ignore[attr-defined]  # a former method, too
-    return runs._followed(go, recorder.checker, play)
+    return execute(play(), go, Counter())
 
 
 def watch(runs: Runs, simulation: Simulation, play: Callable[[], Play]) -> None:

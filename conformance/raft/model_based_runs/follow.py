@@ -149,10 +149,8 @@ class _Driver:
 
     def _carry(self, kind: type, sender: int, receiver: int, term: int) -> None:
         """The waiting messages of a kind and a term arrive, and the receiver writes."""
-        position = 0
-        for message in list(self.c.links[sender, receiver]):
-            if message.term == term and type(message) is kind:
-                self.c.deliver(sender, receiver, position)
-            else:
-                position += 1
+        wanted = kind, sender, receiver, term
+        self.c.carry(
+            [*{sender, receiver}], lambda m: (type(m), m.sender, m.receiver, m.term) != wanted
+        )
         self._work(receiver)

@@ -32,11 +32,11 @@ _PLAIN_ELECTIONS = ("one_candidate_per_term", "elections_are_won", "one_vote_for
 def searches() -> dict[str, Callable[[], Trace | None]]:
     """The search for each route, by its name."""
     found: dict[str, Callable[[], Trace | None]] = {}
-    for experiment in experiments_for(Raft):
-        found[f"without: {experiment.rule}"] = partial(_counterexample, Raft, experiment)
-    for experiment in experiments_for(DeployedRaft):
-        search = partial(_counterexample, DeployedRaft, experiment)
-        found.setdefault(f"without: {experiment.rule}", search)
+    for spec in (Raft, DeployedRaft):
+        for experiment in experiments_for(spec):
+            found.setdefault(
+                f"without: {experiment.rule}", partial(_counterexample, spec, experiment)
+            )
     for goal in _GOALS:
         found[goal.replace("_", " ")] = partial(_path_to, goal)
     return found

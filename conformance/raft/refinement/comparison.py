@@ -61,14 +61,9 @@ class Comparison:
             s, _IN_VIEW, [mapping.node(view.voted_for), view.current_term, view.role]
         )
         if (held := len(run.peek("log", n))) != view.last_index:
+            first = min(held, view.last_index) + 1
             found.append(
-                Difference(
-                    "log",
-                    repr(n),
-                    _entries(held),
-                    _entries(view.last_index),
-                    min(held, view.last_index) + 1,
-                )
+                Difference("log", repr(n), _entries(held), _entries(view.last_index), first)
             )
         return found + self._of_commit(s, view)
 

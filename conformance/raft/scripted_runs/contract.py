@@ -197,12 +197,8 @@ def silent_followers(c: RaftCluster) -> None:
     sent = []
     for _ in range(2):
         n = demand_backpressure(c, "max_uncommitted_bytes")
-        sent.append(
-            max(
-                len({tuple(commands) for m in waiting if (commands := commands_in(m))})
-                for waiting in c.links.values()
-            )
-        )
+        links = [{tuple(commands_in(m)) for m in waiting} - {()} for waiting in c.links.values()]
+        sent.append(max(map(len, links)))
         c.demand(
             sent[-1] <= 2,
             f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2",

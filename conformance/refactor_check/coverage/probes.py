@@ -15,7 +15,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from types import CodeType, FunctionType, ModuleType
-from typing import NamedTuple, TypeVar
+from typing import Any, NamedTuple, TypeVar, cast
 
 from ionian.conformance.refactor_check.source_diff.changes import Target
 from ionian.conformance.refactor_check.source_diff.implicit_branches import Bound
@@ -137,18 +137,24 @@ class Probes:
             (tree,) = self._with_probes(self._version.trees[file], dict(small))
             assert isinstance(tree, ast.Module), "a module gets no probe"
             self._trees[file, small] = ast.fix_missing_locations(tree)
-        return self._linked(compile(self._trees[file, small], path, "exec", dont_inherit=True))
+        return cast(
+            "CodeType",
+            self._linked(compile(self._trees[file, small], path, "exec", dont_inherit=True)),
+        )
 
     def prepare(self, file: str, module: ModuleType) -> None:
         """Find the functions of a file that has just been imported.
 
         A function that is not the one in the file gets no probes, so its targets stay unreached.
         """
-        self.prepare_all({file: module})
+        self._find_functions({file: module})
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
         """The same for several files, whenever they were imported."""
         gc.unfreeze()  # a frozen function would get no mark, and so seem never to be called
+        self._find_functions(modules)
+
+    def _find_functions(self, modules: Mapping[str, ModuleType]) -> None:
         # This also finds the functions that only a table, a property or a closure holds.
         functions = [f for f in gc.get_objects() if type(f) is FunctionType]
         for file, module in modules.items():
@@ -226,14 +232,10 @@ class Probes:
             probed = ast.BoolOp(ast.Or(), [_call("enter", self._numbers[node]), probed])
         return probed
 
-    def _linked(self, code: CodeType) -> CodeType:
-        constants = list(code.co_consts)
-        for position, constant in enumerate(constants):
-            if isinstance(constant, CodeType):
-                constants[position] = self._linked(constant)
-            elif isinstance(constant, str) and constant == _SELF:
-                constants[position] = self
-        return code.replace(co_consts=tuple(constants))
+    def _linked(self, constant: object) -> Any:
+        if isinstance(constant, CodeType):
+            return constant.replace(co_consts=tuple(map(self._linked, constant.co_consts)))
+        return self if isinstance(constant, str) and constant == _SELF else constant
 
 
 def _call(method: str, number: int, *values: ast.expr) -> ast.Call:

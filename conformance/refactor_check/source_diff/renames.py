@@ -12,6 +12,7 @@ import re
 from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import product
 
 from ionian.conformance.refactor_check.source_diff.statements import Function, Version, names_in
 
@@ -76,10 +77,8 @@ def _paired(
 ) -> Renames:
     """Pair the names that appear at the same positions of the same statements."""
     old_uses, new_uses = _uses(gone, before, pattern), _uses(fresh, after, pattern)
-    shared = Counter[tuple[str, str]]()
-    for old in sorted(old_uses):
-        for new in sorted(new_uses):
-            shared[old, new] = (old_uses[old] & new_uses[new]).total()
+    pairs = product(sorted(old_uses), sorted(new_uses))
+    shared = Counter({(old, new): (old_uses[old] & new_uses[new]).total() for old, new in pairs})
     names: dict[str, str] = {}
     for (old, new), count in shared.most_common():
         if count and old not in names and new not in names.values():

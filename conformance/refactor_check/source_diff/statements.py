@@ -34,7 +34,7 @@ class Statement:
     @property
     def guards(self) -> list[ast.expr]:
         """The conditions in the cases of a `match`."""
-        return _guards(self.node)
+        return [case.guard for case in getattr(self.node, "cases", ()) if case.guard]
 
     @property
     def parts(self) -> list[ast.AST]:
@@ -119,8 +119,8 @@ class Version:
             head = _head_of(node)
             text = _text_of(head)
             context = depth if position else f"{depth} {opening}".rstrip()
-            context += "".join(f" if {ast.unparse(guard)}" for guard in _guards(node))
             statement = Statement(node, head, text, context, body[position:], parent)
+            statement.context += "".join(f" if {ast.unparse(guard)}" for guard in statement.guards)
             function.statements.append(statement)
             if isinstance(node, _DEFINITIONS):
                 name = f"{function.name}.{node.name}".lstrip(".")
@@ -204,10 +204,6 @@ def _has_effect(node: ast.stmt) -> bool:
         case ast.If(test=ast.Name(id="TYPE_CHECKING"), orelse=[]):
             return False
     return True
-
-
-def _guards(node: ast.stmt) -> list[ast.expr]:
-    return [case.guard for case in node.cases if case.guard] if isinstance(node, ast.Match) else []
 
 
 def _head_of(node: ast.AST) -> ast.AST:

@@ -49,10 +49,8 @@ class LeaderChanges:
         if random.random() < 0.4:
             c.reboot(leader, random.randrange(4))
         c.tick(leader)
-        if (
-            not self._is_abrupt and random.random() < 0.3
-        ):  # that node is the first to miss its leader
-            c.pass_time([reached], 6)
+        if not self._is_abrupt and random.random() < 0.3:
+            c.pass_time([reached], 6)  # that node is the first to miss its leader
         self._former.append(leader)
 
     def _spread(self, leader: int, reached: int) -> None:

@@ -43,7 +43,6 @@ class Flow:
         self._last_sent: dict[int, int] = {}
         self._members: set[int] = set()
         """Those who have been members since heartbeats were last checked."""
-        self._is_excused = False
         self._acknowledged: defaultdict[int, int] = defaultdict(int)
         self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
         """For each follower: the last index of each batch that waits for its answer."""
@@ -62,7 +61,7 @@ class Flow:
 
     def lacks_snapshot(self) -> None:
         """In its next Ready, the leader has nothing for a follower that needs the snapshot."""
-        self._is_excused = True
+        self._last_sent.clear()
 
     def changes_members(self, members: Iterable[int]) -> None:
         """The members have changed. A node that leaves and rejoins starts afresh."""
@@ -82,9 +81,6 @@ class Flow:
 
     def hands_out(self, ready: Ready) -> None:
         """The leader has handed out a Ready."""
-        if self._is_excused:
-            self._is_excused = False
-            self._last_sent.clear()
         for m in ready.messages + ready.messages_after_write:
             if type(m) is InstallSnapshot and m.term == self._term:
                 self._last_sent[m.receiver] = self._now
