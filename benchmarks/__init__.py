@@ -13,14 +13,14 @@ With `--write`, these programs replace their sections of docs/reference/performa
 
 Targets and comparisons with an earlier release are only printed:
 
-- `diagrams.py`, with `against_release.py`: searches over diagrams, beside those over single states.
+- `diagrams.py`, with `against_release.py`: decision diagrams compared with explicit states.
 - `certificates.py`: `check` with and without certification.
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
 - `in_turns.py`: the cores and `refine impl`.
 
 Also in this folder:
 
-- `latency.py`: the output in docs/how-to/simulate-a-cluster.md.
+- `latency.py`: the output in docs/how-to/estimate-latency.md.
 - `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
 - `inference/`: specs for `prove --suggest`.
 - `paxos_states.py`: counts the states of Paxos without a search.

@@ -1,10 +1,10 @@
-"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, beside its peers.
+"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, compared with other tools.
 
 The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through
 `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`. All explorers must find the same number of
 distinct states and the same depth.
 
-- Ionian times exploring, with compiled code at hand, all properties and witnesses checked, and
+- Ionian times exploring, with compiled code in the cache, all properties and witnesses checked, and
   links for shortest counterexamples kept.
 - Spin runs `paxos.pml`: state packed into bytes, guards and updates in C, agreement and validity
   evaluated only where a step can break them. The times are its own, in hundredths of a second,

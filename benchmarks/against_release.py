@@ -31,7 +31,7 @@ class Run:
 
 @dataclass(frozen=True)
 class Ratio:
-    """A run beside another one. Its target is to take at most `most` times as long."""
+    """A run compared with another one. Its target is to take at most `most` times as long."""
 
     work: str
     ours: Run

@@ -90,9 +90,9 @@ class Cluster:
         self.leader = self.nodes[nodes[0]]
         while self.leader.leader != nodes[0]:
             self.leader.tick()
-            self.settle()
+            self.run_until_idle()
 
-    def settle(self) -> None:
+    def run_until_idle(self) -> None:
         """Process Readys and messages until there are none left."""
         while busy := [n for n, node in self.nodes.items() if node.has_ready()]:
             for n in busy:
@@ -125,13 +125,13 @@ class Cluster:
             if leader.commit_index != index:
                 raise BenchmarkError(f"entry {index} was not committed in one round trip")
             if alone:
-                self.settle()
+                self.run_until_idle()
 
     def grow(self, length: int) -> None:
         """Fill the log up to this number of entries."""
         while (missing := length - self.leader.commit_index) > 0:
             self.commit(1, min(4096, missing))
-        self.settle()
+        self.run_until_idle()
 
 
 def rate(core: Core, entries: int, batch: int, alone: bool = False) -> float:
@@ -140,7 +140,7 @@ def rate(core: Core, entries: int, batch: int, alone: bool = False) -> float:
     before = dict(cluster.applied)
     began = time.process_time()
     cluster.commit(entries // batch, batch, alone)
-    cluster.settle()
+    cluster.run_until_idle()
     seconds = time.process_time() - began
     done = {cluster.applied[n] - before[n] for n in NODES}
     if done != {entries // batch * batch}:
@@ -184,7 +184,7 @@ def bytes_per_entry(core: Core, entries: int) -> float:
         cluster.leader.propose_batch(
             [i.to_bytes(8, "big") + j.to_bytes(8, "big") for j in range(BATCH)]
         )
-        cluster.settle()
+        cluster.run_until_idle()
     taken = tracemalloc.get_traced_memory()[0]
     tracemalloc.stop()
     return taken / (entries // BATCH * BATCH)

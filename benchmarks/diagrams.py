@@ -1,7 +1,7 @@
 """`python -m benchmarks.diagrams [CHECKOUT] [--rows ROW ...]`: searches over decision diagrams.
 
-CHECKOUT is a folder with d62713c0, as `git worktree add` makes one. Its search over single states
-is the unit of the targets. Without it, that search of this checkout is.
+CHECKOUT is a folder with d62713c0, as `git worktree add` makes one. Its explicit-state search is
+the baseline of the targets. Without CHECKOUT, this checkout's search is.
 
 Scopes are acceptors/ballots/values. Each search has one worker, and leaves out compiling and the
 audit. Each count of Paxos must equal that of `paxos_states.py`.
@@ -22,7 +22,7 @@ from benchmarks.page import ROOT, Figures, print_targets, table
 from benchmarks.paxos_states import levels
 
 _SINGLE_STATES = "--no-boxes"
-"""Both releases know this option, and search state by state with it."""
+"""Both releases accept this option, and search state by state with it."""
 
 
 class InProcessorTime(Release):
@@ -50,11 +50,11 @@ class Comparison:
     def _paxos(self, acceptors: int, ballots: int, most: float, gigabytes: int = 1) -> Ratio:
         ours = self.new.search(f"paxos --acceptors {acceptors} --ballots {ballots} --diagrams")
         demand_equal(ours, Run(0, sum(levels(acceptors, ballots, 2))))
-        work, beside = f"Paxos {acceptors}/{ballots}/2", f"single states, 3/{self.ballots}/2"
+        work, beside = f"Paxos {acceptors}/{ballots}/2", f"explicit states, 3/{self.ballots}/2"
         return Ratio(work, ours, beside, self._unit, most, gigabytes * GIGABYTE)
 
     def small(self) -> Iterator[Ratio]:
-        """The scope of the unit."""
+        """The scope of the baseline."""
         yield self._paxos(3, self.ballots, 0.05)
 
     def larger(self) -> Iterator[Ratio]:
@@ -72,10 +72,10 @@ class Comparison:
         words = "multi-paxos --ballots 3 --values 1"
         ours, theirs = self.new.search(words), self.old.search(f"{words} {_SINGLE_STATES}")
         demand_equal(ours, theirs)
-        yield Ratio("Multi-Paxos 3/3/1, 2 slots", ours, "single states", theirs, 0.1)
+        yield Ratio("Multi-Paxos 3/3/1, 2 slots", ours, "explicit states", theirs, 0.1)
 
     def unchanged(self) -> Iterator[Ratio]:
-        """Work that has no diagrams, and must not get slower."""
+        """Work without decision diagrams, which must not get slower."""
         pairs = [(self.new.cold("paxos"), self.old.cold("paxos")) for _ in range(3)]
         ours, theirs = map(median, zip(*pairs, strict=True))
         yield Ratio("`check paxos`, cold command", ours, "d62713c0", theirs, 1)
@@ -109,7 +109,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser.add_argument("checkout", type=Path, nargs="?", default=ROOT, metavar="CHECKOUT")
     usual = [name for name in ROWS if name != "unchanged"]
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=usual)
-    parser.add_argument("--quick", action="store_true", help="only try whether it works")
+    parser.add_argument("--quick", action="store_true", help="only check that it runs")
     asked = parser.parse_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():

@@ -1,4 +1,4 @@
-"""`python -m benchmarks.in_turns CHECKOUT`: the cores and `refine impl` beside another release.
+"""`python -m benchmarks.in_turns CHECKOUT`: the cores and `refine impl` against another release.
 
 The two releases take turns, so a busy machine slows both alike. Cores and mutants are timed in
 processor seconds. Commands use several processes, so they are timed from start to exit.
@@ -35,8 +35,8 @@ _CORE_TURNS = 60
 _FIRST_FAILURE = """
 import gc, sys, time
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
-import tests.conformance.mutants
-tests.conformance.mutants.__path__ = [{planted!r}]  # both releases get the same mutants
+import tests
+tests.__path__ = [{tests!r}]  # both releases get the mutants of this checkout
 from tests.conformance.mutants.catalogue import with_rare_ones
 gc.set_threshold(100_000)
 for line in sys.stdin:
@@ -47,7 +47,7 @@ for line in sys.stdin:
     print(time.process_time() - began if is_found else "inf", flush=True)
 """
 _FILE, _SORT = "impl/raft/quorum.py", "held.sort(reverse=True)"
-_MISTAKES = [
+_BUGS = [
     (_FILE, "held[self.majority - 1]", "held[(len(held) - 1) // 2]"),
     (_FILE, "min(index, self._old", "max(index, self._old"),
     ("impl/raft/election.py", "node.voted_for in (None, m.sender)", "True"),
@@ -105,12 +105,13 @@ def refinement(checkout: Path, quick: bool) -> Iterator[str]:
         yield f"refine impl {name}: {_compared(new.elapsed, old.elapsed)}"
 
 
-def mutants(checkout: Path, quick: bool) -> Iterator[str]:
-    """The processor time to the first failing run, for each mutant."""
-    program = _FIRST_FAILURE.format(planted=str(ROOT / "tests" / "conformance" / "mutants"))
+def mutants(checkout: Path, quick: bool, only: str = "") -> Iterator[str]:
+    """The processor time to the first failing run, for each mutant with `only` in its name."""
+    program = _FIRST_FAILURE.format(tests=str(ROOT / "tests"))
     listed = import_module("tests.conformance.mutants.catalogue").with_rare_ones()
+    chosen = [(number, mutant) for number, mutant in enumerate(listed) if only in mutant.name]
     with Worker(ROOT, program) as ours, Worker(checkout, program) as theirs:
-        for number, mutant in enumerate(listed[:1] if quick else listed):
+        for number, mutant in chosen[:1] if quick else chosen:
             yield f"{mutant.name}: {_compared(ours.ask(number), theirs.ask(number))}"
 
 
@@ -135,21 +136,21 @@ def _repository(checkout: Path) -> Iterator[Path]:
 
 
 def against(checkout: Path, quick: bool) -> Iterator[str]:
-    """`--against` for refactors and mistakes, beside the other release's plain command."""
+    """`--against` for refactors and bugs, beside the other release's plain command."""
     plain = ["refine", "impl", "raft", *(["--seed", "3"] if quick else [])]
     with _repository(ROOT) as folder:
         old = _seconds(plain, checkout, {"PYTHONPATH": ""})
         check = partial(_seconds_after, [*plain, "--against", "HEAD"], folder)
         if not quick:
             cold = check(_COLD, status=0)
-            yield _row("the first rung with an empty cache", cold.first_rung, old, 0.03)
+            yield _row("the first stage with an empty cache", cold.first_stage, old, 0.03)
             yield from _rows("a change with an empty cache", [cold], old, 1.5)
             check(_RENAME, status=0)  # so the cache knows the revision itself
         yield from _rows("a new local name", [check(_RENAME, status=0)], old, 0.03)
         if not quick:
             yield from _rows("a change with a full cache", [check(_WARM, status=0)], old, 0.25)
-            mistakes = [check(mistake, status=1) for mistake in _MISTAKES]
-            yield from _rows("the median mistake", mistakes, old, 0.1)
+            bugs = [check(bug, status=1) for bug in _BUGS]
+            yield from _rows("the median bug", bugs, old, 0.1)
 
 
 def _rows(title: str, new: list[_Seconds], old: _Seconds, target: float) -> Iterator[str]:
@@ -185,8 +186,8 @@ def _compared(new: float, old: float) -> str:
 class _Seconds:
     elapsed: float
     processor: float
-    """With that of the workers."""
-    first_rung: float
+    """This includes the workers."""
+    first_stage: float
 
 
 def _seconds(
@@ -194,20 +195,20 @@ def _seconds(
 ) -> _Seconds:
     before = os.times()
     command, given = [sys.executable, "-m", "ionian", *words], os.environ | environment
-    printed, first_rung = "", math.inf
+    printed, first_stage = "", math.inf
     with subprocess.Popen(
         command, cwd=folder, env=given, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
     ) as process:
         for line in process.stdout or ():
             printed += line
             if " s  trees " in line:
-                first_rung = os.times().elapsed - before.elapsed
+                first_stage = os.times().elapsed - before.elapsed
     if process.returncode != status:
         raise BenchmarkError(f"{' '.join(words)} has ended with:\n{printed}")
     after = os.times()
     user = after.children_user - before.children_user
     system = after.children_system - before.children_system
-    return _Seconds(after.elapsed - before.elapsed, user + system, first_rung)
+    return _Seconds(after.elapsed - before.elapsed, user + system, first_stage)
 
 
 ROWS = {row.__name__: row for row in (core, multi_paxos, refinement, mutants, caches, against)}
@@ -218,14 +219,16 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("checkout", type=Path, metavar="CHECKOUT")
     parser.add_argument("--rows", nargs="+", choices=ROWS, default=list(ROWS))
-    parser.add_argument("--quick", action="store_true", help="only try whether it works")
+    parser.add_argument("--quick", action="store_true", help="only check that it runs")
+    parser.add_argument("--mutant", default="", metavar="TEXT", help="only names with this text")
     asked = parser.parse_args(arguments)
     if not (asked.checkout / "benchmarks" / "cores.py").is_file():
         fix = "try `git worktree add DIR b66f991`"
         parser.error(f"{asked.checkout} is not a checkout of Ionian; {fix}")
     try:
         for name in asked.rows:
-            for line in ROWS[name](asked.checkout, asked.quick):
+            row = partial(mutants, only=asked.mutant) if name == "mutants" else ROWS[name]
+            for line in row(asked.checkout, asked.quick):
                 print(line, flush=True)
     except BenchmarkError as error:
         print(f"error: {error}", file=sys.stderr)

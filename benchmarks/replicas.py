@@ -36,7 +36,7 @@ _ARCHIVE = ROOT / "tests" / "data" / "stored" / RELEASE / "impl.tar.xz"
 
 
 class Store:
-    """It counts commands. A number adds so many keys; a negative one, so many small dicts."""
+    """It counts commands. A number adds this many keys; a negative one, this many small dicts."""
 
     def __init__(self) -> None:
         self.total = 0
@@ -210,7 +210,7 @@ class Cluster(ExitStack):
         return [self.ask(node, "status").leader for node in self.members][-1]
 
     def processor_seconds(self) -> float:
-        """Of all processes so far."""
+        """The processor time of all processes so far."""
         return sum(sum(psutil.Process(p.pid).cpu_times()[:2]) for p in self._processes.values())
 
     def memory(self) -> int:

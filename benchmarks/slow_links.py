@@ -1,4 +1,4 @@
-"""A relay on loopback before each node of a cluster. It limits the bytes towards that node."""
+"""A relay on loopback in front of each node, which limits that node's incoming bandwidth."""
 
 from __future__ import annotations
 

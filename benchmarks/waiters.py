@@ -10,7 +10,7 @@ from ionian.objects import Lock, Objects, Queue
 
 
 async def commands_for_each(waiters: int, *, at_queue: bool) -> float:
-    """All stand in line, and then each gets its turn or its item."""
+    """All clients queue up, and then each gets its turn or its item."""
     applied: list[object] = []
     with TemporaryDirectory(prefix="ionian-benchmark-") as folder:
         async with Replica(Objects(), folder=folder, on_apply=applied.append) as replica:

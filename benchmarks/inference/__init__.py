@@ -2,7 +2,7 @@
 
 - `textbook/`: three small specs. Each has a class `Proof` with lemmas, for comparison.
 - `protocols/`: twelve protocols that papers on invariant inference use (SWISS, IC3PO, DuoAI),
-  written anew. The list was fixed before the search existed.
+  written again. The list was fixed before the search existed.
 
 `tests/model_check/infer_lemmas/test_inference.py` runs them.
 """

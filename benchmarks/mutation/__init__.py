@@ -4,7 +4,7 @@ Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
 
 - `sample.py`: a seeded sample of all mutants that mutmut makes.
 - `trial.py`: the runs of the command for one mutant, up to the first divergence.
-- `__main__.py`: goes through the sample, and makes the table.
-- `results.json`: the result for each mutant. A run goes on from there; `--again` begins anew.
+- `__main__.py`: runs the sample, and prints the table.
+- `results.json`: the result for each mutant. A run continues from there; `--again` begins again.
 - `survivors.toml`: the class of each survivor, with its reason. They are model-labelled.
 """

@@ -1,7 +1,7 @@
-"""Tries the mutants of the sample, and prints what became of them.
+"""Tries the mutants of the sample, and prints their results.
 
 Each mutant first gets one seed. A survivor then gets all seeds of the command, unless
-`survivors.toml` says that it changes neither safety nor progress.
+`survivors.toml` says that it changes neither safety nor liveness.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ HARMFUL = ("safety", "progress", "not labelled")
 _FIRST_SEEDS = 1
 
 SECTION = """\
-Of {run} mutants, {harmful} count as changing safety or progress: all but the survivors that are
+Of {run} mutants, {harmful} count as changing safety or liveness: all but the survivors that are
 model-labelled as harmless in survivors.toml.
 `ionian refine impl raft` finds {found} of them ({share:.1%}).
 Some of them have shaped the checker,
@@ -35,7 +35,7 @@ so the figure for unseen mutants is lower: {first} ({first_share:.1%}).
 {table}
 
 Many mechanical changes are crude, and raise an error at once.
-So this says little about subtle mistakes.
+So this says little about subtle bugs.
 """
 
 
@@ -92,8 +92,8 @@ def _row(result: Result, kind: str) -> str:
         return f"survives {counted(result.seeds, 'seed')}: {kind}"
     if result.outcome == trial.NO_VERDICT:
         return f"no verdict: {result.by}"
-    judged = result.by in ("RefinementViolation", "BrokenDuty", "Stuck")
-    return "diverges: " + ("breaks a rule, or gets stuck" if judged else "raises an error")
+    is_violation = result.by in ("RefinementViolation", "ContractViolation", "Stuck")
+    return "diverges: " + ("breaks a rule, or gets stuck" if is_violation else "raises an error")
 
 
 def _save(results: dict[str, Result]) -> None:
@@ -145,9 +145,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--size", type=int, default=200, help="the number of mutants")
     parser.add_argument("--seed", type=int, default=0, help="of the sample")
-    parser.add_argument("--seeds", type=int, default=SEEDS, help="at most so many for a mutant")
+    parser.add_argument("--seeds", type=int, default=SEEDS, help="at most this many for a mutant")
     parser.add_argument("--again", action="store_true", help="repeat the stored trials")
-    parser.add_argument("--retry", nargs="+", default=[], metavar="NAME", help="after a mend")
+    parser.add_argument("--retry", nargs="+", default=[], metavar="NAME", help="after a fix")
     asked = parser.parse_args()
     if find_spec("mutmut") is None:
         parser.error('mutmut is missing; run pip install -e ".[mutation]"')

@@ -36,7 +36,7 @@ class Mutant:
 
 
 def shuffled(files: list[Path], seed: int) -> list[Mutant]:
-    """All mutants in a random order. So each beginning of the list is a fair sample."""
+    """All mutants in a random order. So each prefix of the list is a fair sample."""
     mutants = []
     for file in files:
         mutants += _mutants_of(file, seed)

@@ -1,4 +1,4 @@
-"""The runs of `ionian refine impl raft` for one mutant. A run that fails is not shortened."""
+"""The runs of `ionian refine impl raft` for one mutant. A run that fails is not shrunk."""
 
 from __future__ import annotations
 

@@ -56,7 +56,7 @@ class Effort:
 
     rounds: int
     calls: int
-    """In a round with one outstanding call. The others have ten times as many."""
+    """The calls in a round with one outstanding call. The others have ten times as many."""
     kills: int
     keys: int
 
@@ -67,7 +67,7 @@ QUICK = Effort(rounds=1, calls=50, kills=1, keys=2000)
 
 @dataclass
 class Figures:
-    """Of one server. The lists have a figure for each round."""
+    """The figures of one server. The lists have a figure for each round."""
 
     rates: dict[tuple[str, int], list[float]] = field(default_factory=lambda: defaultdict(list))
     costs: dict[tuple[str, int], list[float]] = field(default_factory=lambda: defaultdict(list))

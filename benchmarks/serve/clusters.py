@@ -24,7 +24,7 @@ IONIAN = (sys.executable, "-m", "ionian", "serve")
 ETCD = ("etcd",)
 NO_ETCD = "etcd is missing; on Debian: apt-get install etcd-server etcd-client"
 PATIENCE = 120
-"""Seconds. Only a failure waits so long."""
+"""Seconds. Only a failure waits this long."""
 
 _ROOT = Path(__file__).parents[2]
 _DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -139,7 +139,7 @@ class Cluster:
         return node
 
     def start(self, node: Node, *flags: str) -> None:
-        """Start a member, and do not wait. Later flags count before earlier ones."""
+        """Start a member, and do not wait. Later flags override earlier ones."""
         usual = [
             f"--name={node.name}",
             f"--data-dir={self.root / node.name}",

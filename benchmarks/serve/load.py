@@ -56,7 +56,7 @@ class Client:
         return self._put(request.SerializeToString(), timeout=timeout)
 
     async def fill(self, keys: int = _KEYS) -> float:
-        """Write so many keys. Returns the seconds of the slowest transaction."""
+        """Write this many keys. Returns the seconds of the slowest transaction."""
         starts = iter(range(0, keys, _PUTS_IN_TXN))
         slowest = 0.0
 

@@ -1,4 +1,4 @@
-"""The benchmark of the proofs of the code works. Its figures are not judged here."""
+"""The benchmark of the proofs of the code works. Its figures are not checked here."""
 
 import pytest
 

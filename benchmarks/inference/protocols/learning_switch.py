@@ -1,4 +1,4 @@
-"""Switches learn the way to a packet's source from where the packet came. No route has a loop.
+"""Switches learn the route to a packet's source from where the packet came. No route has a loop.
 
 `route[a]` is the reflexive and transitive closure of the next hops towards a. Any two switches
 may be linked.

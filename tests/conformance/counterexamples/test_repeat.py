@@ -63,7 +63,7 @@ def test_a_node_writes_when_its_message_is_needed():
 
 @pytest.mark.parametrize("name", IMPLEMENTATIONS)
 def test_a_correct_implementation_passes_any_steps(name):
-    """Otherwise a shortened run could fail for another reason than the mistake."""
+    """Otherwise a shrunk run could fail for another reason than the bug."""
     make = IMPLEMENTATIONS[name].cluster
     for seed in range(10):
         repetition = Repetition(Play(make, 1 + seed % 3, seed, dict(make.brisk)))
@@ -74,7 +74,7 @@ def test_a_correct_implementation_passes_any_steps(name):
 
 @pytest.mark.slow
 def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
-    """The mistake: in a cluster of four, two copies commit an entry.
+    """The bug: in a cluster of four, two copies commit an entry.
 
     Two nodes show it: 8 events elect a leader, and 3 commit.
     """
@@ -93,8 +93,8 @@ def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
     assert "max_inflight" not in shorter.play.settings
 
 
-def test_a_run_is_shortened_to_one_node_if_one_shows_the_mistake():
-    """The mistake: committed entries beyond the first batch are never applied.
+def test_a_run_is_shortened_to_one_node_if_one_shows_the_bug():
+    """The bug: committed entries beyond the first batch are never applied.
 
     To leave out events of this run would never make one node enough.
     """

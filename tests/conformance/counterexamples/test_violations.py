@@ -27,13 +27,13 @@ ROOT = Path(__file__).parents[3]
 
 @pytest.fixture
 def told_too_early(monkeypatch):
-    """The mistake: nothing waits for the write."""
+    """The bug: nothing waits for the write."""
     monkeypatch.setattr(State, "send_after_write", State.send)
 
 
 @pytest.fixture
 def votes_twice(monkeypatch):
-    """The mistake: a vote is forgotten with the election timer."""
+    """The bug: a vote is forgotten with the election timer."""
     reset = State.reset_election_timer
 
     def forget(self):
@@ -98,7 +98,7 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
 @pytest.mark.slow
 @pytest.mark.mutants
 @pytest.mark.parametrize(
-    ("mistake", "reason", "rule"),
+    ("bug", "reason", "rule"),
     [
         (
             "a finished write counts for entries that replaced it",
@@ -117,8 +117,8 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
         ),
     ],
 )
-def test_the_reason_comes_with_the_rule_of_raft(mistake, reason, rule):
-    (mutant,) = [m for m in MUTANTS if m.name == mistake]
+def test_the_reason_comes_with_the_rule_of_raft(bug, reason, rule):
+    (mutant,) = [m for m in MUTANTS if m.name == bug]
     found = catch(mutant)
     assert re.fullmatch(reason, found.by)
     assert found.result["divergence"]["rule"] == rule

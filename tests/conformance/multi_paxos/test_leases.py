@@ -1,4 +1,4 @@
-"""Leases of Multi-Paxos follow the spec, and each planted mistake is found."""
+"""Leases of Multi-Paxos follow the spec, and each mutant is found."""
 
 from collections import Counter
 
@@ -41,9 +41,9 @@ def test_a_lease_vote_may_leave_after_another_has_replaced_it(monkeypatch):
 
 
 @pytest.mark.mutants
-@pytest.mark.parametrize("mistake", LEASES, ids=lambda m: m.name)
-def test_a_scripted_run_finds_the_mistake(mistake):
-    with mistake.in_place():
+@pytest.mark.parametrize("bug", LEASES, ids=lambda m: m.name)
+def test_a_scripted_run_finds_the_bug(bug):
+    with bug.in_place():
         failure = next(filter(None, (RUNS.scenario(s, 3).failure for s in LEASE_SCENARIOS)))
     reason = reason_of(failure.error).lower()
     assert "lease" in reason or "read" in reason

@@ -1,5 +1,6 @@
-"""Mistakes planted in `impl`, each of which `ionian refine impl` has to find: `python -m
-tests.conformance.mutants.catalogue [--write] [NAME...]`.
+"""The mutants of `impl`, each of which `ionian refine impl` has to find.
+
+Run `python -m tests.conformance.mutants.catalogue [--write] [NAME...]`.
 """
 
 from __future__ import annotations
@@ -16,7 +17,7 @@ from pathlib import Path
 from typing import Any
 
 from tests.conformance.mutants import rare_mutants as rare
-from tests.conformance.mutants import recovery_mutants as strain
+from tests.conformance.mutants import recovery_mutants as recovery
 from tests.conformance.mutants import reported_mutants as reported
 from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, write_mutant
 from tests.conformance.mutants.lease_mutants import LEASES
@@ -26,18 +27,14 @@ from tests.conformance.mutants.rule_mutants import BREAKING_RULES
 
 TABLE = Path(__file__).parent / "MUTANTS.md"
 LIMIT = 60
-"""Seconds of one processor core within which each is to be caught: what else the machine does must
-not count.
-"""
+"""The limit for each mutant in processor seconds, so that other load does not count."""
 PATIENCE = 600.0
-"""Seconds after which one that waits for ever has survived, too."""
+"""The limit in wall seconds, for a mutant that blocks."""
 
 
 @dataclass(frozen=True)
 class Catch:
-    """How a mutant was caught: by what, after how many seconds, in a run of how many events; empty
-    where it survived.
-    """
+    """How a mutant was caught: the reason, the processor time, and the length of the shrunk run."""
 
     by: str
     seconds: float
@@ -46,7 +43,7 @@ class Catch:
 
 
 def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
-    """Run `ionian refine impl` with a mistake; None if it is not found. Raises NotApplicable."""
+    """Run `ionian refine impl` with a bug; None if it is not found. Raises NotApplicable."""
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_mutant(mutant, folder)
@@ -74,7 +71,7 @@ def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
 
 
 def _processor_seconds() -> float:
-    """What ended processes of this one have used."""
+    """The processor time of all finished child processes."""
     used = resource.getrusage(resource.RUSAGE_CHILDREN)
     return used.ru_utime + used.ru_stime
 
@@ -84,28 +81,26 @@ def _by(divergence: dict[str, Any]) -> str:
     if "error" not in divergence:
         return str(divergence["reason"])
     kind = divergence["error"].partition(":")[0]
-    return (
-        "the cluster makes no progress" if kind == "Stuck" else f"the implementation raises {kind}"
-    )
+    return "the cluster is stuck" if kind == "Stuck" else f"the implementation raises {kind}"
 
 
 def table(rows: Sequence[str]) -> str:
     """The table, in Markdown."""
     lines = [
-        "# Mistakes planted in the implementations",
+        "# Mutants of the implementations",
         "",
-        "Does `ionian refine impl` find real mistakes? Each row is one that was put into `impl/` "
+        "Does `ionian refine impl` find real bugs? Each row is one that was put into `impl/` "
         "on purpose. All are found,",
         f"within {LIMIT} seconds of processor time.",
         "",
         "*Reason* is the sentence that the command prints. "
         "*Seconds* are processor time of the whole command. *Events* is the length",
-        "of the run that is shown, after it was shortened.",
+        "of the run that is shown, after it was shrunk.",
         "",
         "`python -m tests.conformance.mutants.catalogue --write` makes this table. "
         "`pytest -m mutants` checks all rows.",
         "",
-        "| mistake | file | reason | seconds | events |",
+        "| mutant | file | reason | seconds | events |",
         "|---|---|---|---|---|",
     ]
     return "\n".join([*lines, *rows]) + "\n"
@@ -125,13 +120,13 @@ def _row(mutant: Replacement, found: Catch | None) -> str:
 
 
 def everyone() -> list[Replacement]:
-    """All mistakes, in `impl/raft`, `impl/paxos` and `impl/multi_paxos`."""
+    """All bugs, in `impl/raft`, `impl/paxos` and `impl/multi_paxos`."""
     packages = {
         "raft": (*MUTANTS, *BEYOND_TRACES),
         "paxos": PAXOS,
         "multi_paxos": (*MULTI_PAXOS, *LEASES),
     }
-    return [replace(m, package=package) for package, mistakes in packages.items() for m in mistakes]
+    return [replace(m, package=package) for package, bugs in packages.items() for m in bugs]
 
 
 def with_rare_ones() -> list[Replacement]:
@@ -139,18 +134,18 @@ def with_rare_ones() -> list[Replacement]:
     groups = [everyone(), BREAKING_RULES, [MERGED_FROM_THE_END], *rare.OPTIONS.values()]
     groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES]
     groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
-    groups += [strain.LAX, strain.CANDIDATES, strain.STRAINED]
-    groups += [strain.OF_MULTI_PAXOS, strain.LAX_OF_MULTI_PAXOS]
+    groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
+    groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS]
     return [mutant for group in groups for mutant in group]
 
 
 def named(name: str, package: str = "raft") -> Any:
-    """The mistake of this name."""
+    """The bug of this name."""
     return next(m for m in everyone() if (m.name, m.package) == (name, package))
 
 
 def main(arguments: Sequence[str]) -> int:
-    """Plant the named mistakes, or all, and print their rows.
+    """Run the named mutants, or all, and print their rows.
 
     With `--write`, each row goes into the table at once.
     """

@@ -1,4 +1,4 @@
-"""How a change is planted in `impl`.
+"""How a change is injected into `impl`.
 
 A `Replacement` wraps or replaces a function, so it survives a refactor within this function.
 If a refactor removes the function, the change's test fails: a skipped test would check nothing.
@@ -20,7 +20,7 @@ REPOSITORY = Path(__file__).parents[3]
 
 
 class NotApplicable(Exception):
-    """The function that a mistake changes is not there any more."""
+    """The function that a bug changes is not there any more."""
 
 
 @dataclass(frozen=True)
@@ -36,7 +36,7 @@ class Replacement:
     nodes: int = 3
     package: str = "raft"
     rule: str = ""
-    """The rule of `spec/rules/` that the mistake breaks, if it was written for one."""
+    """The rule of `spec/rules/` that the bug breaks, if it was written for one."""
 
     @property
     def file(self) -> str:
@@ -49,7 +49,9 @@ class Replacement:
             return pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
         except (AttributeError, ImportError):
             gone = f"impl.{self.package}.{self.function} is gone"
-            raise NotApplicable(f'{gone}; plant "{self.name}" where its work is done now') from None
+            raise NotApplicable(
+                f'{gone}; inject "{self.name}" where its work is done now'
+            ) from None
 
     @contextmanager
     def in_place(self) -> Iterator[None]:
@@ -74,17 +76,17 @@ class Replacement:
 
 
 def write_mutant(mutant: Replacement, folder: Path) -> None:
-    """Write a copy of `impl` with the mistake to a folder. Raises NotApplicable."""
+    """Write a copy of `impl` with the bug to a folder. Raises NotApplicable."""
     shutil.copytree(
         REPOSITORY / "impl", folder / "impl", ignore=shutil.ignore_patterns("__pycache__")
     )
     mutant.find()
-    plant = (
+    injection = (
         "from tests.conformance.mutants.catalogue import named\n"
-        f"(mistake := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
+        f"(mutant := named({mutant.name!r}, {mutant.package!r}).in_place()).__enter__()\n"
     )
     with (folder / "impl" / "__init__.py").open("a") as file:
-        file.write(plant)
+        file.write(injection)
 
 
 def hide(monkeypatch: Any, owner: type, hidden: str) -> None:

@@ -1,4 +1,4 @@
-"""Mistakes planted in the leases of `impl/multi_paxos`: at least one for each rule."""
+"""Mutants of the leases of `impl/multi_paxos`: at least one for each rule."""
 
 from dataclasses import replace
 

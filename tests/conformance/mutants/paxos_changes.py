@@ -1,7 +1,7 @@
 """Changes of `impl/paxos` and `impl/multi_paxos`: correct ones, which the checker must let pass,
-and mistakes, which it must find.
+and bugs, which it must find.
 
-The mistakes are those that could hide behind what the checker tolerates: late, lost and repeated
+The bugs are those that could hide behind what the checker tolerates: late, lost and repeated
 messages. A change replaces methods while a test runs, so it does not depend on the lines of `impl`.
 """
 
@@ -273,7 +273,7 @@ def only_heartbeats_tell_what_is_chosen(patch: pytest.MonkeyPatch) -> None:
     )
 
 
-# --- Mistakes in Single-Decree Paxos
+# --- Bugs in Single-Decree Paxos
 
 
 def a_late_vote_is_a_lie(patch: pytest.MonkeyPatch) -> None:
@@ -296,7 +296,7 @@ def a_late_vote_is_a_lie(patch: pytest.MonkeyPatch) -> None:
 def a_late_promise_is_a_lie(patch: pytest.MonkeyPatch) -> None:
     """An acceptor also promises ballots below its promise, but keeps its state.
 
-    It reports its present vote.
+    It reports its current vote.
     """
     handle = paxos.Acceptor._handle
 
@@ -348,7 +348,7 @@ def a_value_of_its_own(patch: pytest.MonkeyPatch) -> None:
     patch.setattr(paxos.Proposer, "propose", lambda self, value: propose(self, value[:-1] + b"?"))
 
 
-# --- Mistakes in Multi-Paxos
+# --- Bugs in Multi-Paxos
 
 
 def the_rest_of_a_long_log_is_skipped(patch: pytest.MonkeyPatch) -> None:
@@ -482,7 +482,7 @@ WRONG_PAXOS: dict[Change, str] = {
     replies_do_not_wait_for_the_disk: "sent (Promise|Accepted) before its disk write had finished",
     a_value_of_its_own: "proposed b'.*', which no client has sent",
 }
-"""Each mistake, and the reason that the checker gives."""
+"""Each bug, and the reason that the checker gives."""
 WRONG_MULTI_PAXOS: dict[Change, str] = {
     the_rest_of_a_long_log_is_skipped: (
         "applies slot 4,101 after slot 4,096; it must apply slot 4,097 first"

@@ -1,4 +1,4 @@
-"""Mistakes planted in `impl/paxos` and `impl/multi_paxos`."""
+"""Mutants of `impl/paxos` and `impl/multi_paxos`."""
 
 from dataclasses import replace
 from types import SimpleNamespace

@@ -1,4 +1,4 @@
-"""Mistakes planted in `impl/raft`."""
+"""Mutants of `impl/raft`."""
 
 from dataclasses import replace
 
@@ -559,4 +559,4 @@ BEYOND_TRACES = (
         lambda f, node: any(p.flow.name == "SNAPSHOT" for p in node.followers) or f(node),
     ),
 )
-"""Mistakes in reads, progress and limits."""
+"""Bugs in reads, liveness and limits."""

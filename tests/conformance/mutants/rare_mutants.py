@@ -1,4 +1,4 @@
-"""Mistakes in `impl/raft` that show only in rare situations, or against a promise of `Config`."""
+"""Bugs in `impl/raft` that show only in rare situations, or against a promise of `Config`."""
 
 from dataclasses import replace
 
@@ -285,4 +285,4 @@ OPTIONS = {
         ),
     ],
 }
-"""For each option: mistakes that break what its documentation promises."""
+"""For each option: bugs that break what its documentation promises."""

@@ -1,4 +1,4 @@
-"""Mistakes that show only on a lax storage, or while faults and writes go on."""
+"""Bugs that show only on a lax storage, or while faults and writes continue."""
 
 from ionian.impl.raft import membership
 from tests.conformance.mutants.injection import Replacement, seeing
@@ -70,7 +70,7 @@ CANDIDATES = (
     ),
 )
 
-STRAINED = (
+UNDER_PERMANENT_FAULTS = (
     Replacement("nobody tells a removed member", "removal.handle_question", lambda *_: None),
     Replacement(
         "only the leader tells a removed member",

@@ -1,4 +1,4 @@
-"""Mistakes from public bug reports on other Rafts, and their siblings, planted in `impl/raft`."""
+"""Bugs from public bug reports on other Rafts, and their variants, injected into `impl/raft`."""
 
 import sys
 from dataclasses import replace
@@ -269,4 +269,4 @@ UNFINISHED_WORK = (
         _leaves_a_joint_configuration_at_once,
     ),
 )
-"""Mistakes in what a deposed leader leaves behind."""
+"""Bugs in what a deposed leader leaves behind."""

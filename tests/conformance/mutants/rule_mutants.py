@@ -1,4 +1,4 @@
-"""Mistakes in `impl/raft` and `impl/host`, for the rules that no other planted mistake breaks."""
+"""Bugs in `impl/raft` and `impl/host`, for the rules that no other mutant breaks."""
 
 from ionian.impl.raft import Entries, HardState, Members, Role, election, membership, reads
 from tests.conformance.mutants.injection import Replacement, seeing

@@ -1,7 +1,7 @@
-"""Mistakes planted in `impl/` are found. They are a suite of their own: `pytest -m mutants`.
+"""Mutants of `impl/` are found. They are a suite of their own: `pytest -m mutants`.
 
-A mistake whose function a refactor has removed fails its test; plant it in the new place.
-One that survives is a defect of the refinement tests, not of `impl/`.
+A bug whose function a refactor has removed fails its test; inject it in the new place. One that
+survives is a defect of the refinement tests, not of `impl/`.
 """
 
 from __future__ import annotations
@@ -40,42 +40,42 @@ QUICK = (
         for m in everyone()
     ],
 )
-def test_a_planted_mistake_is_found(mutant):
+def test_a_mutant_is_found(mutant):
     """Within a minute, shrinking included."""
     found = catch(mutant)
     assert found is not None, "it survives"
     misfits = ("NameError", "UnboundLocalError", "AttributeError")
     raised = found.result["divergence"].get("error", "")
-    assert not raised.startswith(misfits), "the mistake no longer fits the code"
+    assert not raised.startswith(misfits), "the mutant no longer fits the code"
     assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
-        "only the run of a duty is not shortened"
+        "only a scripted check is not shrunk"
     )
     with limits_restored():
-        # The run shows the mistake and nothing else: correct code passes it.
+        # The run shows the bug and nothing else: correct code passes it.
         exec(found.result["reproduction"], {})
 
 
-def test_the_function_of_every_mistake_exists():
+def test_the_function_of_every_bug_exists():
     """So the second tier shows that it is gone, and not only the long ones."""
     assert all(callable(mutant.find()) for mutant in everyone())
 
 
 @pytest.mark.parametrize("function", ["election.no_such_function", "no_such_module.stand"])
-def test_a_mistake_whose_function_is_gone_fails(function, monkeypatch, capsys):
-    gone = Replacement("a mistake", function, print)
+def test_a_bug_whose_function_is_gone_fails(function, monkeypatch, capsys):
+    gone = Replacement("a bug", function, print)
     with pytest.raises(NotApplicable, match=f"{function} is gone") as raised:
         catch(gone)
     assert not isinstance(raised.value, SkipTest), "pytest would skip the test"
     monkeypatch.setattr("tests.conformance.mutants.catalogue.everyone", lambda: [gone])
     assert main([]) == 1
-    assert 'plant "a mistake"' in capsys.readouterr().out
+    assert 'inject "a bug"' in capsys.readouterr().out
 
 
-def test_the_table_has_every_mistake_and_none_survives():
+def test_the_table_has_every_bug_and_none_survives():
     rows = [
         line
         for line in TABLE.read_text(encoding="utf-8").splitlines()
-        if line.startswith("| ") and "mistake | file" not in line
+        if line.startswith("| ") and "mutant | file" not in line
     ]
     assert [row.split(" | ")[0].removeprefix("| ") for row in rows] == [m.name for m in everyone()]
     assert not [row for row in rows if "survives" in row]

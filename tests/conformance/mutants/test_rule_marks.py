@@ -1,4 +1,4 @@
-"""Each rule that the code implements has a record, a mark in the code, and a planted mistake."""
+"""Each rule that the code implements has a record, a mark in the code, and a mutant."""
 
 import pytest
 
@@ -18,7 +18,7 @@ IMPLEMENTED = {
     "multi-paxos": (("MultiPaxos",), ("multi_paxos",)),
 }
 """For each implementation: its specs, and its folders in `impl/`."""
-MISTAKES = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES, *CANDIDATES)
+BUGS = (*everyone(), *REPLACED_WRITES, *MEMBERS_AND_LEASES, *BREAKING_RULES, *CANDIDATES)
 
 
 def implemented_rules(name):
@@ -45,17 +45,17 @@ def test_each_mark_says_why(name):
 
 
 @pytest.mark.parametrize("name", IMPLEMENTED)
-def test_a_planted_mistake_breaks_each_rule(name):
-    planted = [m for m in MISTAKES if m.package in IMPLEMENTED[name][1] and m.rule]
-    assert {mistake.rule for mistake in planted} == implemented_rules(name)
-    assert all(callable(mistake.find()) for mistake in planted)
+def test_a_mutant_breaks_each_rule(name):
+    marked = [m for m in BUGS if m.package in IMPLEMENTED[name][1] and m.rule]
+    assert {bug.rule for bug in marked} == implemented_rules(name)
+    assert all(callable(bug.find()) for bug in marked)
 
 
 @pytest.mark.long
 @pytest.mark.mutants
-@pytest.mark.parametrize("mistake", BREAKING_RULES, ids=lambda m: m.name)
-def test_the_mistake_for_a_rule_is_found(mistake):
-    with mistake.in_place():
+@pytest.mark.parametrize("bug", BREAKING_RULES, ids=lambda m: m.name)
+def test_the_bug_for_a_rule_is_found(bug):
+    with bug.in_place():
         outcomes = (RUNS.run(seed, MIX[seed % len(MIX)]) for seed in range(SEEDS))
         failure = next((outcome.failure for outcome in outcomes if outcome.failure), None)
     assert failure is not None

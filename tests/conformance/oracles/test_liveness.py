@@ -4,6 +4,8 @@ explained.
 
 from __future__ import annotations
 
+import asyncio
+from contextlib import nullcontext
 from itertools import combinations, permutations
 from random import Random
 from types import SimpleNamespace
@@ -18,6 +20,8 @@ from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.impl.liveness_oracle.adapter import Leadership
+from ionian.impl.liveness_oracle.oracle import LivenessOracle
 from ionian.impl.multi_paxos import Node
 from ionian.impl.multi_paxos import node as multi_paxos_node
 from ionian.impl.paxos.acceptor import Acceptor
@@ -98,7 +102,7 @@ def test_a_world_leaves_a_quorum_that_can_talk():
         assert any(world.outage.cuts.isdisjoint(permutations(q, 2)) for q in majorities)
 
 
-# --- Mistakes that leave a cluster stuck
+# --- Bugs that leave a cluster stuck
 
 
 def own_write_commits_nothing(monkeypatch):
@@ -185,7 +189,7 @@ def lost_promises() -> PaxosCluster:
     return c
 
 
-MISTAKES = {
+BUGS = {
     own_write_commits_nothing: (
         lambda: RaftCluster(3),
         World(down=(3,), slow_disk=1),
@@ -219,11 +223,11 @@ MISTAKES = {
 }
 
 
-@pytest.mark.parametrize("mistake", MISTAKES, ids=lambda m: m.__name__)
-def test_a_mistake_that_leaves_a_cluster_stuck_is_found(mistake, monkeypatch):
-    make, world, message = MISTAKES[mistake]
+@pytest.mark.parametrize("bug", BUGS, ids=lambda m: m.__name__)
+def test_a_bug_that_leaves_a_cluster_stuck_is_found(bug, monkeypatch):
+    make, world, message = BUGS[bug]
     make().recover(world)
-    mistake(monkeypatch)
+    bug(monkeypatch)
     c = make()
     c.checker = lambda event: None
     with pytest.raises(Stuck, match=message):
@@ -281,7 +285,7 @@ def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     ids=str,
 )
 def test_no_progress_is_demanded_without_a_quorum(make, nodes: int, world: World) -> None:
-    """Else a run that is shortened to fewer nodes fails for this reason, and hides the real one."""
+    """Else a run that is shrunk to fewer nodes fails for this reason, and hides the real one."""
     make(nodes=nodes, seed=4).recover(world)
 
 
@@ -293,3 +297,20 @@ def test_a_node_may_lag_behind_but_not_apply_other_commands() -> None:
     c.hosts[2].machine.commands += [b"b"]
     with pytest.raises(Stuck, match="from number 2 on"):
         Clients(c)._compare()
+
+
+@pytest.mark.parametrize(
+    ("deposed_at", "is_excused"), [({4}, True), ({5}, False), ({6}, False), ({4, 8}, False)]
+)
+def test_a_rival_may_depose_a_new_leader_only_in_the_next_tick(deposed_at, is_excused):
+    """Each command takes three ticks, and the first leader is elected during the first command."""
+    oracle = LivenessOracle(RaftCluster(3).subject())
+    elections = {1, *deposed_at}
+    oracle.subject.leadership = lambda: Leadership(sum(t <= oracle._now for t in elections), 1)
+
+    async def command():
+        oracle._now += 3
+
+    oracle.demand_commands = command
+    with nullcontext() if is_excused else pytest.raises(Stuck, match="was deposed"):
+        asyncio.run(oracle.demand_lasting_leader())

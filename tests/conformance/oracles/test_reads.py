@@ -1,4 +1,4 @@
-"""A read needs news from a member of each quorum that is younger than the read."""
+"""After a read arrives, its node must hear from a member of each quorum."""
 
 from __future__ import annotations
 

@@ -221,7 +221,7 @@ class ChangesCommands(Node):
         )
 
 
-MISTAKES = {
+BUGS = {
     VotesForAnyLog: (1, "A node votes only for a candidate whose log"),
     DoesNotSaveItsVote: (3, "Term, vote and log are on the disk"),
     DoesNotSaveItsLog: (3, "Term, vote and log are on the disk"),
@@ -231,7 +231,7 @@ MISTAKES = {
     LowersItsCommitIndex: (10, "commitIndex never falls"),
     ChangesCommands: (1, "A follower's log changes only by AppendEntries"),
 }
-"""For each mistake: the number of seeds that are enough to find it, and the beginning of the rule
+"""For each bug: the number of seeds that are enough to find it, and the beginning of the rule
 that it breaks.
 """
 
@@ -259,7 +259,7 @@ RARE = {
         "A leader commits an entry when a majority",
     ),
 }
-"""Mistakes that show only in a situation: the situation, and the beginning of the rule."""
+"""Bugs that show only in a situation: the situation, and the beginning of the rule."""
 
 
 def reference(variant: type[Node]) -> str:

@@ -14,9 +14,9 @@ from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.model_check.shared.given_steps.run import Run
 from tests.conformance.own_raft.changed_rafts import (
+    BUGS,
     CORRECT,
     EXAMPLE,
-    MISTAKES,
     RARE,
     AcknowledgesLess,
     AnswersEachReplyTwice,
@@ -48,9 +48,9 @@ def test_correct_rafts_may_differ(variant: type) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("variant", MISTAKES)
-def test_a_mistake_is_refused_with_its_rule(variant: type) -> None:
-    seeds, rule = MISTAKES[variant]
+@pytest.mark.parametrize("variant", BUGS)
+def test_a_bug_is_refused_with_its_rule(variant: type) -> None:
+    seeds, rule = BUGS[variant]
     runs = runs_of(reference(variant))
     failures = [
         failure for seed in range(seeds) if (failure := runs.chaos(seed, 3).failure) is not None
@@ -64,7 +64,7 @@ def test_a_mistake_is_refused_with_its_rule(variant: type) -> None:
 
 
 @pytest.mark.parametrize("variant", RARE)
-def test_a_mistake_that_chance_rarely_shows_is_found_in_a_situation(variant: type) -> None:
+def test_a_bug_that_chance_rarely_shows_is_found_in_a_situation(variant: type) -> None:
     situation, rule = RARE[variant]
     correct, wrong = runs_of(f"{EXAMPLE}:Node"), runs_of(reference(variant))
     number = wrong.situations.index(situation)

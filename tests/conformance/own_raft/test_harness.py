@@ -54,7 +54,7 @@ def test_correct_habits_conform_in_silence(server, capsys, caplog):
         (rafts.AppliesAtOnce, "which is not committed"),
     ],
 )
-def test_a_mistake_gets_its_reason(server, why):
+def test_a_bug_gets_its_reason(server, why):
     assert re.search(why, first_error(adapted(server), seeds=12).reason.why)
 
 
@@ -67,7 +67,7 @@ def test_the_state_machine_must_keep_up(progress):
     c.close()
 
 
-def test_the_judge_of_progress_takes_an_adapter():
+def test_the_liveness_oracle_takes_an_adapter():
     runs = runs_of(reference_to(changed(pre_vote=False)), liveness=True)
     with runs.surroundings():
         outcome = runs.strained(0, 0, 3)

@@ -1,4 +1,4 @@
-"""The known mistakes of PySyncObj are found.
+"""The known bugs of PySyncObj are found.
 
 `pip install --target FOLDER pysyncobj==0.3.14`, and put the folder on PYTHONPATH.
 """
@@ -24,7 +24,7 @@ KNOWN = {
 }
 
 
-def test_the_known_mistakes_of_this_version_are_found() -> None:
+def test_the_known_bugs_of_this_version_are_found() -> None:
     runs, missing = runs_of(f"{ADAPTER}:Node"), set(KNOWN[version("pysyncobj")])
     for seed in range(40):
         failure = runs.chaos(seed, 3).failure

@@ -1,5 +1,5 @@
 """`impl/paxos` and `impl/multi_paxos` held against their specs: correct code passes, however it is
-written, and mistakes are found.
+written, and bugs are found.
 """
 
 from __future__ import annotations
@@ -115,7 +115,7 @@ def test_the_log_is_as_long_as_a_run_needs():
     }
 
 
-# --- What is judged, and what is not
+# --- What is checked, and what is not
 
 
 def changes(paxos_changes, multi_paxos_changes):
@@ -190,7 +190,7 @@ def test_a_leader_may_adopt_the_vote_of_a_member_that_its_quorum_does_not_need()
 
 
 @changes(WRONG_PAXOS, WRONG_MULTI_PAXOS)
-def test_no_mistake_hides_behind_what_is_tolerated(runs, change, monkeypatch):
+def test_no_bug_hides_behind_what_is_tolerated(runs, change, monkeypatch):
     change(monkeypatch)
     error = next(
         o.failure.error for seed in range(20) if (o := runs.run(seed, 3)).failure is not None
@@ -258,7 +258,7 @@ def test_quorums_must_meet():
 
 
 def test_an_attribute_that_the_checker_reads_is_missing():
-    """One message says what is missing, and where the list of all that is read stands."""
+    """One message says what is missing, and where to find the list of all attributes that are read."""
     c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].disk.storage.acceptor = SimpleNamespace(max_bal=None)
     c.propose(1)
@@ -296,7 +296,7 @@ def test_a_read_that_waits_for_the_next_write_is_found(monkeypatch):
     assert "n3 accepted a read 1,000 ticks ago" in str(failure.error)
 
 
-def test_a_mistake_is_told_and_shown_again(monkeypatch):
+def test_a_bug_is_told_and_shown_again(monkeypatch):
     """An acceptor forgets that it promised: what the spec refuses, and calls that show it again."""
     handle = Acceptor._phase_1b
 

@@ -42,7 +42,7 @@ def test_the_code_reaches_a_rare_state(nodes):
 
 
 @pytest.mark.parametrize(
-    ("rule", "mistake"),
+    ("rule", "bug"),
     [
         ("vote once per term", "a node votes twice in one term"),
         ("candidate's log must be up to date", "a node votes for a candidate whose log is behind"),
@@ -53,9 +53,9 @@ def test_the_code_reaches_a_rare_state(nodes):
         ),
     ],
 )
-def test_the_route_of_a_rule_shows_code_that_lacks_the_rule(rule, mistake):
+def test_the_route_of_a_rule_shows_code_that_lacks_the_rule(rule, bug):
     play = follow(f"without: {rule}").play()
-    with named(mistake).in_place():
+    with named(bug).in_place():
         assert type(play.replay()[0]).__name__ == "RefinementViolation"
 
 

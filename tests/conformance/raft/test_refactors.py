@@ -125,7 +125,7 @@ def test_a_follower_may_ignore_entries_that_would_replace_as_many():
     c.work(2)
     with Replacement("ignores", "replication.handle_append_entries", lambda *_: None).in_place():
         c.deliver_all(2, 5)
-    c.begin_idle(5)  # the checker judges an event with the next Ready
+    c.begin_idle(5)  # the checker sees an event with the next Ready
     c.finish(5)
     assert (c.role(2), c.hosts[5].node.log.last_index) == ("leader", 1)
     assert c.checker.run.peek("log", Node(4))[-1].term == c.hosts[5].node.log.last_term == 1

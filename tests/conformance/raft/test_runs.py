@@ -8,7 +8,7 @@ from random import Random
 import pytest
 
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.oracles import liveness as ending
+from ionian.conformance.oracles import liveness
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement import steps
@@ -56,11 +56,11 @@ def test_runs_in_simulated_time(nodes, budget):
 @pytest.mark.parametrize("method", ["tick", "step", "ready", "advance", "propose", "read"])
 def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(monkeypatch, method):
     def refuse(*_):
-        raise MessageError("AppendEntries", "term", "planted")
+        raise MessageError("AppendEntries", "term", "injected")
 
     monkeypatch.setattr(f"ionian.impl.raft.core.Raft.{method}", refuse)
     failure = RUNS.simulation(0, 3).failure
-    assert "AppendEntries.term: planted" in str(failure.error)
+    assert "AppendEntries.term: injected" in str(failure.error)
     short = shorten(failure, RUNS)
     assert len(short.play.moves) <= 5
     with pytest.raises(MessageError):
@@ -264,8 +264,8 @@ def test_where_a_hint_is_missing_the_steps_are_found_by_search(monkeypatch):
 
 
 def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
-    as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", ending.__file__, "eval")
-    monkeypatch.setattr(ending, "leader_of", eval(as_if_there))
+    as_if_there = compile("lambda cluster: cluster.hosts[1].node.chief", liveness.__file__, "eval")
+    monkeypatch.setattr(liveness, "leader_of", eval(as_if_there))
     with pytest.raises(
         IonianError,
         match=r"Raft has no attribute `chief`, which conformance/oracles/liveness.py:1 reads",

@@ -1,4 +1,4 @@
-"""The present code beside an old version, which is the present one with an edit."""
+"""The current code beside an old version, which is the current one with an edit."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ FILES = {file: text for file, text in read_working_tree(ROOT).items() if file.st
 
 
 def compared(name, *edits):
-    """A comparison, and its runs. Each edit replaces a text in all files of the old version."""
+    """A comparison, and its runs. Each edit replaces a string in all files of the old version."""
     runs, files = IMPLEMENTATIONS[name], FILES
     for present, former in edits:
         edited = {f: text.replace(present.encode(), former.encode()) for f, text in files.items()}
@@ -45,14 +45,14 @@ def assert_same(behaviour):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", IMPLEMENTATIONS)
 def test_the_same_code_never_differs(name):
-    """This fails if a kind of run reaches a node by a way that the twins do not know."""
+    """This fails if a kind of run reaches a node by a path that bypasses the old hosts."""
     behaviour, runs = compared(name)
     outcome = runs.run(0, 3)
     assert outcome.failure is None
     assert_same(behaviour)
 
 
-def test_twins_do_not_change_a_run():
+def test_paired_hosts_do_not_change_a_run():
     _, runs = compared("paxos", ("self._refusals += 1", "self._refusals += 2"))
     assert runs.chaos(0, 3, 500) == IMPLEMENTATIONS["paxos"].chaos(0, 3, 500)
 

@@ -53,7 +53,7 @@ def test_a_correct_refactor_conforms_and_nothing_is_written(repository):
     assert contents(repository.folder) == before
 
 
-def test_each_rung_spares_the_next_and_hides_no_mistake(tmp_path):
+def test_each_stage_spares_the_next_and_hides_no_bug(tmp_path):
     repository = Repository(tmp_path / "clone")
     host, file = "impl/host/paxos_host.py", tmp_path / "result.json"
 
@@ -130,7 +130,7 @@ def test_a_difference_is_shown_and_fails_only_with_same(repository, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_mistake_that_no_run_reaches_is_refuted(repository):
+def test_a_bug_that_no_run_reaches_is_refuted(repository):
     rare = "if m.ballot.round == 5_000_000:\n            vote = None\n        "
     promise = "self.state = AcceptorState(m.ballot, vote)"
     repository.edit(ACCEPTOR, promise, rare + promise)

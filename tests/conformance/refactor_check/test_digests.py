@@ -1,4 +1,4 @@
-"""Which functions a change can affect. To miss one would let a tape speak for other code."""
+"""Which functions a change can affect. Missing one would reuse a stale recording."""
 
 import pytest
 

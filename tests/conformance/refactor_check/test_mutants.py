@@ -1,4 +1,4 @@
-"""The tapes of the correct code hide no planted mistake."""
+"""The recordings of the correct code hide no mutant."""
 
 from functools import cache, partial
 
@@ -16,20 +16,20 @@ QUICK = ("a candidate leads with one vote too few", "Promise leaves before the p
 
 
 @pytest.fixture(scope="module")
-def benches_of(tmp_path_factory):
+def runners_of(tmp_path_factory):
     @cache
-    def benches(name):
+    def runners(name):
         files = read_working_tree(root())
         versions = Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
         return Runner(versions), Runner(versions)
 
     with pytest.MonkeyPatch.context() as patch:
         patch.setenv("IONIAN_CACHE_DIR", str(tmp_path_factory.mktemp("cache")))
-        yield benches
+        yield runners
 
 
 def take_as_edited(runner, function):
-    """A planted mistake changes no file, so no digest shows it."""
+    """A mutant changes no file, so no digest shows it."""
     name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
     same = runner._measure(runner._new)
     distance = same._replace(new=1 << 8 * same.places[name]) if name in same.places else None
@@ -51,8 +51,8 @@ def first_failure(outcomes):
         for m in everyone()
     ],
 )
-def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, benches_of):
-    correct, wrong = benches_of(mutant.package)
+def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, runners_of):
+    correct, wrong = runners_of(mutant.package)
     take_as_edited(wrong, mutant.find())
     runs = IMPLEMENTATIONS[mutant.package]
 

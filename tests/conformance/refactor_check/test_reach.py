@@ -417,7 +417,7 @@ def test_an_exhaustive_choice_has_no_further_branch():
     assert counted(IDENTITY, new, [0]) == []
 
 
-def test_a_message_of_a_stranger_is_invalid_input():
+def test_a_message_of_a_non_member_is_invalid_input():
     new = function("sender = x\nif sender not in (1, 2):\n    f.ignored += 1\n    return\nreturn x")
     assert counted(IDENTITY, new, [1]) == []
     assert counted(IDENTITY, new.replace("(1, 2)", "(1, 2) or x < 0"), [1]) != []

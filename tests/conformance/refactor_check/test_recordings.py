@@ -53,17 +53,17 @@ def origin_of(versions):
     return runner.recall(first_run(runner)).origin
 
 
-def replays_alike(name, runner, run, mistake=None):
+def replays_alike(name, runner, run, bug=None):
     versions = versions_of(name)
     script = pickle.loads(zlib.decompress(runner.cache.find(name_of(run), RecordedRun).script))
     behaviour = Behaviour(versions.old_code, is_paired=False)
-    with mistake.in_place() if mistake else nullcontext():
+    with bug.in_place() if bug else nullcontext():
         return Replay(script, versions.runs, behaviour, versions.modules).is_alike(-1)
 
 
 @pytest.mark.parametrize("name", IMPLEMENTATIONS)
 def test_the_same_code_replays_alike_after_every_event(name):
-    """This fails if the judge, or a kind of run, changes a host between its events."""
+    """This fails if the checker, or a kind of run, changes a host between its events."""
     runner = Runner(versions_of(name))
     _, *runs = runner.watched.plan(2, 3)  # the first has two clusters
     kinds = {getattr(run.args[0], "actions", ["route"])[-1][0]: run for run in runs}
@@ -173,7 +173,9 @@ def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
         ("ionian.conformance.refactor_check.versions.IMPORTED_AT", 0),
     ],
 )
-def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, value, monkeypatch):
+def test_a_process_that_may_not_run_the_saved_code_leaves_no_recording_for_it(
+    name, value, monkeypatch
+):
     versions = versions_of("raft")
     with monkeypatch.context() as earlier:
         earlier.setattr(name, value)
@@ -181,7 +183,7 @@ def test_a_process_that_may_not_run_the_saved_code_leaves_no_tape_for_it(name, v
     assert origin_of(versions) is Origin.UNKNOWN
 
 
-def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
+def test_no_recording_is_reused_for_another_checker_or_a_library(monkeypatch):
     versions = versions_of("paxos")
     record(versions)
     assert origin_of(versions) is Origin.KEPT
@@ -194,7 +196,7 @@ def test_no_tape_speaks_for_another_judge_or_a_library(monkeypatch):
             assert origin_of(versions) is Origin.UNKNOWN
 
 
-def test_no_tape_speaks_for_a_replaced_function():
+def test_no_recording_is_reused_for_a_replaced_function():
     versions = versions_of("raft")
     record(versions)
     with Replacement("any", "core.Raft.tick", print).in_place():
@@ -217,10 +219,19 @@ def test_planning_calls_nothing_that_a_recording_would_miss(monkeypatch):
     assert len({*names}) == len(names)
 
 
+def test_the_interface_of_0_4_0_still_runs_and_recalls_a_run():
+    from ionian.conformance.against.bench import Bench, RunName, Way
+    from ionian.conformance.against.crew import Crew
+
+    bench, run = Bench(versions_of("paxos")), RunName(2, 3, 1)
+    (fresh,) = Crew(versions_of("paxos"), bench).settle([run], afresh=True)
+    assert (fresh.run, fresh.way, bench.recall(run).way) == (run, Way.FRESH, Way.KEPT)
+
+
 def test_a_damaged_or_stale_file_is_left_out(tmp_path):
-    kept = Cache("judge")
+    kept = Cache("checker")
     kept.keep("run", [1000])
-    assert (kept.find("run", list), Cache("other judge").find("run", list)) == ([1000], None)
+    assert (kept.find("run", list), Cache("other checker").find("run", list)) == ([1000], None)
     (file,) = (tmp_path / "tapes").iterdir()
     whole = file.read_bytes()
     for at in range(len(whole)):
@@ -231,7 +242,7 @@ def test_a_damaged_or_stale_file_is_left_out(tmp_path):
 
 def test_the_cache_is_bounded_and_keeps_what_was_used_last(tmp_path, monkeypatch):
     monkeypatch.setattr("ionian.conformance.refactor_check.recordings.cache.MOST_BYTES", 150_000)
-    kept = Cache("judge")
+    kept = Cache("checker")
     for name in "abc":
         kept.keep(name, bytes(100_000))
     for file in (tmp_path / "tapes").iterdir():

@@ -1,6 +1,6 @@
 """Hypothesis looks for the shortest run of each implementation that diverges from its spec.
 
-There is none, unless a mistake is planted.
+There is none, unless a bug is injected.
 """
 
 from __future__ import annotations
@@ -72,7 +72,7 @@ def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):
 
 @pytest.mark.parametrize("runs", IMPLEMENTATIONS.values(), ids=lambda runs: runs.name)
 def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
-    """An event is a method that notes itself. `recover` stands for many, and ends a run."""
+    """An event is a method that notes itself. `recover` represents many, and ends a run."""
     source = "".join(map(inspect.getsource, runs.cluster.__mro__[:-1]))
     events = {*re.findall(r'self\._(?:note|request|offer)\(\(?"(\w+)"', source)} - {"recover"}
     assert {"tick", "propose", "crash", "limit"} <= events
@@ -90,15 +90,15 @@ def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
 
 @pytest.mark.long
 def test_a_machine_demands_service_at_each_member():
-    mistake = Replacement("a follower drops a read", "reads.handle_read_reply", lambda *_: None)
-    with mistake.in_place():
+    bug = Replacement("a follower drops a read", "reads.handle_read_reply", lambda *_: None)
+    with bug.in_place():
         failure = search("raft", 3, steps=3)
     assert failure is not None
     assert type(failure.error) is Stuck
 
 
 def _promises_nothing(self, m):
-    """The mistake: a promise is told, and not kept."""
+    """The bug: a promise is told, and not kept."""
     state = self.state
     phase_1b(self, m)
     self.state = AcceptorState(state.max_bal, state.max_vote)
@@ -109,17 +109,15 @@ phase_1b = Acceptor._phase_1b
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("name", "owner", "attribute", "mistake", "longest"),
+    ("name", "owner", "attribute", "bug", "longest"),
     [
         ("raft", State, "send_after_write", State.send, 8),
         ("paxos", Acceptor, "_phase_1b", _promises_nothing, 8),
         ("multi_paxos", Log, "votes_from", lambda self, slot: [], 30),
     ],
 )
-def test_a_planted_mistake_is_found_and_its_run_is_short(
-    name, owner, attribute, mistake, longest, monkeypatch
-):
-    monkeypatch.setattr(owner, attribute, mistake)
+def test_a_mutant_is_found_and_its_run_is_short(name, owner, attribute, bug, longest, monkeypatch):
+    monkeypatch.setattr(owner, attribute, bug)
     failure = search(name, 300)
     assert failure is not None
     assert isinstance(failure.error, RefinementViolation)

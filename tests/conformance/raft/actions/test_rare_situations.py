@@ -1,4 +1,4 @@
-"""Random runs find mistakes that need a rare situation, or that break a promise of `Config`."""
+"""Random runs find bugs that need a rare situation, or that break a promise of `Config`."""
 
 from dataclasses import fields, replace
 from random import Random
@@ -10,9 +10,7 @@ from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement import sendable_messages
-from ionian.conformance.raft.refinement.rules import flow_control as flow
-from ionian.conformance.raft.refinement.rules import leases, options, timers
-from ionian.conformance.raft.refinement.rules import replies as answers
+from ionian.conformance.raft.refinement.rules import flow_control, leases, options, replies, timers
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.random_runs.swarm import varied
@@ -27,18 +25,18 @@ from tests.conformance.mutants.rare_mutants import (
 
 RULES = {
     "election_ticks": [timers.MUST],
-    "heartbeat_ticks": [flow.HEARTBEATS] * 2,
+    "heartbeat_ticks": [flow_control.HEARTBEATS] * 2,
     "pre_vote": [options.PRE_VOTE, "only if a quorum would vote for it"],
     "check_quorum": [timers.CHECK_QUORUM, options.STICKS],
-    "max_batch_bytes": [flow.BATCHES, options.WHOLE, options.WHOLE],
-    "max_inflight": [flow.WINDOW],
+    "max_batch_bytes": [flow_control.BATCHES, options.WHOLE, options.WHOLE],
+    "max_inflight": [flow_control.WINDOW],
     "max_uncommitted_bytes": [options.UNCOMMITTED] * 3,
     "forward_proposals": [options.FORWARDS] * 2,
     "dynamic_members": [options.FIXED],
     "lease_ticks": [options.LEASE],
     "max_drift": [leases._WAIT],
 }
-"""The rule that the report cites for each mistake of OPTIONS."""
+"""The rule that the report cites for each bug of OPTIONS."""
 FOUND_LATE = {
     "entries behind a newer snapshot count as written",
     "a demoted candidate skips its own vote",
@@ -84,7 +82,7 @@ def assert_is_found(mutant, *kinds):
     return failure
 
 
-def test_correct_code_passes_rivalries_and_gets_offers():
+def test_correct_code_passes_diverging_logs_and_gets_offers():
     outcomes = [RUNS.rivalries(number, 1, 5) for number in range(10)]
     assert [outcome.failure for outcome in outcomes if outcome.failure] == []
     assert sum(outcome.covered["send_snapshot"] for outcome in outcomes) > 2
@@ -92,7 +90,7 @@ def test_correct_code_passes_rivalries_and_gets_offers():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in REPLACED_WRITES])
-def test_a_mistake_with_a_replaced_write_is_found(mutant):
+def test_a_bug_with_a_replaced_write_is_found(mutant):
     failure = assert_is_found(mutant, "rivalries")
     assert type(failure.error) in (RefinementViolation, StorageError)
     assert failure.play.replay()[0] is None
@@ -100,7 +98,7 @@ def test_a_mistake_with_a_replaced_write_is_found(mutant):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in INTERRUPTED_CHANGES])
-def test_a_mistake_in_an_interrupted_change_is_found(mutant):
+def test_a_bug_in_an_interrupted_change_is_found(mutant):
     failure = assert_is_found(mutant, "interruptions")
     assert type(failure.error) is Stuck
     assert failure.play.replay()[0] is None
@@ -108,11 +106,11 @@ def test_a_mistake_in_an_interrupted_change_is_found(mutant):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in RARE_CALLS])
-def test_a_mistake_in_a_rare_call_is_found(mutant):
+def test_a_bug_in_a_rare_call_is_found(mutant):
     kinds = ["rivalries"] if "longer" in mutant.name else ["chaos", "featured"]
     failure = assert_is_found(mutant, *kinds)
     if "keeps a learner's read" in mutant.name or "goes to the first voter" in mutant.name:
-        assert failure.error.reason.rule == answers.TO_THE_ASKER
+        assert failure.error.reason.rule == replies.TO_THE_ASKER
     if "learner drops" in mutant.name:
         assert type(failure.error) is Stuck
         assert "accepted a read" in str(failure.error)
@@ -164,7 +162,7 @@ def read_in_bursts():
 def test_a_leader_must_not_forget_a_read(part):
     with keeping_answers(part).in_place(), pytest.raises(RefinementViolation) as refused:
         read_in_bursts()
-    assert refused.value.reason.rule == answers.NO_LOST_READ
+    assert refused.value.reason.rule == replies.NO_LOST_READ
 
 
 def test_a_leader_may_answer_reads_in_any_order():
@@ -174,8 +172,8 @@ def test_a_leader_may_answer_reads_in_any_order():
     assert answered != sorted(answered)
 
 
-def test_each_option_has_a_planted_mistake():
-    """The duty `any_ids` checks the two that name nodes."""
+def test_each_option_has_a_mutant():
+    """The scripted run `any_ids` checks the two that name nodes."""
     assert {field.name for field in fields(Config)} == {"id", "voters", *OPTIONS}
 
 

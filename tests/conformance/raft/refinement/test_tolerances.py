@@ -1,6 +1,6 @@
 """A correct node may send later, know less and say less than the spec.
 
-Mistakes that try to hide behind this are found all the same.
+Bugs that try to hide behind this are found all the same.
 """
 
 from __future__ import annotations

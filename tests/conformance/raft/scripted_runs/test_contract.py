@@ -19,7 +19,7 @@ from tests.conformance.mutants.injection import Replacement
 
 
 def broken_rules() -> dict[str, str]:
-    """The duties that are not fulfilled, each with the rule that the report cites."""
+    """The scripted runs that fail, each with the rule that the report cites."""
     found = {}
     for nodes, scenarios in CONTRACT_RUNS.items():
         for scenario in scenarios:
@@ -33,7 +33,7 @@ def broken_rules() -> dict[str, str]:
     return found
 
 
-def test_the_implementation_does_its_duties() -> None:
+def test_the_implementation_keeps_its_contract() -> None:
     assert broken_rules() == {}
 
 
@@ -91,7 +91,7 @@ WRONG_FOR_A_REPLICA = [
 
 
 @pytest.mark.parametrize("mutant", WRONG_FOR_A_REPLICA, ids=lambda mutant: mutant.name)
-def test_a_mistake_with_other_values_is_found(mutant) -> None:
+def test_a_bug_with_other_values_is_found(mutant) -> None:
     assert values_of_a_replica in RUNS.scenarios[3]
     with mutant.in_place():
         failure = RUNS.scenario(values_of_a_replica, 3).failure

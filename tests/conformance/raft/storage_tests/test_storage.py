@@ -82,7 +82,7 @@ WRONG = {
     BuffersWrites: {WRITTEN, BEGINNING, GOES_ON},
     KeepsTheLogAfterASnapshot: {WRITTEN, BEGINNING, GOES_ON},
 }
-"""For each mistake: the checks that find it."""
+"""For each bug: the checks that find it."""
 
 
 class TestTheExample(StorageContract):

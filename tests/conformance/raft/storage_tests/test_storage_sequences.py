@@ -52,7 +52,7 @@ class KeepsEntriesAfterAShortSnapshot(FileStorage):
 
 
 class WritesOnlyNewTerms(FileStorage):
-    """It loses a vote in the present term."""
+    """It loses a vote in the current term."""
 
     def set_hard_state(self, hard_state):
         is_new = hard_state.current_term > self.hard_state().current_term
@@ -60,7 +60,7 @@ class WritesOnlyNewTerms(FileStorage):
 
 
 class TruncatesOnlyWhenClosed(FileStorage):
-    """Its journal keeps the end of a log that was shortened, until `close` tidies up."""
+    """Its journal keeps the end of a log that was shrunk, until `close` tidies up."""
 
     def append(self, entries):
         end = self.last_index()

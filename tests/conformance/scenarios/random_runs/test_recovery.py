@@ -1,4 +1,4 @@
-"""The plain runs find mistakes that need a lax storage, lasting faults or steady writes."""
+"""The plain runs find bugs that need a lax storage, permanent faults or steady writes."""
 
 from dataclasses import replace
 
@@ -17,16 +17,16 @@ from tests.conformance.mutants.recovery_mutants import (
     LAX,
     LAX_OF_MULTI_PAXOS,
     OF_MULTI_PAXOS,
-    STRAINED,
+    UNDER_PERMANENT_FAULTS,
 )
 
 DEAF = ((2, 1), (3, 1))
 CHAINED = ((1, 2), (2, 1))
-QUICK = (LAX[3], CANDIDATES[0], STRAINED[0], OF_MULTI_PAXOS[3], LAX_OF_MULTI_PAXOS[1])
+QUICK = (LAX[3], CANDIDATES[0], UNDER_PERMANENT_FAULTS[0], OF_MULTI_PAXOS[3], LAX_OF_MULTI_PAXOS[1])
 
 
-def failures(mistake):
-    runs = IMPLEMENTATIONS.get(mistake.package, IMPLEMENTATIONS["raft"])
+def failures(bug):
+    runs = IMPLEMENTATIONS.get(bug.package, IMPLEMENTATIONS["raft"])
     for seed in range(SEEDS):
         yield runs.run(seed, MIX[seed % len(MIX)]).failure
 
@@ -34,15 +34,15 @@ def failures(mistake):
 @pytest.mark.slow
 @pytest.mark.mutants
 @pytest.mark.parametrize(
-    "mistake",
+    "bug",
     [
         pytest.param(m, id=m.name, marks=() if m in QUICK else pytest.mark.long)
-        for m in (*LAX, *CANDIDATES, *STRAINED, *OF_MULTI_PAXOS, *LAX_OF_MULTI_PAXOS)
+        for m in (*LAX, *CANDIDATES, *UNDER_PERMANENT_FAULTS, *OF_MULTI_PAXOS, *LAX_OF_MULTI_PAXOS)
     ],
 )
-def test_a_mistake_is_found(mistake):
-    with mistake.in_place():
-        failure = next(filter(None, failures(mistake)), None)
+def test_a_bug_is_found(bug):
+    with bug.in_place():
+        failure = next(filter(None, failures(bug)), None)
         assert failure is not None
         assert type(failure.play.replay()[0]) is type(failure.error)
     assert failure.play.replay()[0] is None
@@ -81,16 +81,16 @@ def test_a_quorum_serves_beside_a_broken_leader(make, cuts, busy):
 
 
 @pytest.mark.parametrize(
-    ("mistake", "cuts", "finding"),
+    ("bug", "cuts", "finding"),
     [
         (OF_MULTI_PAXOS[0], DEAF, "n1 reaches no quorum, but leads"),
         (OF_MULTI_PAXOS[2], CHAINED, "was deposed, although a quorum heard it"),
     ],
 )
-def test_the_judge_needs_no_rule_of_the_checker(mistake, cuts, finding):
+def test_the_liveness_oracle_needs_no_rule_of_the_checker(bug, cuts, finding):
     c = led_by_n1(MultiPaxosCluster)
     c.checker, c.patience = lambda event: None, 100
-    with mistake.in_place(), pytest.raises(Stuck, match=finding):
+    with bug.in_place(), pytest.raises(Stuck, match=finding):
         c.recover(World(cuts=cuts, lasting=True))
 
 
@@ -132,7 +132,7 @@ def test_a_member_that_comes_back_may_wait_for_the_next_heartbeat():
     assert c.hosts[3].applied_members.voters == (1, 2, 3)
 
 
-def test_a_users_raft_gets_the_judge_only_if_it_asks(monkeypatch):
+def test_a_users_raft_gets_the_liveness_oracle_only_if_it_asks(monkeypatch):
     name, world = "examples.small_raft:Node", World(cuts=DEAF, lasting=True)
     assert OwnRaftCluster(3, make_node=name).recover(world)
     with pytest.raises(Stuck):

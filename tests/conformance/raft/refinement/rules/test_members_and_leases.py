@@ -1,4 +1,4 @@
-"""Random runs change members and drift clocks, and the spec that is proved judges them."""
+"""Random runs change members and drift clocks, and are checked against the spec that is proved."""
 
 from itertools import product
 
@@ -66,7 +66,7 @@ def test_a_sibling_is_found_by_random_runs(mutant):
         assert any(RUNS.run(seed, MIX[seed % len(MIX)]).failure for seed in range(SEEDS))
 
 
-def first_failure_in_successions(seeds):
+def first_failure_in_leader_changes(seeds):
     """Of the runs of the plain command."""
     planned = (run for seed in range(seeds) for run in RUNS.plan(seed, MIX[seed % len(MIX)]))
     schedules = (run.args[0] for run in planned if run.func == RUNS.generated)
@@ -74,15 +74,15 @@ def first_failure_in_successions(seeds):
     return next((outcome.failure for outcome in found if outcome.failure), None)
 
 
-def test_correct_code_passes_quick_successions():
-    assert first_failure_in_successions(1) is None
+def test_correct_code_passes_quick_leader_changes():
+    assert first_failure_in_leader_changes(1) is None
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", UNFINISHED_WORK, ids=lambda m: m.name)
-def test_a_mistake_with_unfinished_work_is_found(mutant):
+def test_a_bug_with_unfinished_work_is_found(mutant):
     with mutant.in_place():
-        failure = first_failure_in_successions(SEEDS)
+        failure = first_failure_in_leader_changes(SEEDS)
         assert type(failure.error) is RefinementViolation
     assert failure.play.replay()[0] is None
 
@@ -93,7 +93,7 @@ def test_a_more_careful_lease_passes(name, factor):
     change = setting(name, lambda lease, *_: factor * getattr(lease, name))
     with Replacement(name, "lease.Lease.__init__", change).in_place():
         assert not any(outcome.failure for outcome in outcomes(1))
-        assert first_failure_in_successions(1) is None
+        assert first_failure_in_leader_changes(1) is None
 
 
 def test_the_spec_ends_the_lease_of_a_deposed_leader_before_the_next_commit():
@@ -117,7 +117,7 @@ def test_a_change_keeps_its_meaning_in_a_smaller_cluster():
 
 
 @pytest.mark.parametrize("name", ["raft", "paxos"])
-def test_the_named_proof_is_about_the_class_that_judges(name):
+def test_the_named_proof_is_about_the_class_that_is_checked(name):
     runs = IMPLEMENTATIONS[name]
     assert type(runs.cluster().checker.run.protocol) is runs.spec
     assert issubclass(shipped_proof(runs.proof), runs.spec)

@@ -29,7 +29,7 @@ def first_failure():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "sentence"), [*zip(BELIEFS_AND_TIMERS, SENTENCES, strict=True)])
-def test_a_mistake_is_named_with_its_rule(mutant, sentence):
+def test_a_bug_is_named_with_its_rule(mutant, sentence):
     with mutant.in_place():
         failure = first_failure()
         assert sentence in str(failure.error)
@@ -45,7 +45,7 @@ def test_a_vote_that_nobody_granted_is_found_without_a_majority():
         c.work(1)
 
 
-def test_a_hidden_timer_is_judged_by_its_elections(monkeypatch):
+def test_a_hidden_timer_is_checked_by_its_elections(monkeypatch):
     hide(monkeypatch, State, "election_elapsed")
     with Replacement(
         "early", "replication.handle_append_entries", keeping("election_elapsed")
