@@ -1,4 +1,4 @@
-"""`python -m benchmarks [--quick | --write]`: measure how fast Ionian explores, compared with other tools.
+"""`python -m benchmarks [--quick | --write]`: compare the speed of Ionian, Spin and TLC.
 
 The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through
 `TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`. All explorers must find the same number of

@@ -238,6 +238,8 @@ class Runs:
             return random.choice([{}, {}, drawn]) | SHORT_TIMEOUTS if self.draw_features else drawn
 
         def undefended(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            if not self.cluster.has_roles:
+                return drawn
             return {**self.scenario_settings} if random.random() < 0.7 else drawn | SHORT_TIMEOUTS
 
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
@@ -261,7 +263,7 @@ class Runs:
         short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
         leaders = partial(short, "change_leader", features=0.7, settings=short_timeouts)
         changing = partial(short, features=0, settings=with_spares)
-        diverging = partial(short, "diverge_logs", features=0, settings=undefended, stabilized=0)
+        cold = partial(short, features=0, settings=undefended, stabilized=0)
         found = [
             *(Focus(happens.__name__, 1, endings=mostly_brief) for happens in self.situations),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
@@ -269,10 +271,10 @@ class Runs:
             Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),
             leaders(self.outage_runs, (0, 1, 2, 2, 3), endings=outages),
             leaders(0.8 * mixed, (5,), features=1),
-            leaders(self.undefended_runs, (8,), features=0, settings=undefended, stabilized=0),
-            short("reboot", 4, (2, 4), others=(1, 3), stabilized=0, boost=10),
+            cold("change_leader", self.undefended_runs, (8,)),
+            cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.3 if mixed else 0, endings=steady, settings=roomy, boost=5),
-            diverging(25 if nodes >= 5 else 2),  # the logs of fewer nodes rarely can
+            cold("diverge_logs", 25 if nodes >= 5 else 2),  # few nodes rarely diverge
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
         possible = [name for name, kind in self.actions.items() if kind.fewest_nodes <= nodes]

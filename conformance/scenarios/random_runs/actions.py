@@ -108,6 +108,18 @@ class Player:
                 for voter in self.group[1:]:
                     c.tick(voter)
 
+    def _split_vote(self) -> None:
+        """Several nodes time out, some twice. Then messages are reordered, and nodes restart."""
+        c, random = self.c, self.random
+        for n in random.choices(c.ids, k=5):
+            self.node, self.group = n, [n]
+            self._elect()
+        for n in random.choices(c.ids, k=4 * len(c.ids)):
+            c.work(n)
+            c.carry(c.ids, lambda _: random.random() < 0.7)
+            if random.random() < 0.15:
+                c.reboot(n)
+
     def _silence(self) -> None:
         """A node hears nothing for longer than any of its timeouts."""
         for _ in range(2 * self.c.hosts[self.node].config.election_ticks + 2):
@@ -162,6 +174,7 @@ ACTIONS = {
     "heartbeat": ActionKind(lambda p: p.c.tick(p.node), 3),
     "propose": ActionKind(lambda p: p.c.propose_many(p.node, p.random.randint(1, 2)), 5),
     "elect": ActionKind(Player._elect, 5, "write"),
+    "split_vote": ActionKind(Player._split_vote, fewest_nodes=2),
     "reboot": ActionKind(Player._reboot, 1.5),
     "old_messages": ActionKind(Player._old_messages, 4),
     "old_message": ActionKind(Player._old_message, 2),

@@ -1,4 +1,4 @@
-"""examples/asyncio_raft.py with other habits, with bugs, and with slips in its adapter."""
+"""examples/asyncio_raft.py with correct variations, with bugs, and with errors in its adapter."""
 
 import asyncio
 import random

@@ -258,7 +258,7 @@ def test_quorums_must_meet():
 
 
 def test_an_attribute_that_the_checker_reads_is_missing():
-    """One message says what is missing, and where to find the list of all attributes that are read."""
+    """One message says what is missing, and where the required attributes are listed."""
     c = paxos.PaxosCluster(nodes=3)
     c.hosts[1].disk.storage.acceptor = SimpleNamespace(max_bal=None)
     c.propose(1)
