@@ -206,7 +206,8 @@ class Runs:
         random = Random(f"plan of {seed}")
         focuses: list[Focus] = []
         for focus in self.focuses(nodes):
-            mean = focus.runs * (focus.boost if seed < _SCENARIO_SEEDS else 1)
+            # The events of a user's Raft are too expensive for a boost.
+            mean = focus.runs * (1 if self.make_node or seed >= _SCENARIO_SEEDS else focus.boost)
             focuses += [focus] * int(mean + random.random())
         planned = [partial(self.generated, self.draw(random, focus, nodes)) for focus in focuses]
         for number, route in enumerate(self.routes):
@@ -252,20 +253,19 @@ class Runs:
         brief = (LivenessCheck.BARE_MAJORITY, LivenessCheck.ALL_NODES)
         mostly_brief = (LivenessCheck.FULL, *brief * self.full_ends)
         faulty = (LivenessCheck.BARE_MAJORITY, LivenessCheck.OUTAGE, LivenessCheck.NONE)
-        outages = (
-            LivenessCheck.OUTAGE,
-            LivenessCheck.OUTAGE,
-            LivenessCheck.OUTAGE,
-            LivenessCheck.FULL_OUTAGE,
-        )
+        outages = (LivenessCheck.OUTAGE,) * 3 + (LivenessCheck.FULL_OUTAGE,)
         steady = (LivenessCheck.STEADY_WRITES,)
         mixed = self.featured_runs if self.draw_features else 0
         short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
+        # Further faults could depose the leader, and so undo the harm of a situation.
+        undisturbed = partial(Focus, others=(0,), endings=(LivenessCheck.ALL_NODES,), features=0)
         leaders = partial(short, "change_leader", features=0.7, settings=short_timeouts)
         changing = partial(short, features=0, settings=with_spares)
         cold = partial(short, features=0, settings=undefended, stabilized=0)
         found = [
             *(Focus(happens.__name__, 1, endings=mostly_brief) for happens in self.situations),
+            *(undisturbed(happens.__name__, 0.1, boost=10) for happens in self.situations),
+            short("reboot", 0.5, (4,), boost=10),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
             Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, stabilized=0.3),
             Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),

@@ -1,6 +1,8 @@
 """Programs that import modules by their former paths keep working."""
 
 from importlib import import_module
+from inspect import unwrap
+from operator import attrgetter
 
 import pytest
 
@@ -31,7 +33,8 @@ RELEASED = {
 @pytest.mark.parametrize(("module", "name"), [*RELEASED.items(), ("violation", "BrokenDuty")])
 def test_a_former_path_gives_the_present_object(module, name):
     found = getattr(import_module(f"conformance.{module}"), name)
-    assert found is getattr(import_module(found.__module__), name)
+    present = attrgetter(found.__qualname__)(import_module(found.__module__))
+    assert unwrap(found) is unwrap(present)  # some functions are now methods of the cluster
 
 
 def test_a_moved_module_exists_once():

@@ -9,6 +9,7 @@ import pytest
 from ionian.conformance import raft
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
+from ionian.conformance.raft.actions import situations as raft_situations
 from ionian.conformance.raft.scenarios import RUNS as RAFT
 
 
@@ -34,13 +35,13 @@ def happened(situation):
 
 
 def test_a_leader_that_handed_over_and_was_cut_off_has_a_successor():
-    c, leader, other = happened(raft.situations.cut_off_as_it_hands_over)
+    c, leader, other = happened(raft_situations.cut_off_as_it_hands_over)
     assert (c.role(leader), c.role(other)) == ("leader", "leader")
     assert c.hosts[other].node.commit_index > c.hosts[leader].node.commit_index
 
 
 def test_a_snapshot_is_under_way():
-    c, leader, other = happened(raft.situations.snapshot_under_way)
+    c, leader, other = happened(raft_situations.snapshot_under_way)
     assert "InstallSnapshot" in {type(m).__name__ for m in c.links[leader, other]}
 
 
