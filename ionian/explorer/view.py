@@ -25,7 +25,7 @@ from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import Protocol, ir
 
 _WIDEST_CELLS = 28
-"""If the states in a row of the columns have more letters, only dots fit beside the cluster."""
+"""If the states in a row of the table have more letters, only dots fit beside the cluster."""
 
 
 @dataclass(frozen=True)
@@ -109,7 +109,7 @@ def _cluster(
     names: Mapping[str, str] | None = None,
     beside: Sequence[str] = (),
 ) -> dict[str, Any]:
-    """What every page of a state has: the nodes, their steps, and the columns."""
+    """What every page of a state has: the nodes, their steps, and the run so far."""
     protocol, states = behaviours.protocol(address), behaviours.trace(address).states
     columns, state = Columns(protocol), states[address.at]
     possible, impossible = steps_from(protocol, columns, state, behaviours.choices)

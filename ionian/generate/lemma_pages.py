@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from ionian.folders import folder_of
-from ionian.generate import rule_pages as pages
+from ionian.generate import rule_pages
 from ionian.generate.clone import require_clone
 from ionian.model_check.explain_proofs.markdown import Section
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, read_hints
@@ -76,7 +76,7 @@ def _section(entry: Entry, needs: Needs, up: str) -> Iterator[str]:
     lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
     for rule in entry.rules:
         lines.append(
-            f'- Depends on the rule ["{rule}"]({up}{pages.link_to(needs.protocol, rule)}).'
+            f'- Depends on the rule ["{rule}"]({up}{rule_pages.link_to(needs.protocol, rule)}).'
         )
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
@@ -101,7 +101,7 @@ def guide_of(name: str) -> Path:
 def guide(name: str) -> str:
     """The text of that file. The part between its marks comes from the records of properties."""
     text = guide_of(name).read_text(encoding="utf-8")
-    link = partial(pages.link_to, PROOFS[name])
+    link = partial(rule_pages.link_to, PROOFS[name])
     cards = property_cards(PROOFS[name]).values()
     sections = [Section(card, FOLDER.parent, link).text() for card in cards]
     begin, end = "<!-- written from properties/ -->", "<!-- end of properties/ -->"
@@ -121,8 +121,8 @@ def main() -> None:
     require_clone()
     for name in SHIPPED:
         page_of(name).write_text(page(name), encoding="utf-8")
-    for name in pages.PAGES:
-        (FOLDER / pages.file_of(name)).write_text(pages.page(name), encoding="utf-8")
+    for name in rule_pages.PAGES:
+        (FOLDER / rule_pages.file_of(name)).write_text(rule_pages.page(name), encoding="utf-8")
     for name in BY_SPEC:
         guide_of(name).write_text(guide(name), encoding="utf-8")
     PICTURE.write_text(picture(), encoding="utf-8")

@@ -77,12 +77,12 @@ def _check_liveness(
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive.
     """
-    from ionian.model_check.prove_liveness import model_checking as checking  # noqa: PLC0415  # another engine
+    from ionian.model_check.prove_liveness import model_checking  # noqa: PLC0415  # another engine
     from ionian.report.proofs.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
 
     with live_line(console(stderr=True), "exploring the scope") as show:
-        most = max_states or checking.MOST_STATES
-        result = checking.check_theorems(protocol, properties, most, show)
+        most = max_states or model_checking.MOST_STATES
+        result = model_checking.check_theorems(protocol, properties, most, show)
     write_json(json_file, result.to_json())
     print_checked(console(), result, full)
     return EXIT_STATUS[result.verdict]
