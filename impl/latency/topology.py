@@ -2,7 +2,7 @@
 
 The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitter_ms`
 (milliseconds, with a row and a column for each region) and `placement` (for each number of nodes,
-the region of each node). `docs/how-to/simulate-a-cluster.md` describes them.
+the region of each node). `docs/how-to/estimate-latency.md` describes them.
 """
 
 from __future__ import annotations
@@ -143,7 +143,7 @@ def _topology(name: str, found: Mapping[str, Any]) -> Topology:
             raise LatencyError(f"{key}: unknown; the keys are {', '.join(_KEYS)}")
     for key in _KEYS[:2]:
         if key not in found:
-            raise LatencyError(f"{key}: missing; see docs/how-to/simulate-a-cluster.md")
+            raise LatencyError(f"{key}: missing; see docs/how-to/estimate-latency.md")
     regions = _regions(found["regions"])
     round_trip = _matrix("round_trip_ms", found["round_trip_ms"], regions)
     jitter = (

@@ -1,6 +1,6 @@
 """Keeps programs for earlier releases working.
 
-Help hides these names; docs/how-to/upgrade.md lists them.
+Help and the manual do not show these names. A renamed option is declared beside its successor.
 
 - `names/`: the aliases of modules, classes, lemmas and variables.
 - `checkers.py`: a former method of the refinement checkers.

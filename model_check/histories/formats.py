@@ -1,6 +1,6 @@
 """Decodes recorded histories: those of Jepsen, and Ionian's own NDJSON.
 
-`docs/how-to/check-linearizability.md` describes the formats. For any file, a decoder returns a
+`docs/reference/history-formats.md` describes the formats. For any file, a decoder returns a
 history of the model or raises InputError with file and line.
 """
 

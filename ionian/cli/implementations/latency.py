@@ -127,7 +127,7 @@ def latency(
     times how long no write succeeds.
 
     Round-trip times come from the topology, and processing takes no time. See
-    docs/how-to/simulate-a-cluster.md.
+    docs/how-to/estimate-latency.md.
     """
     settings, out, studies = Settings(**asked), console(), []
     methods = METHODS if stats or json_file or picture else ANSWER
@@ -152,7 +152,7 @@ def latency(
                 out.print()
             print_answer(out, studies[-1], settings)
         out.print(
-            Text("--stats shows all figures; for --topology, see docs/how-to/simulate-a-cluster.md")
+            Text("--stats shows all figures; for --topology, see docs/how-to/estimate-latency.md")
         )
         if stats:
             out.print()

@@ -60,7 +60,7 @@ def validate(
     """Check whether each FILE shows a valid run of Raft. `-` is standard input.
 
     For an invalid trace, the report shows the first invalid line, what the node did wrong, and the
-    rule of Raft that it broke. Files may be compressed (.gz). docs/how-to/validate-traces.md
+    rule of Raft that it broke. Files may be compressed (.gz). docs/reference/trace-format.md
     describes the format.
 
     \b

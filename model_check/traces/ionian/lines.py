@@ -2,7 +2,7 @@
 
 An error names the line and the field.
 
-`docs/how-to/validate-traces.md` describes the format.
+`docs/reference/trace-format.md` describes the format.
 """
 
 from __future__ import annotations
