@@ -27,8 +27,6 @@ SMALLER = {
         "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
     ),
     "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
-    "-m ionian.generate.proof_hints raft": "-m ionian.generate.proof_hints paxos",
-    "-m ionian.generate.proof_hints deployed-raft": "-m ionian.generate.proof_hints voting",
     "-m tests.conformance.mutants.catalogue --write": (
         "-m tests.conformance.mutants.catalogue --write 'one vote too few'"
     ),
