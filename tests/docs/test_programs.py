@@ -15,7 +15,7 @@ from tests.docs.pages import DOCS
 from tests.docs.test_index import FOLDERS, PAGES, ROOT
 from tests.model_check.tlc import JAR
 
-TEXT = "".join(page.read_text(encoding="utf-8") for page in PAGES)
+TEXT = "".join(page.read_text(encoding="utf-8") for page in (*PAGES, ROOT / "proofs/__init__.py"))
 PROGRAMS = set(re.findall(r"`python (-m [^`]+|tests/[^`]+)`", TEXT))
 SELECTIONS = sorted(set(re.findall(r"`(?:\w+=\S+ )?pytest ([^`]+)`", TEXT)))
 
@@ -27,6 +27,7 @@ SMALLER = {
         "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
     ),
     "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
+    "-m ionian.generate.proof_hints raft": "-m ionian.generate.proof_hints paxos",
     "-m tests.conformance.mutants.catalogue --write": (
         "-m tests.conformance.mutants.catalogue --write 'one vote too few'"
     ),
