@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from functools import wraps
 from importlib import import_module
+from inspect import getattr_static
 from operator import attrgetter
 from types import FunctionType, ModuleType
 from typing import Any
@@ -211,12 +212,24 @@ def _add_to_class(owner: type[Any], names: Mapping[str, str]) -> None:
         if present.endswith(":"):
             setattr(owner, former, _method(present.removesuffix(":"), former))
             continue
-        # A constant is read from the class, where a property would have no value.
-        setattr(owner, former, getattr(owner, present) if former.isupper() else _alias(present))
+        # Constants and methods may be read from the class, where a property would have no value.
+        value = getattr(owner, present, None)
+        if isinstance(getattr_static(owner, present, None), FunctionType):
+            setattr(owner, former, _forwarding(getattr(owner, present), present))
+        else:
+            setattr(owner, former, value if former.isupper() else _alias(present))
 
 
 def _alias(present: str) -> property:
     return property(attrgetter(present), lambda self, value: setattr(self, present, value))
+
+
+def _forwarding(method: Callable[..., object], present: str) -> Callable[..., object]:
+    @wraps(method)
+    def forwarding(self: object, *arguments: object, **keywords: object) -> object:
+        return getattr(self, present)(*arguments, **keywords)  # a subclass may override it
+
+    return forwarding
 
 
 def _method(module: str, name: str) -> Callable[..., object]:

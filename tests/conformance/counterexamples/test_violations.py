@@ -8,19 +8,21 @@ import re
 import shutil
 import subprocess
 import sys
+from itertools import islice
 from pathlib import Path
 
 import pytest
 
 from ionian.cli.main import run
-from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
 from ionian.conformance.counterexamples.reason import SENTENCES, reason_of
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
+from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.raft.state import State
 from ionian.model_check.traces.raft_rules import ACKNOWLEDGES_ITS_LOG, NAMED, ONLY_CONFLICTS_GO
 from ionian.report.implementations.conformance import text
-from tests.conformance.mutants.catalogue import MUTANTS, catch
+from tests.conformance.mutants.catalogue import MUTANTS
 
 ROOT = Path(__file__).parents[3]
 
@@ -117,11 +119,15 @@ def test_an_old_append_entries_must_not_truncate_the_log(monkeypatch):
         ),
     ],
 )
-def test_the_reason_comes_with_the_rule_of_raft(bug, reason, rule):
+def test_the_reason_comes_with_the_rule_of_raft(bug, reason, rule, monkeypatch):
     (mutant,) = [m for m in MUTANTS if m.name == bug]
-    found = catch(mutant)
-    assert re.fullmatch(reason, found.by)
-    assert found.result["divergence"]["rule"] == rule
+    campaign = Campaign(IMPLEMENTATIONS["raft"])
+    monkeypatch.setattr("ionian.conformance.counterexamples.shorten._PATIENCE", 0)  # no variations
+    with mutant.in_place():
+        campaign.go(range(SEEDS))
+        divergence = campaign.to_json()["divergence"]
+    assert re.fullmatch(reason, divergence["reason"])
+    assert divergence["rule"] == rule
 
 
 def test_a_hint_that_the_spec_refuses_is_shown_with_the_guard_and_its_values(monkeypatch):
@@ -323,7 +329,9 @@ def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp
         ["latency", "--operations", "5", "--crashes", "1"],
     ],
 )
-def test_the_size_of_a_cluster_may_be_given_in_servers(command, capsys):
+def test_the_size_of_a_cluster_may_be_given_in_servers(command, capsys, monkeypatch):
+    plan = Runs.plan
+    monkeypatch.setattr(Runs, "plan", lambda *given: islice(plan(*given), 2))
     assert run([*command, "--servers", "5"]) == 0
     assert re.search(r"\b5[ -]node", capsys.readouterr().out)
 

@@ -306,7 +306,7 @@ def test_a_rival_may_depose_a_new_leader_only_in_the_next_tick(deposed_at, is_ex
     """Each command takes three ticks, and the first leader is elected during the first command."""
     oracle = LivenessOracle(RaftCluster(3).subject())
     elections = {1, *deposed_at}
-    oracle.subject.leadership = lambda: Leadership(sum(t <= oracle._now for t in elections), 1)
+    oracle.adapter.leadership = lambda: Leadership(sum(t <= oracle._now for t in elections), 1)
 
     async def command():
         oracle._now += 3

@@ -42,13 +42,18 @@ def assert_same(behaviour):
     assert not behaviour.obstacles
 
 
+def kind_of(run):
+    """Each scripted or model-based run is a kind of its own. A random run has that of its focus."""
+    return run.args[0].actions[-1].kind if run.func.__name__ == "generated" else run
+
+
 @pytest.mark.slow
 @pytest.mark.parametrize("name", IMPLEMENTATIONS)
 def test_the_same_code_never_differs(name):
     """This fails if a kind of run reaches a node by a path that bypasses the old hosts."""
     behaviour, runs = compared(name)
-    outcome = runs.run(0, 3)
-    assert outcome.failure is None
+    for run in {kind_of(run): run for run in runs.plan(0, 3)}.values():
+        assert runs.make(run).failure is None
     assert_same(behaviour)
 
 

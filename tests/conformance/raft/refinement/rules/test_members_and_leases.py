@@ -1,6 +1,6 @@
 """Random runs change members and drift clocks, and are checked against the spec that is proved."""
 
-from itertools import product
+from itertools import chain, product
 
 import pytest
 
@@ -33,7 +33,11 @@ def outcomes(seeds):
 
 def first_failure(sentence):
     """A mutant may break other rules, too."""
-    failures = (outcome.failure for outcome in outcomes(SEEDS) if outcome.failure)
+    featured = [number for number, r in enumerate(RUNS.routes) if r.members or r.leases]
+    model_based = (RUNS.routed(number, 0, max(3, RUNS.routes[number].nodes)) for number in featured)
+    failures = (
+        outcome.failure for outcome in chain(model_based, outcomes(SEEDS)) if outcome.failure
+    )
     return next(failure for failure in failures if sentence in said(failure.error))
 
 
@@ -66,11 +70,12 @@ def test_a_sibling_is_found_by_random_runs(mutant):
         assert any(RUNS.run(seed, MIX[seed % len(MIX)]).failure for seed in range(SEEDS))
 
 
-def first_failure_in_leader_changes(seeds):
-    """Of the runs of the plain command."""
+def first_failure_in_leader_changes(seeds, feature="election_ticks"):
+    """Among the runs of the plain command whose settings have this key."""
     planned = (run for seed in range(seeds) for run in RUNS.plan(seed, MIX[seed % len(MIX)]))
     schedules = (run.args[0] for run in planned if run.func == RUNS.generated)
-    found = (RUNS.generated(s) for s in schedules if s.actions[-1].kind == "change_leader")
+    changes = (s for s in schedules if s.actions[-1].kind == "change_leader")
+    found = (RUNS.generated(s) for s in changes if feature in s.settings)
     return next((outcome.failure for outcome in found if outcome.failure), None)
 
 
@@ -82,7 +87,9 @@ def test_correct_code_passes_quick_leader_changes():
 @pytest.mark.parametrize("mutant", UNFINISHED_WORK, ids=lambda m: m.name)
 def test_a_bug_with_unfinished_work_is_found(mutant):
     with mutant.in_place():
-        failure = first_failure_in_leader_changes(SEEDS)
+        failure = first_failure_in_leader_changes(
+            SEEDS, "lease_ticks" if "lease" in mutant.name else "spares"
+        )
         assert type(failure.error) is RefinementViolation
     assert failure.play.replay()[0] is None
 
