@@ -58,7 +58,7 @@ SIZES = range(1, 10)
 MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
 """The cluster size of each seed, unless one is given. Some bugs need a particular size."""
 
-UNSEEN_BY_MONITOR = "the safety monitor does not check"
+UNSEEN_BY_MONITOR = "not checked"
 PROOF_NOT_RUN = "the spec is proved separately by"
 
 

@@ -5,6 +5,8 @@ Nobody can make their batches small, so these take many entries.
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.scenarios.random_runs import situations
 
@@ -13,7 +15,7 @@ _MANY = 12
 _SOME = 4
 
 
-def lead(c: OwnRaftCluster, leader: int, group: list[int]) -> None:
+def lead(c: OwnRaftCluster, leader: int, group: Sequence[int]) -> None:
     """Time passes for a leader, and a group hears from it."""
     for _ in range(_SOME):
         c.tick(leader)

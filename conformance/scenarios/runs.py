@@ -243,6 +243,10 @@ class Runs:
                 return drawn
             return {**self.scenario_settings} if random.random() < 0.7 else drawn | SHORT_TIMEOUTS
 
+        def small_batches(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            # A log mixes the work of several leaders if each entry has a message of its own.
+            return undefended(random, drawn) | {"max_batch_bytes": random.choice([1, 1, 1000])}
+
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             return drawn | SHORT_TIMEOUTS | {"spares": random.randrange(nodes)}
 
@@ -271,7 +275,7 @@ class Runs:
             Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),
             leaders(self.outage_runs, (0, 1, 2, 2, 3), endings=outages),
             leaders(0.8 * mixed, (5,), features=1),
-            cold("change_leader", self.undefended_runs, (8,)),
+            cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.3 if mixed else 0, endings=steady, settings=roomy, boost=5),
             cold("diverge_logs", 25 if nodes >= 5 else 2),  # few nodes rarely diverge

@@ -7,6 +7,7 @@ leaders may not know that they are deposed, and the same nodes lead again before
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from random import Random
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
@@ -23,7 +24,7 @@ class LeaderChanges:
         self._cluster, self._random = cluster, random
         self._requests = ["propose", *cluster.optional_events()]
         self._compacts = random.random() < 0.5 and "compact" in cluster.weights
-        self._commit_rate = random.choice([0, 1, 1] if self._requests[1:] else [0, 0, 0.3, 1])
+        self._commit_rate = random.choice([0, 1, 1] if self._requests[1:] else [0, 0, 0, 0.3, 1])
         self._is_abrupt = self._commit_rate == 1 and random.random() < 0.7
         """Whether a leader's last requests reach no other node."""
         self._former: list[int] = []
@@ -60,7 +61,7 @@ class LeaderChanges:
             c.tick(leader)
             c.talk([leader, reached], random.choice([0, 0, 2, 4]))
         else:
-            c.carry(c.ids, lambda message: message.sender != leader or random.random() < 0.6)
+            c.carry(c.ids, lambda message: message.sender != leader or random.random() < 0.8)
 
     def _elect(self, group: list[int], favourite: int) -> int | None:
         """A leader of the group. If it is new, it has sent nothing yet."""
@@ -98,7 +99,7 @@ class LeaderChanges:
             reach_next_stage(c, leader, group)
 
 
-def reach_next_stage(c: ScriptedCluster, leader: int, group: list[int]) -> None:
+def reach_next_stage(c: ScriptedCluster, leader: int, group: Sequence[int]) -> None:
     """A group talks, until the leader has written the next configuration. No other node has it."""
     before = c.stage(leader)
     for _ in range(ROUNDS):
