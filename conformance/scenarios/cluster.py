@@ -162,13 +162,16 @@ class ScriptedCluster(AdaptableCluster):
         Messages to and from other nodes wait on their links, and so do some kinds of messages.
         """
         for _ in range(rounds):
+            before = self.calls
             for n in group:
                 self.work(n)
             self.carry(group, lambda message: type(message) in waiting)
+            if self.calls == before:
+                return
 
     def carry(self, group: Sequence[int], is_held: Callable[[Any], bool]) -> None:
         """The messages within a group arrive, except those that are held on their links."""
-        for link in product(group, group):
+        for link in filter(self.links.get, product(group, group)):
             position = 0
             for message in list(self.links[link]):
                 if is_held(message):

@@ -261,13 +261,14 @@ class Runs:
         steady = (LivenessCheck.STEADY_WRITES,)
         mixed = self.featured_runs if self.draw_features else 0
         short = partial(Focus, others=(0, 0, 0, 1), endings=(LivenessCheck.NONE,))
+        situation = partial(Focus, runs=1 if self.make_node else 0.5, endings=mostly_brief, boost=2)
         # Further faults could depose the leader, and so undo the harm of a situation.
         undisturbed = partial(Focus, others=(0,), endings=(LivenessCheck.ALL_NODES,), features=0)
         leaders = partial(short, "change_leader", features=0.7, settings=short_timeouts)
         changing = partial(short, features=0, settings=with_spares)
         cold = partial(short, features=0, settings=undefended, stabilized=0)
         found = [
-            *(Focus(happens.__name__, 1, endings=mostly_brief) for happens in self.situations),
+            *(situation(happens.__name__) for happens in self.situations),
             *(undisturbed(happens.__name__, 0.1, boost=10) for happens in self.situations),
             short("reboot", 0.5, (4,), boost=10),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
@@ -277,8 +278,8 @@ class Runs:
             leaders(0.8 * mixed, (5,), features=1),
             cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
-            changing("propose", 0.3 if mixed else 0, endings=steady, settings=roomy, boost=5),
-            cold("diverge_logs", 25 if nodes >= 5 else 2),  # few nodes rarely diverge
+            changing("propose", 0.2 if mixed else 0, endings=steady, settings=roomy, boost=8),
+            cold("diverge_logs", 22 if nodes >= 5 else 2),  # few nodes rarely diverge
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
         possible = [name for name, kind in self.actions.items() if kind.fewest_nodes <= nodes]

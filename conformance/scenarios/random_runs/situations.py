@@ -1,6 +1,6 @@
 """Situations: scripted event sequences of replicated logs that rarely occur by chance.
 
-Each is an action of random runs (`actions.py`), and the focus of one run of each seed. In each, the
+Each is an action of random runs (`actions.py`), and also the focus of some of them. In each, the
 first node is the leader, unless a random run has none at that moment, and the second is any other
 node. Nodes may be down.
 """
