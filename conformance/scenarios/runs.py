@@ -210,11 +210,11 @@ class Runs:
             mean = focus.runs * (1 if self.make_node or seed >= _SCENARIO_SEEDS else focus.boost)
             focuses += [focus] * int(mean + random.random())
         planned = [partial(self.generated, self.draw(random, focus, nodes)) for focus in focuses]
+        first = len(self.situations)  # these and the routes find the most bugs for their cost
+        yield from planned[:first]
         for number, route in enumerate(self.routes):
             if route.nodes <= nodes and (seed == 0 or (number + seed) % 7 == 0):
-                planned.append(partial(self.routed, number, seed, nodes))
-        first = len(self.situations)  # they find the most bugs for their cost
-        yield from planned[:first]
+                yield partial(self.routed, number, seed, nodes)
         yield from random.sample(planned[first:], len(planned[first:]))
         for ending in _VARIATIONS:
             start = (corpus and corpus.rare(random)) or self.draw_start(random, nodes)
@@ -273,13 +273,13 @@ class Runs:
             short("reboot", 0.5, (4,), boost=10),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
             Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, stabilized=0.3),
-            Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85),
+            Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85, boost=2),
             leaders(self.outage_runs, (0, 1, 2, 2, 3), endings=outages),
             leaders(0.8 * mixed, (5,), features=1),
             cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.2 if mixed else 0, endings=steady, settings=roomy, boost=8),
-            cold("diverge_logs", 22 if nodes >= 5 else 2),  # few nodes rarely diverge
+            cold("diverge_logs", 25 if nodes >= 5 else 2, boost=3),  # it rarely works with fewer
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
         possible = [name for name, kind in self.actions.items() if kind.fewest_nodes <= nodes]

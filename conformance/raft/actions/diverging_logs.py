@@ -16,7 +16,7 @@ from ionian.conformance.scenarios.random_runs.actions import Action, Player
 
 _ELECTIONS = 3
 """A candidate may need one election to learn the term, and one to get past a former leader."""
-_BURSTS = {4: 17, 40: 2, 2_000: 1}
+_BURSTS = {4: 15, 40: 2, 500: 2, 2_000: 1}
 """The most commands that arrive together in a run, and how often each size is drawn."""
 _ROOM = 100
 """A burst has at most one command per this many bytes of a batch, to need few messages."""
