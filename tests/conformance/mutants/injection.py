@@ -121,11 +121,11 @@ def seeing(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
 def setting(name: str, value: Callable[..., Any]) -> Callable[..., Any]:
     """The function ends by setting an attribute of its first argument.
 
-    `value` is called then, with the same arguments.
+    `value` is called then, with the same positional arguments.
     """
 
-    def instead(original, owner, *arguments):
-        result = original(owner, *arguments)
+    def instead(original, owner, *arguments, **named):
+        result = original(owner, *arguments, **named)
         setattr(owner, name, value(owner, *arguments))
         return result
 

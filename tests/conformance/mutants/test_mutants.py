@@ -44,7 +44,7 @@ def test_a_mutant_is_found(mutant):
     """Within a minute, shrinking included."""
     found = catch(mutant)
     assert found is not None, "it survives"
-    misfits = ("NameError", "UnboundLocalError", "AttributeError")
+    misfits = ("NameError", "UnboundLocalError", "AttributeError", "TypeError")
     raised = found.result["divergence"].get("error", "")
     assert not raised.startswith(misfits), "the mutant no longer fits the code"
     assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
