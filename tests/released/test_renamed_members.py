@@ -7,6 +7,7 @@ from importlib import import_module
 
 import pytest
 
+from ionian.conformance.raft import RaftCluster
 from ionian.former.names.members import MEMBERS
 from ionian.spec.raft import Raft
 
@@ -33,3 +34,28 @@ def test_a_constant():
     from ionian.model_check.explore.search.boxes.kernel.records import At
 
     assert At.TROUBLE == At.FAILURE
+
+
+@pytest.mark.parametrize("is_mixin", [False, True])
+def test_an_override_under_the_former_name_is_still_called(is_mixin):
+    calls = []
+
+    class Present(RaftCluster):
+        def campaign(self, n):
+            calls.append("campaign")
+            super().campaign(n)
+
+    class Former(object if is_mixin else Present):
+        def stand(self, n):
+            calls.append("stand")
+            super().stand(n)
+
+    class Both(Former, Present):
+        pass
+
+    c = Both(3)
+    c.elect(1)
+    assert (calls, c.role(1)) == (["stand", "campaign"], "leader")
+    c.stand(2)
+    Present(3).stand(1)
+    assert calls[2:] == ["stand", "campaign", "campaign"]

@@ -8,7 +8,7 @@ from importlib import import_module
 from inspect import getattr_static
 from operator import attrgetter
 from types import FunctionType, ModuleType
-from typing import Any
+from typing import Any, cast
 
 _CHECK = "ionian.conformance.refactor_check"
 _SEARCH = "ionian.model_check.explore.search"
@@ -215,7 +215,8 @@ def _add_to_class(owner: type[Any], names: Mapping[str, str]) -> None:
         # Constants and methods may be read from the class, where a property would have no value.
         value = getattr(owner, present, None)
         if isinstance(getattr_static(owner, present, None), FunctionType):
-            setattr(owner, former, _forwarding(getattr(owner, present), present))
+            setattr(owner, former, _forwarding(owner, former, present))
+            _follow_overrides(owner, former, present)
         else:
             setattr(owner, former, value if former.isupper() else _alias(present))
 
@@ -224,12 +225,30 @@ def _alias(present: str) -> property:
     return property(attrgetter(present), lambda self, value: setattr(self, present, value))
 
 
-def _forwarding(method: Callable[..., object], present: str) -> Callable[..., object]:
-    @wraps(method)
+def _forwarding(owner: type[Any], former: str, present: str) -> Callable[..., object]:
+    @wraps(getattr(owner, present))
     def forwarding(self: object, *arguments: object, **keywords: object) -> object:
-        return getattr(self, present)(*arguments, **keywords)  # a subclass may override it
+        # An override of the former name gets here through `super()`, and must not be called again.
+        classes = type(self).__mro__
+        overriding = [cls for cls in classes[: classes.index(owner)] if former in vars(cls)]
+        target = super(overriding[-1], self) if overriding else self
+        return getattr(target, present)(*arguments, **keywords)
 
     return forwarding
+
+
+def _follow_overrides(owner: type[Any], former: str, present: str) -> None:
+    """Ionian calls only the present name, so let that lead to an override of the former one."""
+    earlier = vars(owner).get("__init_subclass__")
+
+    def init_subclass(cls: type[Any], /, **keywords: object) -> None:
+        hook = earlier.__get__(None, cls) if earlier else super(owner, cls).__init_subclass__
+        hook(**keywords)
+        nearest = next(vars(c) for c in cls.__mro__ if vars(c).keys() & {former, present})
+        if present not in nearest and nearest[former] is not vars(owner)[former]:
+            setattr(cls, present, nearest[former])
+
+    cast("Any", owner).__init_subclass__ = classmethod(init_subclass)
 
 
 def _method(module: str, name: str) -> Callable[..., object]:
