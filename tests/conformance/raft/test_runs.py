@@ -39,7 +39,7 @@ from tests.conformance.raft.refinement.full_comparison import all_differences
 @pytest.mark.refinement
 @pytest.mark.parametrize("nodes", [1, 2, 3, 5])
 def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
-    for seed in range(budget // 20):
+    for seed in range(max(1, budget // 20)):
         assert RUNS.chaos(seed, nodes).failure is None
 
 
@@ -47,7 +47,7 @@ def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
 @pytest.mark.refinement
 @pytest.mark.parametrize("nodes", [3, 5])
 def test_runs_in_simulated_time(nodes, budget):
-    for seed in range(budget // 30):
+    for seed in range(max(1, budget // 30)):
         outcome = RUNS.simulation(seed, nodes)
         assert outcome.failure is None
         assert outcome.events > 1_000
