@@ -80,14 +80,14 @@ class PaxosLiveness(Paxos):
 
     # --- Lemmas
 
-    @lemma("liveness")
+    @lemma("progress")
     def ballots_were_started(self) -> bool:
         """Each promise and each proposal is for a ballot that has started."""
         return all(Prepare(m.ballot) in self.prepares for m in self.promises) and all(
             Prepare(m.ballot) in self.prepares for m in self.accepts
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def max_bal_has_a_cause(self) -> bool:
         """An acceptor's `max_bal` is a ballot that it has promised, or one with a proposal."""
         return all(
@@ -97,14 +97,14 @@ class PaxosLiveness(Paxos):
             if self.max_bal[a] == b
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def one_proposal_per_ballot(self) -> bool:
         """At most one value is proposed in a ballot."""
         return all(
             m.value == n.value for m in self.accepts for n in self.accepts if m.ballot == n.ballot
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def some_value_is_safe(self) -> bool:
         """The votes that a quorum reports always leave some value safe to propose.
 

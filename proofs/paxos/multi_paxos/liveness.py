@@ -129,24 +129,24 @@ class MultiPaxosLiveness(MultiPaxos):
 
     # --- Lemmas
 
-    @lemma("liveness")
+    @lemma("progress")
     def ballots_were_started(self) -> bool:
         """Each promise and each proposal is for a ballot that has started."""
         return all(Prepare(m.ballot) in self.prepares for m in self.promises) and all(
             Prepare(m.ballot) in self.prepares for m in self.accepts
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def promises_cover_all_slots(self) -> bool:
         """A promise for one slot is a promise for each slot."""
         return all(self.has_promised(m.acceptor, m.ballot, s) for m in self.promises for s in Slot)
 
-    @lemma("liveness", uses=("promises_cover_all_slots",))
+    @lemma("progress", uses=("promises_cover_all_slots",))
     def proposals_were_prepared(self) -> bool:
         """A ballot with a proposal has the promises of a quorum, for each slot."""
         return all(self.is_prepared(m.ballot, s) for m in self.accepts for s in Slot)
 
-    @lemma("liveness", uses=("proposals_were_prepared",))
+    @lemma("progress", uses=("proposals_were_prepared",))
     def max_bal_has_a_cause(self) -> bool:
         """An acceptor's `max_bal` is a ballot that it, or a whole quorum, has promised."""
         return all(
@@ -157,7 +157,7 @@ class MultiPaxosLiveness(MultiPaxos):
             for s in Slot
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def one_proposal_per_ballot(self) -> bool:
         """In one ballot, at most one value is proposed for a slot."""
         return all(
@@ -167,7 +167,7 @@ class MultiPaxosLiveness(MultiPaxos):
             if m.ballot == n.ballot and m.slot == n.slot
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def some_value_is_safe(self) -> bool:
         """In each slot, the votes that a quorum reports leave some value safe to propose."""
         return all(

@@ -123,7 +123,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
 
     # --- Elections
 
-    @lemma("liveness")
+    @lemma("progress")
     def candidates_have_asked(self) -> bool:
         """A candidate has sent a RequestVote for its term and its log, and counts its own vote."""
         return all(
@@ -134,17 +134,17 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
             if self.role[n] == Role.CANDIDATE
         )
 
-    @lemma("liveness")
+    @lemma("progress")
     def contenders_chose_themselves(self) -> bool:
         """A candidate or leader has voted for itself."""
         return all(self.voted_for[n] == n for n in Node if self.role[n] != Role.FOLLOWER)
 
-    @lemma("liveness")
+    @lemma("progress")
     def requests_show_a_vote(self) -> bool:
         """The sender of a RequestVote has voted for itself, or is in a later term."""
         return all(self.has_stood(m.candidate, m.term) for m in self.vote_requests)
 
-    @lemma("liveness", uses=("contenders_chose_themselves",))
+    @lemma("progress", uses=("contenders_chose_themselves",))
     def append_entries_show_a_vote(self) -> bool:
         """The sender of an AppendEntries has voted for itself and won, or is in a later term."""
         return all(
@@ -157,12 +157,12 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         """Whether n has voted for itself in term t, as far as its state can tell."""
         return t < self.current_term[n] or (self.current_term[n] == t and self.voted_for[n] == n)
 
-    @lemma("liveness")
+    @lemma("progress")
     def vote_replies_within_terms(self) -> bool:
         """A voter has reached the term of its reply."""
         return all(m.term <= self.current_term[m.voter] for m in self.vote_replies)
 
-    @lemma("liveness")
+    @lemma("progress")
     def append_replies_within_terms(self) -> bool:
         """A follower has reached the term of its reply."""
         return all(m.term <= self.current_term[m.follower] for m in self.append_replies)
@@ -170,7 +170,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
     # --- Replication
 
     @lemma(
-        "liveness",
+        "progress",
         uses=(
             "replies_acknowledge",
             "acked_within_leader_log",
@@ -190,7 +190,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         )
 
     @lemma(
-        "liveness",
+        "progress",
         uses=(
             "acked_in_reached_terms",
             "acked_within_leader_log",
@@ -213,7 +213,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         )
 
     @lemma(
-        "liveness",
+        "progress",
         uses=(
             "acknowledged_entries_stay",
             "matches_are_acknowledged",
@@ -233,7 +233,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         )
 
     @lemma(
-        "liveness",
+        "progress",
         uses=("append_entries_come_from_leaders", "leader_was_elected", "election_safety"),
     )
     def leaders_send_alone(self) -> bool:
@@ -246,7 +246,7 @@ class RaftLemmas(RaftProof, RaftWithPreVote):
         )
 
     @lemma(
-        "liveness",
+        "progress",
         uses=("append_entries_come_from_leaders", "leaders_were_elected", "votes_within_terms"),
     )
     def quorums_know_leaders(self) -> bool:
