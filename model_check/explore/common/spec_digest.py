@@ -3,10 +3,27 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import fields, is_dataclass
+from dataclasses import fields, is_dataclass, replace
+from pathlib import Path
 
+from ionian.folders import folder_of
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import SortType
+
+_SAVED_NAMES = {
+    "PaxosLiveness": "PaxosProgress",
+    "MultiPaxosLiveness": "MultiPaxosProgress",
+    "RaftLiveness": "RaftProgress",
+}
+
+
+def as_saved(protocol: Protocol) -> ir.ProtocolIR:
+    """The IR that identifies a saved search. A renamed shipped spec keeps its released name."""
+    spec = protocol.ir
+    is_shipped = Path(spec.place.file).resolve().is_relative_to(folder_of("proofs").resolve())
+    if is_shipped and spec.name in _SAVED_NAMES:
+        return replace(spec, name=_SAVED_NAMES[spec.name])
+    return spec
 
 
 def spec_digest(*parts: object) -> str:

@@ -19,7 +19,7 @@ import numpy as np
 
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.saved_options import asked_of
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
 from ionian.model_check.explore.search.boxes.kernel.records import Box
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import Done, Page, Relaxation, Task
@@ -54,7 +54,7 @@ class Journal:
         program = engine.program
         asked = asked_for(engine.protocol, engine.options) | {
             "format": FORMAT,
-            "spec digest": spec_digest(engine.protocol.ir),
+            "spec digest": spec_digest(as_saved(engine.protocol)),
             "layout": spec_digest(*engine.layout.slots.values(), program.locality.node),
             "dead messages": spec_digest(*program.reduction.receipts.items()),
             "first states": digest([engine.rows_of(engine.first)[0].tobytes()]),

@@ -20,7 +20,7 @@ import numpy as np
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Save, ending_in_order
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
     DelayedExplorer,
     digest,
@@ -45,7 +45,7 @@ def asked_for(protocol: Protocol, options: Options) -> dict[str, Any]:
     """What the command says about the search."""
     origin = Origin.of(protocol)
     return {
-        "spec": protocol.ir.name,
+        "spec": as_saved(protocol).name,
         "scope": dict(origin.scope.sizes),
         "quorums": origin.quorums,
         "rules removed": sorted(origin.without),
@@ -126,7 +126,7 @@ class Resumable(DelayedExplorer):
         The fingerprints of the initial states also show whether the hash function is the same.
         """
         return {
-            "spec digest": spec_digest(self.protocol.ir),
+            "spec digest": spec_digest(as_saved(self.protocol)),
             "layout": spec_digest(*self.layout.slots.values()),
             "dead messages": spec_digest(*self.program.reduction.receipts.items()),
             "first states": digest(
