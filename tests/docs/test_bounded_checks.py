@@ -52,3 +52,22 @@ def test_a_command_prints_what_is_shown(
         assert "..." in shown or at == 0
         printed = printed[at + len(lines) :]
     assert not printed
+
+
+@pytest.mark.slow
+def test_a_passing_bmc_says_what_it_does_not_cover(capsys):
+    assert run(shlex.split("bmc raft --nodes 3 --terms 3 --index 2 --max-depth 6")) == 0
+    assert capsys.readouterr().out.splitlines()[-2:] == [
+        "HOLDS  within this scope for 6 steps; longer behaviours were not checked",
+        "not covered: deadlocks, membership changes, snapshots",
+    ]
+
+
+@pytest.mark.slow
+def test_bmc_finds_the_shortest_violation_within_its_depth(capsys):
+    command = "bmc paxos --acceptors 3 --ballots 2 --max-depth 12"
+    assert run([*command.split(), "--without", "promises from a quorum"]) == 1
+    assert capsys.readouterr().out.splitlines()[-2:] == [
+        "VIOLATED  agreement after 6 steps, the fewest from the start",
+        "next: --full shows all variables, --html run.html writes the run as a page",
+    ]

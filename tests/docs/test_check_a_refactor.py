@@ -34,6 +34,41 @@ WRONG = ("impl/raft/quorum.py", ORIGINAL, MEDIAN)
 CORRECT = ("impl/raft/quorum.py", ORIGINAL, MEDIAN.replace(*FIX))
 WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
+# The parts of the reports that the tutorial leaves out.
+EXPLANATION = """\
+The run, shortened from 47 events to 11, of which 7 are shown:
+  ...
+  n1 ticks; n1 becomes candidate
+  n1 has written, sends RequestVote to n2
+  n2 receives RequestVote(term=1) from n1
+  n2 has written, sends VoteReply to n1
+  n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes leader
+  n1 starts to write, sends AppendEntries to n2
+  n1 has written
+
+After the last event:
+  commit_index[n1]: the spec has 0, the implementation 1
+The spec forbids it at spec/raft.py:{line}:
+  self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n,
+    p]})) is false
+  with self.match_index[n, p] = {n1: 0, n2: 0}, n = n1, i = 1
+
+n1 committed entry 1"""
+PROGRAM = """\
+The run as Python; paste it to step through the implementation:
+from ionian.conformance.raft import RaftCluster
+
+c = RaftCluster(nodes=2, seed=0, election_ticks=2, pre_vote=False)
+c.tick(1)
+c.tick(1)        # n1 becomes candidate
+c.begin(1)
+"""
+
+
+def line_of_the_commit_rule():
+    spec = (REPOSITORY / "spec/raft.py").read_text(encoding="utf-8")
+    return spec.count("\n", 0, spec.index("if p == n or i <= self.match_index[n, p]")) + 1
+
 
 @pytest.fixture
 def ionian(tmp_path):
@@ -107,15 +142,20 @@ def test_the_correct_refactor_passes_all_runs(ionian):
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    ("change", "example"),
-    [(WRONG, DIVERGES), (WRONG, FULL), (WRONG_PAXOS, PAXOS_DIVERGES)],
+    ("change", "example", "start"),
+    [
+        (WRONG, DIVERGES, EXPLANATION),
+        (WRONG, FULL, PROGRAM),
+        (WRONG_PAXOS, PAXOS_DIVERGES, ""),
+    ],
     ids=["short", "full", "paxos"],
 )
-def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example):
+def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     arguments, shown = example
     status, printed = ionian(change, arguments)
     assert status == 1
     assert_shown(shown, printed)
+    assert printed.startswith(start.replace("{line}", str(line_of_the_commit_rule()))), printed
 
 
 @pytest.mark.slow

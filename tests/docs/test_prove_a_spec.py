@@ -62,6 +62,15 @@ def test_the_obligations_shown_are_open_and_no_others(
     assert f"{count - len(still_open)} of {count} obligations proved by z3 " in shown
 
 
+def test_the_lemmas_on_the_decision_alone_leave_two_obligations_open(load_spec: Load) -> None:
+    count, still_open = obligations(proof(load_spec, BEGIN, DECISION))
+    assert count == 23
+    assert still_open == [
+        "open: give_up does not preserve consistency",
+        "open: follow does not preserve consistency",
+    ]
+
+
 def stable(text: str) -> str:
     """A report without the solver's version, times, and places in the source."""
     return re.sub(r"z3 \S+ in \S+ s|\s*\([^()]*\.py:\d+\)", "", text)

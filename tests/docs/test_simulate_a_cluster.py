@@ -11,7 +11,7 @@ from ionian.cli.main import run
 from ionian.impl.host.events import FinishWrite
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.workload import OBJECTS
-from tests.docs.pages import text_of
+from tests.docs.pages import assert_shown, text_of
 
 DOCUMENT = text_of("how-to/simulate-a-cluster.md")
 
@@ -38,12 +38,22 @@ def test_the_commands(
 @pytest.mark.slow
 def test_a_saved_history_has_all_operations(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
-    for command in (
-        "run multi-paxos --nodes 5 --seed 7 --model kv --history history.ndjson",
-        "linearize history.ndjson --model kv --format ionian",
-    ):
-        assert run(command.split()) == 0
-        assert re.match(r"(?s)LINEARIZABLE .*3,812 (client )?operations", capsys.readouterr().out)
+    record = "run multi-paxos --nodes 5 --seed 7 --model kv --history history.ndjson"
+    check = "linearize history.ndjson --model kv --format ionian"
+    assert run(record.split()) == 0
+    assert_shown(
+        "LINEARIZABLE  1 run of multi-paxos: clients saw one consistent key-value store\n"
+        "covered: 5 nodes, 6 injected faults; afterwards, clients were served\n"
+        "3,812 client operations: 3,812 answered, 0 refused, 0 without an answer\n"
+        f"not covered: other seeds; next: ionian {check}\n",
+        capsys.readouterr().out,
+    )
+    assert run(check.split()) == 0
+    assert_shown(
+        "LINEARIZABLE  history.ndjson: clients saw one consistent key-value store\n"
+        "covered: 3,812 operations in 0 s\n",
+        capsys.readouterr().out,
+    )
 
 
 def test_the_example() -> None:

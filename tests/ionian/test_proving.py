@@ -6,6 +6,7 @@ import inspect
 import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -204,4 +205,4 @@ def test_pytest_shows_the_counterexample_in_a_users_folder(mode, tmp_path):
     out = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
     assert "1 failed, 1 passed" in out
     assert "open: acquire does not preserve exclusion" in out
-    assert "proving.py" not in out
+    assert Path(inspect.getfile(assert_proved)).name not in out

@@ -66,6 +66,6 @@ def test_an_explanation_has_a_limit(options, most, stale, monkeypatch, capsys):
 
     monkeypatch.setattr(checker, "explain", endless)
     assert run([*stale, *options]) == 1
-    assert allowed[0] <= command._BLINK
+    assert allowed[0] <= command._BRIEF_WAIT
     assert most / 60 < allowed[1] <= most
     assert "the violation was not located: stopped after the time limit" in capsys.readouterr().out

@@ -213,14 +213,43 @@ def test_tlc_itself(entry):
     assert replace(entry, **asdict(ask(entry))) == entry
 
 
+TIMEOUT = r"""
+\* Node n times out and starts an election (section 5.2; Figure 2, Candidates).
+\*
+\* It has not heard from a leader for too long.
+timeout(n) ==
+    \* A leader has no election timeout. A candidate whose election has failed times out
+    \* again, and starts another one.
+    /\ role[n] # "leader"
+    \* Within the scope.
+    /\ current_term[n] < MaxTerm
+    /\ current_term' = [current_term EXCEPT ![n] = current_term[n] + 1]
+    /\ role' = [role EXCEPT ![n] = "candidate"]
+    /\ voted_for' = [voted_for EXCEPT ![n] = n]
+    /\ votes_granted' = [votes_granted EXCEPT ![n] = {n}]
+    /\ vote_requests' = vote_requests \cup {[term |-> current_term[n] + 1,
+                                             candidate |-> n,
+                                             last_log_index |-> Len(log[n]),
+                                             last_log_term |-> last_term(n)]}
+"""
+
+
+def test_a_later_statement_sees_the_change_of_an_earlier_one():
+    unchanged = (
+        "    /\\ UNCHANGED <<log, commit_index, next_index, match_index, vote_replies, "
+        "append_requests, append_replies,\n"
+        "                   leaders, committed, commit_terms>>\n\n"
+    )
+    assert TIMEOUT + unchanged in export(Raft())[0]
+
+
 def test_the_guide_shows_what_is_exported():
-    """An action with its comments; and a later statement sees an earlier one's change."""
+    """An action with its comments."""
     guide = (Path(__file__).parents[3] / "docs" / "explanation" / "for-tla-users.md").read_text(
         encoding="utf-8"
     )
     (simple,) = re.findall(r"```tla\n(.*?)```", guide, re.DOTALL)
     assert f"\n{simple}\n" in export(Paxos())[0]
-    assert "vote_requests \\cup {[term |-> current_term[n] + 1,\n" in export(Raft())[0]
     assert r"\/ \E a \in Acceptor, m \in accepts : phase_2b(a, m)" in export(Paxos())[0]
 
 
