@@ -22,7 +22,10 @@ def test_the_commands(
     assert run(command.split()[1:]) == 3
     printed = capsys.readouterr().out
     assert "\nINCONCLUSIVE  stopped: time limit of 1 s; no violation so far\n" in printed
-    assert ": --symmetry, --eager\nestimate: " in printed
+    assert (
+        "\nreductions that would apply, and were not used: --symmetry, --eager\nestimate: "
+        in printed
+    )
     resume = command.replace("--save", "--resume")
     assert printed.partition("\nnext:")[2].replace("\\\n", "").split() == resume.split()
     assert run(resume.replace("--max-time 1", "").split()[1:]) == 0
