@@ -17,7 +17,7 @@ from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
-from ionian.model_check.explore.search.storing.table import Prints, Words
+from ionian.model_check.explore.search.storing.table import Hashes, Words
 from ionian.model_check.liveness import cycles
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.shared.running.fairness import Fairness
@@ -47,8 +47,8 @@ class GraphExplorer(Explorer):
         for b in self.buffers:
             b.edges = np.zeros(1 << 21, np.uint64)
         self.instances = instances(protocol, *temporal(protocol))
-        self.states: list[tuple[Prints, npt.NDArray[np.uint8]]] = []
-        self.edges: list[tuple[Prints, int]] = []
+        self.states: list[tuple[Hashes, npt.NDArray[np.uint8]]] = []
+        self.edges: list[tuple[Hashes, int]] = []
         """The steps of each slice, with the number of the first state of its chunk."""
         self.edge_count = 0
         self.needed = 0
@@ -68,7 +68,7 @@ class GraphExplorer(Explorer):
             self.edge_count += int(b.notes[kernel.EDGES]) // 2
             self.states += [] if found is None else [self._describe(found)]
 
-    def _describe(self, chunk: Chunk) -> tuple[Prints, npt.NDArray[np.uint8]]:
+    def _describe(self, chunk: Chunk) -> tuple[Hashes, npt.NDArray[np.uint8]]:
         """The fingerprints of some states, and their rows of `Graph.truth`."""
         hashes, truth, notes = (
             np.zeros(chunk.count, np.uint64),

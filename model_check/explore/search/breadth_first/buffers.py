@@ -6,7 +6,7 @@ import numpy as np
 
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.program.engine import Batch, doubled, padded
-from ionian.model_check.explore.search.storing.table import Prints, Words
+from ionian.model_check.explore.search.storing.table import Hashes, Words
 
 RECENT = 65_536
 """The number of fingerprints that a worker remembers in a slice: more than it finds in one, and few
@@ -25,10 +25,10 @@ class Buffers(Batch):
         self.found = np.zeros(1 << 23, np.int64)
         self.found_at = np.zeros(1 << 19, np.int64)
         words, word = (3, np.uint32) if wide else (1, np.uint64)
-        self.found_hash: Prints = np.zeros(words << 19, word)
+        self.found_hash: Hashes = np.zeros(words << 19, word)
         self.found_meta = np.zeros(1 << 19, np.int64)
         self.accepted = np.ones(1 << 19, np.bool_)
-        self.recent: Prints = np.zeros(words * RECENT, word)
+        self.recent: Hashes = np.zeros(words * RECENT, word)
         self.own = np.zeros(kernel.BATCH, np.int64)
         self.own_hash = np.zeros(kernel.BATCH, np.uint64)
         self.saved = padded(2 * len(tries))

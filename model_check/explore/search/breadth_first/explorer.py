@@ -45,7 +45,7 @@ from ionian.model_check.explore.search.storing.chunks import (
     Spilled,
     coalesced,
 )
-from ionian.model_check.explore.search.storing.table import Prints, Table, Words
+from ionian.model_check.explore.search.storing.table import Hashes, Table, Words
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
 from ionian.model_check.shared.running.fairness import Fairness
@@ -123,7 +123,7 @@ class Explorer(Engine):
         chunk: Chunk,
         low: int,
         high: int,
-        table: Prints,
+        table: Hashes,
         shards: int,
         shard_size: int,
     ) -> None:

@@ -8,7 +8,7 @@ from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.covering import loops
 from ionian.model_check.explore.search.program.engine import Batch, Engine, padded
-from ionian.model_check.explore.search.storing.table import PIECE, Places, Prints, Words
+from ionian.model_check.explore.search.storing.table import PIECE, Hashes, Places, Words
 
 
 class Kept:
@@ -75,7 +75,7 @@ class Worker:
     def __init__(self, engine: Engine, number: int, workers: int) -> None:
         self.code, self.number = engine.code, number
         self.mine = np.arange(256) % workers == number
-        self.table: Prints = Places(1 << 12).hashes
+        self.table: Hashes = Places(1 << 12).hashes
         self.cursor = padded(loops.DECIDED + 1)
         self.cursor[loops.SPARE] = kernel.NONE
         self.notes = engine.notes_of_its_own()
