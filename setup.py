@@ -15,7 +15,7 @@ FOLDERS = ("spec", "impl", "model_check", "proofs", "conformance")
 COMPILE = os.environ.get("IONIAN_COMPILE") == "1"
 
 # Python runs this line when it starts. It imports nothing until a program asks for a former name.
-# If that finds a clone of an earlier release, which has no such finder, Python goes on as usual.
+# If that finds a clone of an earlier release, which has no such finder, Python continues as usual.
 AT_STARTUP = (
     "import sys; sys.meta_path.insert(0, type('IonianAtStartup', (), {'find_spec': "
     "lambda name, path=None, target=None: finder.FormerNames.find_spec(name, path) "

@@ -31,7 +31,7 @@ from typing import TYPE_CHECKING, Any
 from ionian.folders import FOLDERS
 from ionian.former.names import finder as _finder
 from ionian.former.names.lookup import star_names
-from ionian.former.names.modules import IN_IONIAN
+from ionian.former.names.modules import IN_IONIAN, RENAMED
 
 # The public names. `__getattr__` reads this block, and imports each name when it is first used.
 if TYPE_CHECKING:
@@ -116,6 +116,6 @@ def __getattr__(name: str) -> Any:
         former = ["assert_progress"]
         return star_names([*own, *former, *language.__all__], sys._getframe(1).f_globals)
     if name not in language.__all__:
-        known = ", ".join(sorted([*modules, *language.__all__]))
+        known = ", ".join(sorted({*modules, *language.__all__} - set(RENAMED[language.__name__])))
         raise AttributeError(f"ionian has no `{name}`; it has {known}")
     return getattr(language, name)

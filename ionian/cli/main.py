@@ -201,6 +201,13 @@ def run(arguments: Sequence[str] | None = None) -> int:
 
 def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
     """What is wrong with a command line, and the help that describes the right one."""
+    if isinstance(error, click.NoSuchOption) and error.ctx and error.possibilities:
+        options = [
+            p for p in error.ctx.command.get_params(error.ctx) if isinstance(p, click.Option)
+        ]
+        records = filter(None, (option.get_help_record(error.ctx) for option in options))
+        shown = {word.rstrip(",") for usage, _ in records for word in usage.split()}
+        error.possibilities = [name for name in error.possibilities if name in shown]
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message
