@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
+from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.explore.interpreted.cross_check import CrossCheck
 from ionian.model_check.prove.hints.proof_hints import entry_of, solver_version
 from ionian.model_check.prove.preparation.inheritance import Inheritance
@@ -101,7 +102,7 @@ class Proof(BaseResult):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON data."""
         return {
-            "spec": self.protocol.ir.name,
+            "spec": as_saved(self.protocol).name,
             "verdict": self.verdict,
             "scope": scope_of(self.protocol),
             "assumed": assumptions(self.protocol),

@@ -11,6 +11,7 @@ from typing import Any
 
 import z3
 
+from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.explore.interpreted.cross_check import small_scopes
 from ionian.model_check.prove.hints.proof_hints import read_hints, solver_version
 from ionian.model_check.prove.preparation.optional_parts import (
@@ -160,7 +161,7 @@ class LivenessProof(BaseResult):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON data."""
         return {
-            "spec": self.protocol.ir.name,
+            "spec": as_saved(self.protocol).name,
             "verdict": self.verdict,
             "theorems": as_json(self.theorems),
             "without": sorted(self.without),

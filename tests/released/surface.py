@@ -135,7 +135,7 @@ def breaks_calls(old, new):
 def assigned(cls, anywhere):
     """The attributes that the constructor of a class sets; with `anywhere`, any of its methods."""
     methods = vars(cls).values() if anywhere else [vars(cls).get("__init__")]
-    for method in filter(inspect.isfunction, methods):
+    for method in map(inspect.unwrap, filter(inspect.isfunction, methods)):
         yield from (
             one.argval for one in dis.get_instructions(method) if one.opname == "STORE_ATTR"
         )

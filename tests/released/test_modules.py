@@ -4,6 +4,7 @@ import re
 import subprocess
 import sys
 from importlib import import_module
+from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
@@ -38,6 +39,8 @@ def test_a_former_name_is_the_present_module():
 
 def test_a_star_gives_the_former_names_too():
     for module, names in {**RENAMED, "proofs.paxos": ["PaxosProof"]}.items():
+        if module.endswith(".on_ray") and not find_spec("ray"):
+            continue
         found = {}
         exec(f"from {module} import *", found)
         assert set(names) <= set(found)
@@ -79,3 +82,8 @@ def test_names_that_left_their_module():
 def test_other_names_stay_unknown():
     with pytest.raises(ModuleNotFoundError):
         import_module("model_check.explore.native.table")
+
+
+def test_a_moved_module_is_still_an_attribute_of_its_package():
+    shown = python("-c", "import ionian.spec.language as package; print(package.parser.__name__)")
+    assert shown.strip() == "ionian.spec.language.parsing.parser"

@@ -121,3 +121,12 @@ def test_the_former_fields_and_keywords_of_an_explanation():
     assert len(shown.scenes) == len(shown.story.moments) == 5
     again = dominoes(PaxosProof, shown.dominoes.run, ledger=card.ledger)
     assert again.fall_of("agreement") in shown.dominoes.falls
+
+
+def test_a_renamed_proof_keeps_the_identity_of_its_saved_searches():
+    from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
+    from ionian.proofs.paxos.liveness import PaxosLiveness
+
+    spec = as_saved(PaxosLiveness())
+    assert spec.name == "PaxosProgress"
+    assert spec_digest(spec) == "04bfa621a2dadccba3552f66"

@@ -84,10 +84,14 @@ def _former_value(
         public = [key for names in (*exported, renamed, own) for key in names if key[0] != "_"]
         is_spec = module.__name__.startswith("ionian.spec.")
         return star_names(public, sys._getframe(1).f_globals) if is_spec else public
-    if name.isidentifier() and name[:2] != "__" and not is_importable(f"{module.__name__}.{name}"):
-        for part in parts:
-            if name in part:
-                return part[name]
+    if name.isidentifier() and name[:2] != "__":
+        submodule = f"{module.__name__}.{name}"
+        if not is_importable(submodule):
+            for part in parts:
+                if name in part:
+                    return part[name]
+        elif present_module(submodule) != submodule:  # it was an attribute before it moved
+            return import_module(submodule)
     raise AttributeError(f"module {module.__name__!r} has no attribute {name!r}")
 
 

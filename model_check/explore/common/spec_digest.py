@@ -18,7 +18,7 @@ _SAVED_NAMES = {
 
 
 def as_saved(protocol: Protocol) -> ir.ProtocolIR:
-    """The IR that identifies a saved search. A renamed shipped spec keeps its released name."""
+    """The IR for saved searches and JSON. A renamed shipped spec keeps its released name."""
     spec = protocol.ir
     is_shipped = Path(spec.place.file).resolve().is_relative_to(folder_of("proofs").resolve())
     if is_shipped and spec.name in _SAVED_NAMES:

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ionian.former.names.lemmas import present_name
+from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed
 from ionian.model_check.prove.counterexamples.third_node import with_third_node
 from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
@@ -54,7 +55,7 @@ class Why:
     def to_json(self) -> dict[str, Any]:
         """The answer as JSON data."""
         return {
-            "spec": self.protocol.ir.name,
+            "spec": as_saved(self.protocol).name,
             "lemma": self.stated.name,
             "doc": self.stated.doc,
             "needs": [_entry(link, link.lemma) for link in self.needs],
