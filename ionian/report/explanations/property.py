@@ -27,7 +27,12 @@ def print_property_briefly(out: Console, card: PropertyCard) -> None:
     for number, claim in enumerate(card.record.argument, start=1):
         lemmas = f" [{', '.join(claim.lemmas)}]" if claim.lemmas else ""
         put(out, f"{number}. {claim.says}{lemmas}", 1, first=0)
-    put(out, "--full adds the rules, their code, and a run without one of them", 0, style="dim")
+    put(
+        out,
+        "--full adds the rules, their code, and a counterexample without one rule",
+        0,
+        style="dim",
+    )
 
 
 def _print_statement(out: Console, card: PropertyCard) -> None:

@@ -119,7 +119,7 @@ LEADER_COMPLETENESS = Property(
             helped_by=("matches_are_acknowledged",),
         ),
         Claim(
-            "A node that stored the entry keeps it: all later leaders so far have it.",
+            "A node that stored the entry keeps it: every leader elected since has it.",
             paper="5.4.3, no. 4",
             lemmas=("choosable_stays_in_logs",),
             rules=(rules.IGNORE_STALE_TERMS.name,),
