@@ -1,6 +1,5 @@
 """The modules of earlier releases can still be imported, and are the present ones."""
 
-import re
 import subprocess
 import sys
 from importlib import import_module
@@ -9,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.folders import PACKAGE
+from ionian.folders import FOLDERS, PACKAGE
 from ionian.former.names.modules import MOVED, RENAMED, present_module
 from ionian.model_check.explore import native
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -31,7 +30,8 @@ def python(*words):
 def test_a_former_name_is_the_present_module():
     assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 62
     for former, home in MOVED.items():
-        package, _, name = re.sub(r"^cli\.", "ionian.cli.", former).rpartition(".")
+        importable = former if former.partition(".")[0] in FOLDERS else f"ionian.{former}"
+        package, _, name = importable.rpartition(".")
         present = import_module(f"ionian.{home}")
         assert getattr(__import__(package, fromlist=[name]), name) is present
         assert import_module(f"{package}.{name}") is present
