@@ -207,7 +207,8 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
         ]
         records = filter(None, (option.get_help_record(error.ctx) for option in options))
         shown = {word.rstrip(",") for usage, _ in records for word in usage.split()}
-        error.possibilities = [name for name in error.possibilities if name in shown]
+        similar = [name for name in error.possibilities if name in shown]
+        error = click.NoSuchOption(error.option_name, error.message, similar, error.ctx)
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message

@@ -17,7 +17,7 @@ _SAVED_NAMES = {
 }
 
 
-def as_saved(protocol: Protocol) -> ir.ProtocolIR:
+def as_saved(protocol: Protocol | type[Protocol]) -> ir.ProtocolIR:
     """The IR for saved searches and JSON. A renamed shipped spec keeps its released name."""
     spec = protocol.ir
     is_shipped = Path(spec.place.file).resolve().is_relative_to(folder_of("proofs").resolve())
