@@ -28,7 +28,7 @@ DOCUMENTED = re.compile(
     r"impl\.simulation\.(cluster|events|faults|host|latency|nemesis|network|simulation|workload)"
     r"|impl\.raft\.(trace_lines|tracing)|conformance\.raft\.storage|conformance\.own_raft\.node"
     r"|spec\.(?!language|etcd_)\w+|spec\.etcd_raft(\.protocol)?|proofs\.(raft|paxos|voting)"
-    r"|ionian(\.__main__|\.objects)?|spec\.(abstract|\w+_family)\.\w+(\.protocol)?"
+    r"|ionian(\.__main__|\.objects|\.strategies)?|spec\.(abstract|\w+_family)\.\w+(\.protocol)?"
 )
 """Modules without `__all__` that the manual names. What they define is public."""
 SINGLE_NAMES = {

@@ -22,13 +22,13 @@ from tests.released.test_modules import python
 
 pytestmark = pytest.mark.slow  # the list has inner names of the cores
 
-NEEDS_RAY = "model_check.explore.parts.on_ray"
+NEED_RAY = {"model_check.explore.parts.on_ray", "model_check.explore.search.distributed.on_ray"}
 ONLY_WITHOUT_PREFIX = ("model_check.check", "model_check.simulate", "model_check.state_graph")
 """With `ionian.` in front, these names have always been functions."""
 
 
 def has(module, name):
-    if module == NEEDS_RAY:
+    if module in NEED_RAY:
         present = present_module(module)
         name = RENAMED[present].get(name, name).removeprefix(":")
         return name in imports.defined_names(source_of(present))
@@ -37,7 +37,7 @@ def has(module, name):
 
 def test_every_module_imports_and_has_its_names():
     modules = imports.read()
-    for module in sorted(modules.keys() - {NEEDS_RAY}):
+    for module in sorted(modules.keys() - NEED_RAY):
         imported = import_module(module)
         if module.partition(".")[0] != "ionian" and module not in ONLY_WITHOUT_PREFIX:
             assert import_module(f"ionian.{module}") is imported
