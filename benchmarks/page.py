@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from benchmarks.machines import with_named_machines
+from ionian.model_check.shared.process.resources import usable_cores
 
 ROOT = Path(__file__).parents[1]
 PERFORMANCE = ROOT / "docs" / "reference" / "performance.md"
@@ -137,7 +138,7 @@ def machine(**versions: str) -> dict[str, str]:
         (line.split(":", 1)[1].strip() for line in lines if line.startswith("model name")),
         platform.processor() or "unknown",
     )
-    cores = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count()
+    cores = usable_cores()
     system = f"{platform.system()} {platform.machine()}"
     return {
         "processor": processor,

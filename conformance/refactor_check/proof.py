@@ -18,6 +18,7 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 from ionian.conformance.code_proofs import prove_code
+from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.shared.process.workers import as_internal_error, interrupts_held
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF
@@ -160,7 +161,7 @@ def _prove(name: str, nodes: int, pipe: Connection) -> None:
             if sys.platform != "win32":
                 signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
                 os.nice(_NICENESS)
-            settings = Settings(jobs=min(os.cpu_count() or 1, _MOST_JOBS))
+            settings = Settings(jobs=min(default_workers(SOLVER_BYTES), _MOST_JOBS))
             pipe.send(summary_of(prove_code(name, nodes, settings, progress)))
         except Exception as error:
             pipe.send(error if isinstance(error, IonianError) else as_internal_error(error))

@@ -6,7 +6,6 @@ The search has a process of its own, so it can be cancelled, and the pages stay 
 from __future__ import annotations
 
 import multiprocessing
-import os
 import signal
 import time
 from collections.abc import Callable
@@ -22,6 +21,7 @@ from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.words.wording import counted
@@ -29,7 +29,6 @@ from ionian.spec.language import IonianError, Protocol, Scope, State, Step
 from ionian.spec.language.values import rule_id
 
 _SPAWN = multiprocessing.get_context("spawn")
-_WORKERS = os.cpu_count() or 1
 _WITHOUT_COMPILER = 3.0
 """The seconds of processor time for which CPython searches before the checker is compiled,
 which takes about as long.
@@ -141,7 +140,7 @@ def _search(
             protocol = type(behaviours.usual)
             result = _soon(
                 lambda engine, progress: (
-                    run_experiment(protocol, experiment, _WORKERS, progress, engine).result
+                    run_experiment(protocol, experiment, default_workers(), progress, engine).result
                 ),
                 pipe,
             )
@@ -182,7 +181,7 @@ def _from_here(
             check,
             protocol,
             start=start,
-            workers=_WORKERS,
+            workers=default_workers(),
             constraints=constraints,
             properties=(goal,) if goal else None,
         )

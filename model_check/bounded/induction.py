@@ -8,7 +8,6 @@ is a violation only if its first state is reachable, so the explorer searches fo
 
 from __future__ import annotations
 
-import os
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
@@ -30,6 +29,7 @@ from ionian.model_check.explore.common.contract import Options, Outcome, ending_
 from ionian.model_check.explore.interpreted.cross_check import Claim, CrossCheck, cross_check
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.gate import Grounds
@@ -317,7 +317,7 @@ class _Attempt:
         symmetry = all(
             symmetric(system, self.protocol.scope.sizes[name]) for name, system in systems.items()
         )
-        options = Options(symmetry=symmetry, workers=os.cpu_count() or 1, properties=())
+        options = Options(symmetry=symmetry, workers=default_workers(), properties=())
         try:
             outcome, visited = self._searched(options, state)
         except ScopeError as error:

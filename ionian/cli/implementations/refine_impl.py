@@ -6,7 +6,6 @@ The two are compared event by event, in many seeded runs.
 from __future__ import annotations
 
 import gc
-import os
 import sys
 from collections.abc import Callable, Sequence
 from functools import partial
@@ -33,6 +32,7 @@ from ionian.conformance.own_raft.harness.skeleton import write_skeleton
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import number
 from ionian.report.counterexamples.page import write_recording
@@ -170,7 +170,7 @@ def refine_impl(
         return _watch(name)
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
-        workers = os.cpu_count() or 1
+        workers = default_workers()
     campaign = Campaign(find_implementation(name, liveness), nodes, workers=workers)
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import functools
-import os
 from collections import Counter
 from collections.abc import Callable, Mapping
 from itertools import pairwise
@@ -25,6 +24,7 @@ from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge, Limits
 from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import find_proof
 from ionian.report.proofs.proof import print_proof
@@ -165,7 +165,7 @@ def prove(
         return answer(Explainer(spec, alone, stats, json_file), name, liveness=liveness)
     if suggesting:
         return suggest_lemmas(spec, candidates, alone, max_time, stats)
-    workers = jobs or os.cpu_count() or 1
+    workers = jobs or default_workers(SOLVER_BYTES, max_memory)
     limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
     if liveness:
         from ionian.cli.proofs.prove_liveness import prove_theorems  # noqa: PLC0415  # another engine

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import os
 from pathlib import Path
 
 import click
@@ -13,6 +12,7 @@ from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
 from ionian.report.assertions.code_proof_result import CodeProofResult
@@ -120,7 +120,7 @@ def prove_impl(
     """
     if math.isnan(timeout):  # no range excludes it
         raise click.BadParameter("it must be a number above 0; got nan", param_hint="--timeout")
-    workers = jobs or min(os.cpu_count() or 1, _USUAL_JOBS)
+    workers = jobs or min(default_workers(SOLVER_BYTES), _USUAL_JOBS)
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:

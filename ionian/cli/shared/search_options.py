@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import re
 from typing import Any
 
@@ -12,6 +11,7 @@ from ionian.cli.shared.files import together
 from ionian.cli.shared.protocols import read_trace
 from ionian.model_check.explore.common.contract import ENGINES
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
+from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.trace import (
     Origin,
     Trace,
@@ -37,11 +37,15 @@ def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> 
     )
 
 
-_CORES = min(os.cpu_count() or 1, _MOST_WORKERS)
+def _workers(ctx: click.Context, _: click.Parameter, given: int | None) -> int:
+    # click handles the given options first, so --max-memory is known if a default is needed.
+    return given or min(default_workers(max_memory=ctx.params.get("max_memory")), _MOST_WORKERS)
+
+
 workers_option = click.option(
     "--workers",
     type=click.IntRange(1, _MOST_WORKERS),
-    default=_CORES,
+    callback=_workers,
     help="Parallel workers (default: one per core).",
 )
 engine_option = click.option(

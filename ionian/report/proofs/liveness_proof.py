@@ -13,6 +13,7 @@ from ionian.model_check.prove_liveness.proof import LivenessProof
 from ionian.model_check.prove_liveness.semantics import with_all_variables
 from ionian.model_check.prove_liveness.solving import Outcome
 from ionian.model_check.prove_liveness.theorems import Applied, RankPart, Stage, Theorem
+from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.report.counterexamples.counterexample import print_steps
 from ionian.report.model_checking.cross_check import print_refutation, refuted
@@ -102,6 +103,8 @@ def print_open_claims(
             put(out, f"open: {each.name}", 0, style="yellow")
         elif each.result == "unknown":
             why = each.reason or "allow more with --timeout, or name the lemmas in `uses`"
+            if lacked_memory(each.reason):
+                why = f"{each.reason}; {MEMORY_ADVICE}"
             text = f"open: {each.theorem}: perhaps {each.denies}: not decided; {why}"
             put(out, text, 0, style="yellow")
     first = next((each for each in outcomes if each.case), None)

@@ -23,6 +23,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 )
 from ionian.model_check.prove.result import Proof, scope_of
 from ionian.model_check.prove.solving.prover import Discharge
+from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.proofs import SHIPPED, module_of
@@ -87,8 +88,16 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
-    for following in filter(None, (command, _find_lemmas(proof))):
+    next_steps = [command, _find_lemmas(proof)]
+    if proof.verdict != "violated" and _only_lacked_memory(proof):
+        next_steps = [f"since the solvers ran out of memory: {MEMORY_ADVICE}"]
+    for following in filter(None, next_steps):
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
+
+
+def _only_lacked_memory(proof: Proof) -> bool:
+    tried = [found for found in proof.open if found.result != "not tried"]
+    return bool(tried) and all(lacked_memory(found.reason) for found in tried)
 
 
 def _inherited_lemmas(proof: Proof) -> tuple[str, ...]:
@@ -225,6 +234,8 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
         what = f"{action} does not preserve {lemma}"
     if found.result != "unknown":
         return what
+    if lacked_memory(found.reason):
+        return f"perhaps {what}: not decided ({found.reason}); {MEMORY_ADVICE}"
     late = found.reason in {"", "timeout", "canceled", "max. resource limit exceeded"}
     why = (
         f"within {proof.limits.timeout:g} s; allow more with --timeout, or"

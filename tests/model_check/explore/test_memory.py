@@ -103,30 +103,6 @@ print(json.dumps([held, after]))
 def test_without_a_limit_it_is_four_fifths_of_what_there_is(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(memory, "_container_limits", lambda: iter([2_000 * MB]))
+    monkeypatch.setattr(memory, "usable_memory", lambda: 2_000 * MB)
     assert memory.limit_of(None) == 1_600 * MB
     assert memory.limit_of(5 * MB) == 5 * MB
-
-
-@pytest.mark.parametrize(
-    ("group", "files", "limits"),
-    [
-        ("0::/\n", {"memory.max": "2000000000\n"}, [2_000 * MB]),
-        ("0::/\n", {"memory.max": "max\n"}, []),
-        (
-            "0::/batch/job\n",
-            {"batch/job/memory.max": "max", "batch/memory.max": "700", "memory.max": "900"},
-            [700, 900],
-        ),
-        ("5:cpu:/a\n4:memory:/docker/4f\n0::/\n", {"memory/memory.limit_in_bytes": "800"}, [800]),
-    ],
-    ids=["container", "no limit", "batch system", "version 1, path of the host"],
-)
-def test_the_limit_of_a_container_counts(
-    group: str, files: dict[str, str], limits: list[int], tmp_path: Path
-) -> None:
-    (tmp_path / "cgroup").write_text(group)
-    for name, text in files.items():
-        (tmp_path / "fs" / name).parent.mkdir(parents=True, exist_ok=True)
-        (tmp_path / "fs" / name).write_text(text)
-    assert list(memory._container_limits(tmp_path / "cgroup", tmp_path / "fs")) == limits
