@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from ionian.model_check.explore.certify.obligations import Obligations
 from ionian.model_check.explore.certify.stage import certify
 from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.stages import (
+    Certified,
     ClosedSet,
+    Ending,
     Failure,
     Request,
     Unsuited,
@@ -15,19 +20,34 @@ from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.confirm.stage import confirm
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.stage import search
+from ionian.model_check.shared.verdicts.verdict import EngineError
 
 
 def explore(request: Request) -> Result:
     """Try one search after the other, until one finds a violation, succeeds, or reaches a limit."""
-    prepared = prepare(request)
+    obligations = Obligations(request)
+    prepared = prepare(obligations.observed_request())
     failures: list[Failure] = []
     for entry in choose(prepared):
         if not entry.may_follow(failures):
             continue
         ending = search(entry, failures)
         if isinstance(ending, ClosedSet):
-            ending = certify(entry, ending)
+            ending = certify(obligations, entry, ending)
         if not isinstance(ending, Unsuited):
-            return confirm(prepared, entry, ending, failures)
+            return _with_evidence(confirm(prepared, entry, ending, failures), ending, obligations)
         failures.append(Failure(entry, ending))
     raise error_after(failures)
+
+
+def _with_evidence(result: Result, ending: Ending, obligations: Obligations) -> Result:
+    """The result with what is certified and proved, so that no other stage can claim either."""
+    if result and not isinstance(ending, ClosedSet):
+        raise EngineError("internal error: an unfinished search has passed; please report it")
+    is_certified = isinstance(ending, Certified)
+    return replace(
+        result,
+        certified=is_certified,
+        certified_properties=tuple(p.name for p in obligations.unproved if is_certified),
+        proved=obligations.proved,
+    )

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from rich.console import Console
 from rich.table import Table
 from rich.text import Text
@@ -257,9 +259,21 @@ def _where(result: Result) -> str:
             if result.properties == (DEADLOCK,)
             else "no error was found, but the spec has no property to check"
         )
-    if result.certified and result.temporal:
-        return f"{checked}; safety is certified"
-    return checked + CERTIFIED * result.certified
+    return checked + evidence([result])
+
+
+def evidence(results: Sequence[Result]) -> str:
+    """The end of a passing verdict: how many properties are certified, and how many proved.
+
+    A property counts as proved if the verdict of any of the scopes relies on its proof.
+    """
+    proved = {name for result in results for name in result.proved}
+    by_solver = f"{len(proved)} proved by Z3"
+    if not results or not all(result.certified for result in results):
+        return f"; {by_solver}" if proved else ""
+    if proved:
+        return f"; {len(set(results[0].certified_properties) - proved)} certified, {by_solver}"
+    return "; safety is certified" if results[0].temporal else CERTIFIED
 
 
 def _shortest(result: Result) -> str:

@@ -12,7 +12,7 @@ from rich.text import Text
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
-from ionian.report.model_checking.check import BOX, CERTIFIED, print_result, reductions
+from ionian.report.model_checking.check import BOX, evidence, print_result, reductions
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import ThoroughScope
 
@@ -67,9 +67,7 @@ def print_thorough_result(
     for warning in dict.fromkeys(text for result in passed for text in result.warnings):
         put(out, f"warning: {warning}", 0, style="yellow")
     out.print()
-    print_verdict_and_caveats(
-        out, thorough, _meaning(thorough) + CERTIFIED * thorough.certified, "; but "
-    )
+    print_verdict_and_caveats(out, thorough, _meaning(thorough) + evidence(passed), "; but ")
 
 
 def _meaning(thorough: ThoroughResult) -> str:

@@ -1,5 +1,6 @@
 """The fourth stage: checks that the states of a finished search form an inductive invariant.
 
+- `obligations.py`: builds the claim from the request, and records which properties Z3 has proved.
 - `stage.py`: gets the certificate, and accepts or rejects the search's result.
 - `checker/`: the checker of certificates. Its docstring lists what a certified verdict trusts.
 - `compiled_steps.py`: lets the audit compare the checker's generated code with CPython.

@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import time
 
-from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.obligations import Obligations
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.contract import (
     AuditError,
     NotCompilable,
-    Options,
     auditing,
     end_after,
 )
 from ionian.model_check.explore.common.stages import (
     Cause,
+    Certified,
     ClosedSet,
     Ending,
     Entry,
@@ -25,20 +26,23 @@ from ionian.model_check.explore.common.stages import (
 )
 from ionian.model_check.explore.common.time_limit import searching
 from ionian.model_check.shared.process.progress import doing
-from ionian.spec.language import Protocol
+from ionian.model_check.shared.verdicts.verdict import EngineError
 
 
-def certify(entry: Entry, closed: ClosedSet) -> Ending:
+def certify(obligations: Obligations, entry: Entry, closed: ClosedSet) -> Ending:
     """The closed set if it passes. Otherwise the reason to try the next search, or a limit."""
     outcome, options = closed.outcome, entry.options
+    if lost := next(obligations.left_out_by(entry), None):
+        raise EngineError(f"internal error: the search has left out `{lost}`; please report it")
     if not outcome.distinct_states:
-        return closed
+        return ClosedSet(outcome, closed.audit, closed.certificate)
+    steps = None
     try:
         with auditing(outcome), entry.limit.running(), searching():
-            steps = _check_certificate(entry, closed) if options.eager and options.certify else None
+            if options.eager and options.certify:
+                steps = _check_certificate(obligations, entry, closed)
             if options.audit:
                 closed.audit(steps)
-            outcome.certified = steps is not None
     except Rejected as rejection:
         reason = f"the certificate of the search ({entry.name}) was rejected: {rejection}"
         return Unsuited(
@@ -46,10 +50,15 @@ def certify(entry: Entry, closed: ClosedSet) -> Ending:
         )
     except AuditError as error:
         return Unsuited.after_audit(error)
-    return LimitReached(outcome) if outcome.stopped else closed
+    if outcome.stopped:
+        return LimitReached(outcome)
+    ending = ClosedSet if steps is None else Certified
+    return ending(outcome, closed.audit, closed.certificate)
 
 
-def _check_certificate(entry: Entry, closed: ClosedSet) -> StepsAgree | None:
+def _check_certificate(
+    obligations: Obligations, entry: Entry, closed: ClosedSet
+) -> StepsAgree | None:
     """The checker's steps, for the audit, once it has accepted. None if it cannot decide."""
     from ionian.model_check.explore.certify.checker.checking import Checker  # noqa: PLC0415  # it loads LLVM
     from ionian.model_check.explore.certify.compiled_steps import CompiledSteps  # noqa: PLC0415  # so does this
@@ -64,7 +73,7 @@ def _check_certificate(entry: Entry, closed: ClosedSet) -> StepsAgree | None:
 
     try:
         with doing("checking the certificate"):
-            checker = Checker(_claim(entry.protocol(), options), closed.certificate())
+            checker = Checker(obligations.claim_for(entry), closed.certificate())
             checker.run(options.workers, poll)
     except (TooLarge, NotCompilable) as limit:
         outcome.not_certified = limit.args[0]
@@ -72,14 +81,3 @@ def _check_certificate(entry: Entry, closed: ClosedSet) -> StepsAgree | None:
     finally:
         outcome.certify_seconds = time.perf_counter() - began
     return CompiledSteps(checker).are_exactly
-
-
-def _claim(protocol: Protocol, options: Options) -> Claim:
-    spec, chosen = protocol.ir, options.properties
-    return Claim(
-        protocol,
-        initial_states=options.start or tuple(protocol.initial_states()),
-        properties=tuple(p for p in spec.safety_properties if chosen is None or p.name in chosen),
-        refinement=next((r for r in spec.refinements if r.name == options.refinement), None),
-        constraints=tuple(p for p in spec.of_kind("constraint") if p.name in options.constraints),
-    )

@@ -55,6 +55,10 @@ class ClosedSet:
     """Makes an inductive invariant, once, if the search drops messages."""
 
 
+class Certified(ClosedSet):
+    """The checker has accepted the certificate of a closed set. Only `certify` may say so."""
+
+
 @dataclass(frozen=True)
 class LimitReached:
     """A limit or an interrupt has ended the search. `outcome.stopped` names it."""

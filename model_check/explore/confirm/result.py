@@ -79,6 +79,8 @@ class Result(EngineResult, Outcome, Shown):
     """Why the search went state by state, although boxes were asked for."""
     proved: tuple[str, ...] = ()
     """The properties that Z3 has proved from the invariants, so that the search left them out."""
+    certified_properties: tuple[str, ...] = ()
+    """The properties in the certificate. With `proved`, they are all the safety properties."""
     fallbacks: tuple[Fallback, ...] = ()
     """The searches that were tried before the one that has answered."""
     unused_reductions: tuple[str, ...] = ()
@@ -202,6 +204,7 @@ class Result(EngineResult, Outcome, Shown):
             "hidden",
             "audited_states",
             "certified",
+            "certified_properties",
             "not_certified",
             "untested_rules",
         )

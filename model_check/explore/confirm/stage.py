@@ -52,7 +52,6 @@ def confirm(
         unfair=options.unfair,
         properties=properties,
         checked=_checked(request.options, properties),
-        proved=prepared.decided.proved,
         bounds=Bounds(options.constraints, options.max_depth, words_of_start(request.start)),
         untested_rules=prepared.untested_rules,
         is_unaudited=not prepared.options.audit,

@@ -59,7 +59,7 @@ def test_a_saved_search_has_no_covering_and_no_interpreter(election, tmp_path):
 
 
 def reject(monkeypatch, condition):
-    def certify(entry, closed):
+    def certify(obligations, entry, closed):
         rejection = Unsuited(Cause.REJECTED, "it is not closed", f"{entry.name} was rejected")
         return rejection if condition(entry) else closed
 

@@ -24,13 +24,15 @@ because the invariant may contain states that are not reachable.
   that nothing reads, and the normal form of set expressions;
 - the code generator for steps, properties and renamings, and the compiler;
 - that the words of a certificate encode values, since the generated steps have produced them;
-- `../stage.py`, which states the claim, and the code that reports the answer;
+- `../obligations.py`, which builds the claim from the request, `../stage.py`, the pipeline, and
+  the code that makes the request and reports the answer;
+- for each property that the verdict counts as proved, Z3 and the translation into formulas;
 - LLVM, NumPy, CPython and the machine.
 
-**What a certificate does not cover:** witnesses, the counts in a report, liveness, and properties
-that Z3 has proved before the search. For a refinement, CPython checks the images of the initial
-states. An undefined expression can go unreported if only a state with fewer messages evaluates it.
-The properties then hold whatever value that expression takes.
+**What a certificate does not cover:** witnesses, the counts in a report, and liveness. For a
+refinement, CPython checks the images of the initial states. An undefined expression can go
+unreported if only a state with fewer messages evaluates it. The properties then hold whatever value
+that expression takes.
 
 Read in this order:
 
