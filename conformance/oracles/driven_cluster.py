@@ -38,6 +38,8 @@ class DrivenCluster:
         """All messages so far."""
         self.history: dict[tuple[int, int], list[Any]] = {link: [] for link in self.links}
         """The same messages, for each link."""
+        self.arrivals: dict[int, int] = {}
+        """By the id of a message: how many had been sent when it first arrived."""
         self.writing: set[int] = set()
         """The nodes whose disk write has not finished."""
         self.elections = Elections()
@@ -166,6 +168,7 @@ class DrivenCluster:
         message = waiting.pop(position)
         if again:
             waiting.append(message)
+        self.arrivals.setdefault(id(message), len(self.sent))
         self._handle(events.Deliver(receiver, message))
 
     def redeliver(self, sender: int, receiver: int, number: int) -> None:

@@ -271,6 +271,7 @@ class Runs:
             *(situation(happens.__name__) for happens in self.situations),
             *(undisturbed(happens.__name__, 0.1, boost=10) for happens in self.situations),
             short("reboot", 0.5, (4,), boost=10),
+            short("repeat_exchange", 0 if self.make_node else 1, (5,), boost=3),
             changing("next_stage", mixed / 2 if self.interruption else 0, (3,), endings=faulty),
             Focus("many_events", self.brief_runs, (5, 10), (0, 2), mostly_brief, stabilized=0.3),
             Focus("propose", mixed, others=(20, 50), endings=faulty, features=0.85, boost=2),

@@ -6,7 +6,7 @@ feedback. Some have other quorums than majorities (`quorums.py`). An action is o
 
 - a small step with the messages that it causes, such as an election, a command or a restart.
 - a burst of single events in any order (`single_events.py`).
-- the arrival of old messages (`stale_messages.py`).
+- the arrival of old messages (`stale_messages.py`), or of a whole exchange (`old_exchanges.py`).
 - a scripted sequence of events that rarely occurs by chance (`situations.py`).
 - a leader that leaves unfinished work behind (`leader_changes.py`).
 - for Raft, one of `conformance/raft/actions/`.

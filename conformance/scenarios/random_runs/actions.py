@@ -15,6 +15,11 @@ from typing import NamedTuple
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.scenarios.cluster import MOST_TICKS, ScriptedCluster
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges, reach_next_stage
+from ionian.conformance.scenarios.random_runs.old_exchanges import (
+    draw_exchange,
+    repeat_exchange,
+    replay_exchange,
+)
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents, Situation
 from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stale
 
@@ -155,6 +160,12 @@ class Player:
             if waiting := self.c.links[sender, self.node]:
                 self.c.deliver(sender, self.node, self.random.randrange(len(waiting)), again=True)
 
+    def _old_exchange(self) -> None:
+        replay_exchange(self.c, draw_exchange(self.c, self.random), self.random)
+
+    def _repeat_exchange(self) -> None:
+        repeat_exchange(self.c, self.random.choice(self.c.ids), self.random)
+
     def _reboot(self) -> None:
         self.c.begin(self.node)
         self.c.crash(self.node, self.random.randrange(4))
@@ -179,6 +190,8 @@ ACTIONS = {
     "old_messages": ActionKind(Player._old_messages, 4),
     "old_message": ActionKind(Player._old_message, 2),
     "echo": ActionKind(lambda p: deliver_stale(p.c, p.node, p.random), 3, "write"),
+    "old_exchange": ActionKind(Player._old_exchange, 2, "write"),
+    "repeat_exchange": ActionKind(Player._repeat_exchange, 0, "write", fewest_nodes=2),
     "stall": ActionKind(Player._stall, 1, "write"),
     "silence": ActionKind(Player._silence, 1, "read"),
     "poll": ActionKind(Player._poll, 2, "write"),

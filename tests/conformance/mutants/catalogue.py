@@ -19,6 +19,7 @@ from typing import Any
 from tests.conformance.mutants import rare_mutants as rare
 from tests.conformance.mutants import recovery_mutants as recovery
 from tests.conformance.mutants import reported_mutants as reported
+from tests.conformance.mutants.exchange_mutants import OLD_EXCHANGES
 from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, write_mutant
 from tests.conformance.mutants.lease_mutants import LEASES
 from tests.conformance.mutants.paxos_mutants import MERGED_FROM_THE_END, MULTI_PAXOS, PAXOS
@@ -135,7 +136,7 @@ def with_rare_ones() -> list[Replacement]:
     groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES]
     groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
     groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
-    groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS]
+    groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS, OLD_EXCHANGES]
     return [mutant for group in groups for mutant in group]
 
 
