@@ -17,7 +17,8 @@ COMPILE = os.environ.get("IONIAN_COMPILE") == "1"
 # Python runs this line when it starts. It imports nothing until a program asks for a former name.
 # If that finds a clone of an earlier release, which has no such finder, Python continues as usual.
 AT_STARTUP = (
-    "import sys; sys.meta_path.insert(0, type('IonianAtStartup', (), {'find_spec': "
+    "import os, sys; os.environ.get('IONIAN_NO_TOP_LEVEL_NAMES') or "
+    "sys.meta_path.insert(0, type('IonianAtStartup', (), {'find_spec': "
     "lambda name, path=None, target=None: finder.FormerNames.find_spec(name, path) "
     f"if name in {FOLDERS} and (finder := vars(__import__('ionian')).get('_finder')) "
     "else None}))"

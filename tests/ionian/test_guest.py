@@ -10,6 +10,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.folders import FOLDERS
+from ionian.former.names.finder import SWITCH
 
 ROOT = Path(__file__).parents[2]
 WRONG = """
@@ -79,6 +80,49 @@ def test_the_users_module_wins(tmp_path, layout):
 
 def test_a_plain_folder_takes_only_the_names_of_its_files(tmp_path):
     write(tmp_path, {"spec/paxos.py": WRONG, "impl/raft/raft.go": ""})
+    assert output(tmp_path, "-c", FORMER) == "True\n"
+
+
+READ_DATA = """
+from importlib.resources import files
+for name in ("spec", "proofs", "impl.raft", "spec.paxos", "model_check"):
+    print((files(name) / "data.txt").read_text())
+"""
+DATA = {
+    f"{folder}/data.txt": folder
+    for folder in ("spec", "proofs", "impl/raft", "spec/paxos", "model_check")
+}
+
+
+@pytest.mark.parametrize("python", [None, sys.executable], ids=["clone", "installed"])
+def test_a_folder_without_python_wins_and_former_imports_still_work(tmp_path, python):
+    write(tmp_path, DATA)
+    former = "from model_check import check; from spec.paxos import *; print(check.__name__, Paxos)"
+    *data, same, names = output(
+        tmp_path, "-c", READ_DATA + FORMER + former, python=python
+    ).splitlines()
+    assert data == list(DATA.values())
+    assert (same, names) == ("True", "check <class 'ionian.spec.paxos.Paxos'>")
+
+
+@pytest.mark.parametrize("first", ["", "import ionian.spec.raft"])
+def test_the_former_top_level_names_can_be_turned_off(tmp_path, monkeypatch, first):
+    monkeypatch.setenv(SWITCH, "1")
+    write(tmp_path, {"spec/data.txt": "", "later/impl.py": "mine = True"})
+    program = f"""{first}
+import spec, sys
+from importlib.util import find_spec
+print(find_spec("impl"), find_spec("spec.raft"), hasattr(spec, "raft"))
+sys.path.append("later")
+import impl, ionian.spec.voting
+print(impl.mine, ionian.spec.voting.__name__)
+"""
+    shown = output(tmp_path, "-c", program, python=sys.executable)
+    assert shown == "None None False\nTrue ionian.spec.abstract.voting\n"
+
+
+def test_a_clone_on_the_path_loads_once_without_the_top_level_names(tmp_path, monkeypatch):
+    monkeypatch.setenv(SWITCH, "1")
     assert output(tmp_path, "-c", FORMER) == "True\n"
 
 

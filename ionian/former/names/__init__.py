@@ -7,6 +7,7 @@
 - `members.py`: former methods, fields and constructor arguments.
 - `lookup.py`: finds a former name in these tables when a program asks a module for it.
 - `finder.py`: lets Python import the former names, unless the user has a module of that name.
+- `data_folders.py`: former imports beside a user's folder of that name, which has no Python.
 - `hidden.py`: refuses an alias if the user has such a module, but Python does not find it.
 - `lemmas.py`: renamed lemmas and variables, as commands and files give them.
 """

@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import os
 import sys
 from collections.abc import Sequence
 from importlib import import_module
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
-from importlib.util import spec_from_file_location
+from importlib.util import module_from_spec, spec_from_file_location
 from pathlib import Path
 from types import ModuleType
 
 from ionian.folders import FOLDERS, Folders, is_ionians, source_of
+from ionian.former.names.data_folders import add_fallback
 from ionian.former.names.hidden import refuse_if_hiding
-from ionian.former.names.lookup import add_former_names, has_former_names, stand_in
+from ionian.former.names.lookup import add_former_names, has_former_names, is_importable, stand_in
 from ionian.former.names.modules import RENAMED, present_module, remains_of
+
+SWITCH = "IONIAN_NO_TOP_LEVEL_NAMES"
+"""With this environment variable set, `spec` and the other four names have no aliases."""
 
 _AT_STARTUP = "IonianAtStartup"
 """The finder in `ionian.pth`, which `setup.py` writes. It is used until `ionian` is imported."""
@@ -42,10 +47,14 @@ class FormerNames:
         """The user's module of this name, or else the alias. None leaves the name to Python."""
         if name.partition(".")[0] not in (*FOLDERS, "ionian"):
             return None
-        if name in FOLDERS:
-            if users := _find_users(name):
-                return users
-        elif _is_left_to_user(name, path):
+        users = _find_users(name, path)
+        if users is not None:
+            if not _is_off() and is_importable(name) and _has_only_data(users):
+                return _DataFolder.spec_for(users)
+            return users if name in FOLDERS else None
+        if _is_off() and not _is_found_anyway(name):
+            return None
+        if name not in FOLDERS and _is_in_users_package(name):
             return None
         present = present_module(name)
         is_dissolved = remains_of(present) is not None and not _is_exported(present)
@@ -63,6 +72,18 @@ class FormerNames:
         return spec_from_file_location(name, file, loader=loader(name, str(file)))  # type: ignore[arg-type, unused-ignore]
 
 
+def _is_off() -> bool:
+    return bool(os.environ.get(SWITCH))
+
+
+def _is_found_anyway(name: str) -> bool:
+    """Whether the name is below `ionian`, or in a clone on the path. It must not load twice."""
+    top = name.partition(".")[0]
+    if name in FOLDERS:
+        return any(is_ionians(Path(entry, top)) for entry in sys.path)
+    return _is_ionians(sys.modules.get(top))
+
+
 def _is_exported(module: str) -> bool:
     """Whether the package exported a function of this name. `_Alias` enters such a module."""
     package, _, name = module.rpartition(".")
@@ -77,33 +98,47 @@ def _is_plain_folder(module: ModuleType | None) -> bool:
     return getattr(module, "__file__", None) is None
 
 
-def _is_users(found: ModuleSpec | None) -> bool:
-    """A folder without Python, such as one with TLA+ specs, is not a user's module."""
-    if found is None:
-        return False
-    folders = [Path(folder) for folder in found.submodule_search_locations or ()]
-    if found.loader is None:
-        return any(any(folder.rglob("*.py")) for folder in folders)
-    return not any(map(is_ionians, folders))
+def _has_only_data(found: ModuleSpec) -> bool:
+    """Whether it is a folder without Python, such as one with TLA+ specs."""
+    folders = map(Path, found.submodule_search_locations or ())
+    return found.loader is None and not any(any(folder.rglob("*.py")) for folder in folders)
 
 
-def _find_users(name: str) -> ModuleSpec | None:
-    """What Python would import under a bare name if Ionian did not exist."""
+def _find_users(name: str, path: Sequence[str] | None) -> ModuleSpec | None:
+    """What Python would import under a former name if Ionian did not exist."""
+    if name not in FOLDERS:
+        parent = sys.modules.get(name.rpartition(".")[0])
+        is_in_folder = parent is not None and not _is_ionians(parent) and _is_plain_folder(parent)
+        return PathFinder.find_spec(name, path) if is_in_folder else None
     path = [entry for entry in sys.path if not is_ionians(Path(entry, name))]
     for finder in sys.meta_path:
         if finder is FormerNames or not hasattr(finder, "find_spec"):
             continue
-        if _is_users(found := finder.find_spec(name, path)):
+        found = finder.find_spec(name, path)
+        if found and not any(is_ionians(Path(f)) for f in found.submodule_search_locations or ()):
             return found
     return None
 
 
-def _is_left_to_user(name: str, path: Sequence[str] | None) -> bool:
+def _is_in_users_package(name: str) -> bool:
     """A user's package takes all names below it. A plain folder takes only those of its files."""
     parent = sys.modules.get(name.rpartition(".")[0])
-    if _is_ionians(parent):
-        return False
-    return not _is_plain_folder(parent) or _is_users(PathFinder.find_spec(name, path))
+    return not _is_ionians(parent) and not _is_plain_folder(parent)
+
+
+class _DataFolder(SourceFileLoader):
+    """Gives the user's folder as the namespace package that Python would make of it."""
+
+    @classmethod
+    def spec_for(cls, folder: ModuleSpec) -> ModuleSpec:
+        found = ModuleSpec(folder.name, cls(folder.name, ""), loader_state=folder)  # type: ignore[arg-type, unused-ignore]  # the stubs of 3.15, as above
+        found.submodule_search_locations = folder.submodule_search_locations
+        return found
+
+    def exec_module(self, module: ModuleType) -> None:
+        assert module.__spec__ is not None, "Python has set it"
+        folder = sys.modules[self.name] = module_from_spec(module.__spec__.loader_state)
+        add_fallback(folder)
 
 
 class _Alias(SourceFileLoader):
