@@ -23,6 +23,7 @@ Also in this folder:
 - `checker.py`: checks key by key, within a time limit.
 - `unknown_outcomes.py`: refutes histories with many unknown outcomes.
 - `first_value.py`: the value of a key before its history.
+- `causes.py`: failed updates and earlier data that could explain a violation.
 - `edn.py`, `jepsen_files.py`, `jepsen.py`: Jepsen's notation, the events in its files, and the
   operations that they form.
 """

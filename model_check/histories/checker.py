@@ -9,8 +9,10 @@ import math
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any, Literal
 
+from ionian.model_check.histories.causes import Causes, causes_of
 from ionian.model_check.histories.client_order import doubts_about_order
 from ionian.model_check.histories.explain import NonLinearizable, explain, gets_as_far
 from ionian.model_check.histories.first_value import (
@@ -92,6 +94,11 @@ class Result(BaseResult, Shown):
     objection: str = ""
     caveats: tuple[Caveat, ...] = ()
     refutation: Refutation | None = field(default=None, repr=False, compare=False)
+
+    @cached_property
+    def causes(self) -> Causes:
+        """What could explain the violation."""
+        return causes_of(self.violation, self.history) if self.violation else Causes()
 
     @property
     def departure(self) -> NonLinearizable | None:

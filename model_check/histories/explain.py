@@ -81,6 +81,12 @@ def gets_as_far(
     return not isinstance(decide(prefix, model, deadline), Stuck)
 
 
+def prefix_until(response: Operation, operations: Sequence[Operation]) -> list[Operation]:
+    """The history up to a response, and with it."""
+    earlier = [o for o in operations if (o.end, o.invoked) < (response.end, response.invoked)]
+    return _prefix(operations, [*earlier, response])
+
+
 def _prefix(operations: Sequence[Operation], returns: Sequence[Operation]) -> list[Operation]:
     """The history up to the last response in `returns`.
 

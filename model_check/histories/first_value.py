@@ -14,7 +14,7 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.histories.history import Operation, Value, shown
 from ionian.model_check.histories.models import Model
-from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.caveats import Caveat, Effect
 from ionian.model_check.shared.words.wording import counted
 
 UNOBSERVED = "(first value)"
@@ -22,6 +22,7 @@ UNOBSERVED = "(first value)"
 
 If the history contains this string, it gets more parentheses.
 """
+TIMEOUT_IS_NO_FAILURE = "a timeout is not a failure: log it as unknown (in Jepsen, :info)"
 
 
 @dataclass(frozen=True)
@@ -78,11 +79,11 @@ def modest_first(operations: Sequence[Operation], model: Model) -> list[Model]:
     starts = possible_models(operations, model)
     if len(starts) == 1:
         return starts
-    creator = _creators(operations, model)
+    creator = creators(operations, model)
     return sorted(starts, key=lambda m: (m.initial != model.initial, bool(creator(m.initial))))
 
 
-def _creators(operations: Sequence[Operation], model: Model) -> Callable[[Value], Operation | None]:
+def creators(operations: Sequence[Operation], model: Model) -> Callable[[Value], Operation | None]:
     """For a value, an update that creates it if it takes effect, whatever its client was told."""
     updates = {(o.function, o.arguments): o for o in operations[::-1] if o.function != model.read}
     swapping = (replace(o, result=None) if o.result is False else o for o in updates.values())
@@ -107,7 +108,7 @@ def assumed_first_value(
         return None
     if start.observed(order)(start.initial):
         witness = next((o for o in order if start.required(o)), order[0])
-        creator = _creators(operations, start)(start.initial)
+        creator = creators(operations, start)(start.initial)
         return FirstValue(witness.key, start.initial, witness, creator)
     if any(other.initial == without_data for other in refuted):
         return FirstValue(order[0].key, start.initial, order[0], is_known=False)
@@ -120,10 +121,20 @@ def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) 
     A doubtful value prevents a passing verdict, unless data is declared.
     """
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
-    if doubtful and (creator := doubtful[0].creator) is not None:
-        what = f"{doubtful[0]}, but {creator} (line {creator.line}) explains that value, too"
+    failed = [value for value in found if value.creator and value.creator.outcome == "fail"]
+    if failed:
+        fix = f"{TIMEOUT_IS_NO_FAILURE}; --initial-values empty shows the violation"
+        effect: Effect = "note" if are_declared else "not_green"
+        yield Caveat("assumed", _doubt(failed[0]), fix=fix, effect=effect)
+    elif doubtful:
         fix = "if there was data, add --initial-values unknown; if not, --initial-values empty"
-        yield Caveat("assumed", what, fix=fix, effect="not_green")
-    if plain := [value for value in found if are_declared or value.creator is None]:
+        yield Caveat("assumed", _doubt(doubtful[0]), fix=fix, effect="not_green")
+    plain = [value for value in found if are_declared or value.creator is None]
+    if plain := [value for value in plain if value not in failed[:1]]:
         others = f", and {counted(len(plain) - 1, 'other key')} had a value, too"
         yield Caveat("assumed", f"{plain[0]}{others if len(plain) > 1 else ''}")
+
+
+def _doubt(value: FirstValue) -> str:
+    assert value.creator is not None, "only such a value is doubtful"
+    return f"{value}, but {value.creator} (line {value.creator.line}) explains that value, too"

@@ -6,8 +6,10 @@ history of the model or raises InputError with file and line.
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from itertools import islice
 from pathlib import Path
 from typing import Any, Final, Protocol
 
@@ -29,11 +31,13 @@ from ionian.model_check.shared.inputs.field_names import (
     known_fields,
 )
 from ionian.model_check.shared.inputs.file import InputFile, as_file, readable
-from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
+from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place, quoted
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.wording import abridged, listed
 
 MOST_OPERATIONS = 1_000_000
+_LINES_SEARCHED, _FIELDS_SHOWN = 100, 10
 
 Lines = Iterable[tuple[int, str]]
 
@@ -69,14 +73,40 @@ def read_history(
                 )
         file.check_complete()
         if not operations:
-            others = f", only {file.skipped}" if file.skipped.lines else ""
-            raise InputError(f"the file has no operations{others}; is it complete?", name)
+            raise InputError(_why_no_operations(file, format_name), name)
         operations.sort(key=lambda o: (o.line, o.invoked))
         keys.check()
         check_units(operations)
     doubts = (*doubts_about_clock(operations), *keys.doubts(), *_doubts_about_end(file))
     reading = file.skipped, file.cut_off, file.is_renumbered, doubts, file.may_be_cut_off
     return History(name, operations, faults, format_name, *reading)
+
+
+def _why_no_operations(file: InputFile, format_name: str) -> str:
+    """A file with other content is not incomplete: it has a format that Ionian does not read."""
+    if not file.skipped.lines:
+        return "the file has no operations; is it complete?"
+    needed = "client, operation, arguments, invoked, returned, outcome and result"
+    jepsen = "process, type, f and value"
+    needs = f"an operation needs the fields {needed}, or Jepsen's {jepsen}"
+    if format_name != "ionian":
+        needs = f"an event needs the fields {jepsen}"
+    found = f", only {file.skipped}"
+    for number, text in islice(file, _LINES_SEARCHED):
+        if fields := _field_names(text):
+            names = listed(abridged([quoted(field) for field in fields], _FIELDS_SHOWN))
+            found = f": line {number} has the field{'s' * (len(fields) > 1)} {names}"
+            break
+    return f"the file has no operations{found}; {needs} (docs/reference/history-formats.md)"
+
+
+def _field_names(text: str) -> list[str]:
+    """The fields of the first JSON object in a line."""
+    try:
+        found, _ = json.JSONDecoder().raw_decode(text, text.index("{"))
+    except (ValueError, RecursionError):
+        return []
+    return list(found)
 
 
 def _doubts_about_end(file: InputFile) -> list[Caveat]:

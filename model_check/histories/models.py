@@ -105,6 +105,10 @@ class Model(ABC):
     def sources(self, operations: Iterable[Operation]) -> Callable[[Value], list[Source]]:
         """All ways in which some of the operations can create a value."""
 
+    def carries(self, update: Operation, value: Value) -> bool:
+        """Whether a value shows what an update writes."""
+        return update.arguments[-1] == value
+
     @abstractmethod
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
         """The values that a key may have begun with, and that an operation can have observed."""
@@ -319,6 +323,13 @@ class KeyValue(Model):
             ]
 
         return sources_of
+
+    def carries(self, update: Operation, value: Value) -> bool:
+        """A put begins the string, and an append may be anywhere in it."""
+        written, text = str(update.arguments[0]), str(value)
+        if not written:
+            return update.function == "put" and not text
+        return text.startswith(written) if update.function == "put" else written in text
 
     def first_values(self, operations: Iterable[Operation]) -> Iterable[Value]:
         """The prefixes of the strings that the first gets returned.

@@ -17,7 +17,6 @@ from ionian.model_check.shared.inputs.input_lines import InputError
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
 from ionian.report.implementations.histories import (
-    is_about_first_value,
     print_coverage,
     print_location,
     print_result,
@@ -115,7 +114,7 @@ def linearize(
             continue
         result = _report(out, result, timeout, is_alone=len(files) == 1)
         began_empty = history.format != "ionian" if existing_data is None else not existing_data
-        if result.violation is not None and began_empty and is_about_first_value(result.violation):
+        if began_empty and result.causes.needs_initial_value:
             put(
                 out,
                 "next: if the key had a value before the history began, "

@@ -9,9 +9,10 @@ from collections.abc import Iterable, Sequence
 
 from rich.console import Console
 
+from ionian.model_check.histories.causes import Causes
 from ionian.model_check.histories.checker import INTERRUPTED, Result, final_state
 from ionian.model_check.histories.explain import NonLinearizable
-from ionian.model_check.histories.first_value import UNOBSERVED
+from ionian.model_check.histories.first_value import TIMEOUT_IS_NO_FAILURE, UNOBSERVED
 from ionian.model_check.histories.history import Operation, Value, shown
 from ionian.model_check.histories.models import Model
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
@@ -22,6 +23,7 @@ _LAST = 5
 """The number of operations that are shown from an order."""
 _MOST_LISTED = 3
 """Values and pending operations that are listed."""
+_MOST_REFUSED = 10
 
 
 def print_result(out: Console, result: Result, *, with_coverage: bool = False) -> None:
@@ -107,12 +109,28 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
             0,
         )
     put(out, "The history is linearizable up to this response, and not with it.", 0)
+    _print_causes(out, result.causes)
     out.print()
 
 
-def is_about_first_value(violation: NonLinearizable) -> bool:
-    """Whether the response does not fit its key's first value, which nothing had changed yet."""
-    return any(all(violation.model.only_observes(o) for o in order) for order in violation.orders)
+def _print_causes(out: Console, causes: Causes) -> None:
+    """Print the updates that would explain the response, if the history were logged wrongly."""
+    if causes.refused:
+        these = "These updates" if causes.refused[1:] else "This update"
+        out.print()
+        put(out, f"{these} should have had no effect, but could explain the response:", 0)
+        for line in abridged([_placed(update) for update in causes.refused], _MOST_REFUSED):
+            put(out, line, 2)
+    if any(update.outcome == "fail" for update in causes.refused):
+        put(out, f"Check the harness, because {TIMEOUT_IS_NO_FAILURE}.", 0)
+    if causes.later:
+        out.print()
+        put(
+            out,
+            f"{_placed(causes.later)} creates the value, but was invoked after the response. "
+            "Unless the key began with that value, check the clients' clocks.",
+            0,
+        )
 
 
 def _print_order(out: Console, order: Sequence[Operation], value: Value, of_key: str) -> None:

@@ -1,0 +1,129 @@
+"""A report names the update that could explain a violation, and gives no advice that hides it."""
+
+import json
+
+import pytest
+
+from tests.model_check.histories.commands import linearize, op
+
+ADVICE = "--initial-values unknown"
+
+
+def failed(operation, arguments, invoked):
+    return op(9, operation, arguments, invoked, outcome="fail")
+
+
+def read(value, invoked=10):
+    return op(1, "read", [], invoked, result=value)
+
+
+def get(value):
+    return op(1, "get", [], 10, result=value)
+
+
+FAILED = {
+    "the first write": ("register", [failed("write", [7], 0), read(7)], [1]),
+    "a later write": ("register", [op(1, "write", [1], 0), failed("write", [7], 2), read(7)], [2]),
+    "each of several": (
+        "register",
+        [failed("write", [7], 0), failed("write", [8], 2), failed("cas", [None, 7], 4), read(7)],
+        [1, 3],
+    ),
+    "seen by a cas": (
+        "register",
+        [failed("write", [7], 0), op(1, "cas", [7, 8], 2, result=True)],
+        [1],
+    ),
+    "made a cas fail": (
+        "register",
+        [failed("write", [7], 0), op(1, "cas", [None, 8], 2, result=False)],
+        [1],
+    ),
+    "enabled a cas": (
+        "register",
+        [
+            failed("write", [5], 0),
+            failed("write", [7], 2),
+            op(2, "cas", [7, 8], 4, outcome="unknown"),
+            read(8),
+        ],
+        [2],
+    ),
+    "a put, then an append": (
+        "kv",
+        [failed("put", ["a"], 0), op(1, "append", ["b"], 2), get("ab")],
+        [1],
+    ),
+    "an append in the middle": (
+        "kv",
+        [op(1, "put", ["a"], 0), failed("append", ["b"], 2), op(1, "append", ["c"], 4), get("abc")],
+        [2],
+    ),
+}
+
+
+@pytest.mark.parametrize("case", FAILED)
+def test_the_failed_updates_are_named_and_logging_them_as_unknown_helps(case, tmp_path):
+    model, lines, named = FAILED[case]
+    answer = linearize(tmp_path, lines, model, first_values="empty")
+    assert answer.status == 1
+    numbers = range(1, len(lines) + 1)
+    assert [n for n in numbers if f"-> fail (client 9, line {n})" in answer.said] == named
+    assert "a timeout is not a failure" in answer.said
+    assert ADVICE not in answer.said
+    advised = [
+        line | {"outcome": "unknown"} if n in named else line for n, line in enumerate(lines, 1)
+    ]
+    assert linearize(tmp_path, advised, model, first_values="empty").status == 0
+
+
+def test_a_failed_write_of_another_key_is_not_blamed(tmp_path):
+    lines = [failed("write", [7], 0) | {"key": "a"}, read(7) | {"key": "b"}]
+    said = linearize(tmp_path, lines, first_values="empty").said
+    assert ("-> fail" in said, ADVICE in said) == (False, True)
+
+
+def test_an_undecided_history_does_not_get_that_advice_either(tmp_path):
+    answer = linearize(tmp_path, FAILED["the first write"][1])
+    assert (answer.status, ADVICE in answer.said) == (3, False)
+    assert "a timeout is not a failure" in answer.said
+
+
+def test_declared_data_still_names_the_failed_write(tmp_path):
+    answer = linearize(tmp_path, FAILED["the first write"][1], first_values="unknown")
+    assert answer.status == 0
+    assert "write(7) -> fail (line 1) explains that value, too" in answer.said
+
+
+@pytest.mark.parametrize(
+    ("model", "lines", "named"),
+    [
+        ("register", [read(5, 0), op(2, "write", [5], 2)], "invoked after the response"),
+        ("register", [op(2, "cas", [None, 5], 0, result=False), read(5)], "does not fit"),
+        ("register", [read(None, 0), read(5)], "does not fit"),
+        ("kv", [op(1, "append", ["x"], 0), get("xx")], "does not fit"),
+    ],
+)
+def test_no_advice_hides_a_fault_or_is_useless(tmp_path, model, lines, named):
+    said = linearize(tmp_path, lines, model, first_values="empty").said
+    assert named in said
+    assert ADVICE not in said
+
+
+@pytest.mark.parametrize(
+    ("model", "lines"),
+    [("register", [read(5)]), ("kv", [op(1, "append", ["b"], 0), get("ab")])],
+)
+def test_the_advised_initial_value_makes_the_response_fit(tmp_path, model, lines):
+    assert ADVICE in linearize(tmp_path, lines, model, first_values="empty").said
+    assert linearize(tmp_path, lines, model, first_values="unknown").status == 0
+
+
+@pytest.mark.parametrize("indent", [None, 2])
+def test_a_file_of_another_format_is_told_the_fields(tmp_path, indent):
+    porcupine = {"ClientId": 0, "Input": {"Op": "get"}, "Call": 0, "Output": {}, "Return": 1}
+    answer = linearize(tmp_path, json.dumps([porcupine] * 2, indent=indent), "kv")
+    assert answer.status == 2
+    assert 'the fields "ClientId", "Input", "Call", "Output" and "Return"' in answer.said
+    assert "needs the fields client, operation" in answer.said
+    assert "complete" not in answer.said
