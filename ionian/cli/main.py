@@ -22,6 +22,7 @@ import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.shared.internal_error import report_internal_error
+from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
 from ionian.report.shared.sources import check_sources, elsewhere
@@ -149,6 +150,8 @@ def ionian() -> None:
 def run(arguments: Sequence[str] | None = None) -> int:
     """Run one command line. Returns its exit status."""
     words = sys.argv[1:] if arguments is None else list(arguments)
+    if words[:1] == ["help"]:  # as in git: `ionian help check` is `ionian check --help`
+        words = [*words[1:], "--help"]
     try:
         status = ionian.main(args=words, prog_name="ionian", standalone_mode=False)
         if status != USAGE_ERROR and (sources := elsewhere(words)):
@@ -201,14 +204,17 @@ def run(arguments: Sequence[str] | None = None) -> int:
 
 def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
     """What is wrong with a command line, and the help that describes the right one."""
-    if isinstance(error, click.NoSuchOption) and error.ctx and error.possibilities:
+    if isinstance(error, click.NoSuchOption) and error.ctx:
         options = [
             p for p in error.ctx.command.get_params(error.ctx) if isinstance(p, click.Option)
         ]
         records = filter(None, (option.get_help_record(error.ctx) for option in options))
         shown = {word.rstrip(",") for usage, _ in records for word in usage.split()}
-        similar = [name for name in error.possibilities if name in shown]
-        error = click.NoSuchOption(error.option_name, error.message, similar, error.ctx)
+        similar = [name for name in error.possibilities or () if name in shown]
+        if sizes := same_size(error.option_name.lstrip("-"), [n.lstrip("-") for n in shown]):
+            error = click.UsageError(f"{error.message} Did you mean '--{sizes[0]}'?", error.ctx)
+        else:
+            error = click.NoSuchOption(error.option_name, error.message, similar, error.ctx)
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message

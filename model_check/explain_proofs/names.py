@@ -32,6 +32,10 @@ class Meaning:
     says: str
     paper: str = ""
 
+    def is_spelled(self, text: str) -> bool:
+        """Whether a text is this very name, and no other term for it."""
+        return _key(text) == _key(self.name)
+
 
 class Names:
     """The names of a proof. `synonyms` maps the paper's terms to some of them."""
@@ -59,22 +63,37 @@ class Names:
         # A rule may share its words with a lemma. Only the lemma is written with underscores.
         return [m for m in found if m.kind == "rule" and "_" not in text] or found
 
-    def find(self, text: str) -> list[Meaning]:
+    def find(self, text: str, owner: str = "") -> list[Meaning]:
         """Like `spelled`, but a type, some words of a name, or a place in the paper are enough.
 
-        Raises SpecError if nothing fits.
+        Raises SpecError if nothing fits. It calls the proof `owner`, or else by its class.
         """
         words = set(_words(text))
         found = self.spelled(text) or self._types(text)
         if words and not found:
             found = [m for m in self.all if words <= set(_words(m.name)) or _cites(m, text)]
         if not found:
-            raise self._unknown(text)
+            raise self._unknown(text, owner or self.proof.ir.name)
         return found
+
+    def claims_about(self, text: str) -> list[Meaning]:
+        """The properties and rules whose names have the words of a text."""
+        words = set(_words(text))
+        claims = (meaning for meaning in self.all if meaning.kind in ("property", "rule"))
+        return [m for m in claims if words and words <= set(_words(m.name.replace("'s ", " ")))]
 
     def likeness(self, text: str) -> float:
         """How similar the nearest name is, from 0 to 1."""
         return max(SequenceMatcher(a=_key(text), b=_key(m.name)).ratio() for m in self.all)
+
+    def nearest(self, text: str) -> Meaning | None:
+        """The name that a text resembles, if there is one."""
+        meant = {_key(words): names[0] for words, names in self._synonyms.items()}
+        # The reader sees only the name behind a synonym, so a weak match would mislead.
+        meant = {key: meant[key] for key in get_close_matches(_key(text), meant, cutoff=0.8)}
+        meant |= {_key(meaning.name): meaning.name for meaning in self.all}
+        nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1, cutoff=0.7)]
+        return next((meaning for meaning in self.all if meaning.name in nearest), None)
 
     def provable(self, text: str) -> str:
         """The exact name of the lemma or property that a string means, or else the string."""
@@ -109,20 +128,15 @@ class Names:
         docs = {name: types[name].cls.__doc__ or "" for name in names if key}
         return [Meaning("type", name, summary_of(doc)) for name, doc in docs.items()]
 
-    def _unknown(self, text: str) -> SpecError:
-        meant = {_key(words): names[0] for words, names in self._synonyms.items()}
-        # The reader sees only the name behind a synonym, so a weak match would mislead.
-        meant = {key: meant[key] for key in get_close_matches(_key(text), meant, cutoff=0.8)}
-        meant |= {_key(meaning.name): meaning.name for meaning in self.all}
-        nearest = [meant[key] for key in get_close_matches(_key(text), meant, n=1)]
+    def _unknown(self, text: str, owner: str) -> SpecError:
         what = "lemma or safety property"
         instead = "to list the names, omit the name"
-        if found := next((meaning for meaning in self.all if meaning.name in nearest), None):
+        if found := self.nearest(text):
             what = "rule" if found.kind == "rule" else what
             instead = f"did you mean `{found.name}`?"
         elif properties := [m.name for m in self.all if m.kind == "property"]:
             instead = f"write one of {', '.join(properties)}; {instead}"
-        return SpecError(f"{self.proof.ir.name} has no {what} `{text}`; {instead}")
+        return SpecError(f"{owner} has no {what} `{text}`; {instead}")
 
 
 def _words(text: str) -> list[str]:

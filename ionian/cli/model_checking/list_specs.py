@@ -48,17 +48,26 @@ def _show_all(out: Console) -> None:
     for title, specs in GROUPS.items():
         _heading(out, title)
         for name, what in specs.items():
-            sizes = _sizes_in_use(find_protocol(name))
-            out.print(
-                Text(
-                    f"  {name:<15} {what:<26} "
-                    f"{' '.join(f'{sort}={size}' for sort, size in sizes.items())}"
-                ),
-                soft_wrap=True,
-            )
-    out.print()
-    put(out, "The last column is the default scope: the size of system that a check covers.", 0)
+            start = f"  {name:<14} {what:<26} "
+            for line in _scope_lines(find_protocol(name), out.width - len(start)):
+                out.print(Text(start + line), soft_wrap=True)
+                start = " " * len(start)
+    put(out, "The options are the default scope, which a check covers. Other sizes are 1.", 0)
     _next(out, {"ionian list raft": "show one spec in full", "ionian check raft": "check it"})
+
+
+def _scope_lines(spec: type[Protocol], width: int) -> list[str]:
+    """The default scope as options. A line ends only between two of them."""
+    lines: list[str] = []
+    for sort, size in _sizes_in_use(spec).items():
+        option = f"{scope_option(sort, spec)} {size}"
+        if size == 1:
+            continue
+        if lines and len(lines[-1]) + len(option) < width:
+            lines[-1] += f" {option}"
+        else:
+            lines.append(option)
+    return lines
 
 
 def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:

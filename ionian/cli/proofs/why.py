@@ -82,7 +82,7 @@ def answer(asked: Explainer, name: str | None, *, liveness: bool) -> int:
 
 
 def _spec_with(name: str) -> str:
-    """The first shipped proof that has the name, or else the main one with a similar name."""
+    """The first shipped proof that has the name. Raises SpecError if none has."""
     if not name:
         return _MAIN_SPECS[0]
     for spec in _MAIN_SPECS:
@@ -92,4 +92,8 @@ def _spec_with(name: str) -> str:
         with suppress(SpecError):
             names_of(find_proof(spec)).find(name)
             return spec
-    return max(_MAIN_SPECS, key=lambda spec: names_of(find_proof(spec)).likeness(name))
+    mains = [names_of(find_proof(spec)) for spec in _MAIN_SPECS]
+    closest = max(mains, key=lambda names: names.likeness(name))
+    nearest = closest.nearest(name)
+    instead = f"did you mean `{nearest.name}`?" if nearest else "`ionian why` lists the names"
+    raise SpecError(f"no shipped proof has the name `{name}`; {instead}")

@@ -21,7 +21,11 @@ from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import SHIPPED, find_proof
 from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
-from ionian.report.explanations.definition import print_definition, print_meanings
+from ionian.report.explanations.definition import (
+    print_definition,
+    print_meanings,
+    print_next_after_definition,
+)
 from ionian.report.explanations.lemma import print_place_in_proof, print_why, print_why_briefly
 from ionian.report.explanations.lemma_list import lemmas_by_topic, print_lemmas, print_properties
 from ionian.report.explanations.property import (
@@ -31,7 +35,7 @@ from ionian.report.explanations.property import (
     print_scenario,
 )
 from ionian.report.explanations.rule import print_card, print_card_briefly
-from ionian.report.shared.printing import console, print_next_why
+from ionian.report.shared.printing import console, print_next_why, put
 from ionian.shipped_proofs.inherited import with_all_lemmas
 from ionian.shipped_proofs.properties import names_of, records_of
 from ionian.shipped_proofs.property_cards import property_cards
@@ -72,7 +76,8 @@ class Explainer:
 
     def explain(self, text: str) -> int:
         """Explain a name. If it has several meanings, list them."""
-        meanings = names_of(self.proof).find(text)
+        names = names_of(self.proof)
+        meanings = names.find(text, self.spec if self._is_shipped else "")
         if meanings[1:]:
             self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
             print_meanings(self.out, self.spec, text, meanings)
@@ -92,7 +97,14 @@ class Explainer:
             case _:
                 found = defined(self.proof, name)
         self._write(found.to_json())
+        claims = names.claims_about(text)
+        if not meanings[0].is_spelled(text):
+            if claims and self.brief:  # who asks about the leader hardly means the variable `role`
+                print_meanings(self.out, self.spec, text, [*claims, *meanings])
+                return 0
+            put(self.out, f"`{text}` belongs to the {meanings[0].kind} `{name}`:", 0)
         print_definition(self.out, found)
+        print_next_after_definition(self.out, self.spec, found, [*claims, *names.all])
         return 0
 
     def _property(self, shown: PropertyCard) -> int:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from difflib import get_close_matches
 from functools import partial
 from pathlib import Path
 
@@ -30,17 +29,17 @@ _DEFAULT_SPEC = "raft"
 
 
 def spec_with(name: str) -> str:
-    """The first shipped liveness proof that has the name, or else the one with a similar name."""
+    """The first shipped liveness proof that has the name. Raises SpecError if none has."""
     if not name:
         return _DEFAULT_SPEC
-    specs: dict[str, str] = {}
+    names: list[str] = []
     for reference in dict.fromkeys((_DEFAULT_SPEC, *SHIPPED)):
         spec = find_liveness_proof(reference)
-        for known in (*_theorems_by_name(spec), *(p.name for p in spec.ir.safety_properties)):
-            specs.setdefault(known, reference)
-        if name in specs:
+        names += [*_theorems_by_name(spec), *(p.name for p in spec.ir.safety_properties)]
+        if name in names:
             return reference
-    return next((specs[similar] for similar in get_close_matches(name, specs)), _DEFAULT_SPEC)
+    instead = nearest_or(name, names, "`ionian why --liveness` lists the names")
+    raise SpecError(f"no shipped liveness proof has the name `{name}`; {instead}")
 
 
 def list_stages(

@@ -11,6 +11,7 @@ from ionian.cli.shared.long_search import former_defaults
 from ionian.cli.shared.option_clashes import without_clashes
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.protocols import QUORUMS_HELP, build
+from ionian.cli.shared.size_synonyms import same_size
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import (
@@ -82,18 +83,18 @@ class SpecCommand(GroupedCommand):
         try:
             return super().parse_args(ctx, args)
         except click.NoSuchOption as error:
-            listed = [
-                p for p in self.get_params(ctx) if isinstance(p, click.Option) and not p.hidden
-            ]
-            own = [next(name for name in p.opts if name.startswith("--")) for p in listed]
-            # Compare without the dashes: they make short names look alike.
-            given = error.option_name.lstrip("-")
-            # `--nodes` and `--votes` are sizes of other specs, and not typos for `--boxes`.
-            unlike = [] if given.startswith("b") else ["--boxes"]
-            alike = [name.lstrip("-") for name in own if name not in unlike]
-            nearest = did_you_mean(given, alike).replace("`", "`--", 1)
-            instead = nearest or f"; `{self.name}` has {', '.join(sorted(own))}"
+            instead = self._instead_of(error.option_name, ctx)
             raise click.UsageError(f"unknown option {error.option_name}{instead}", ctx) from None
+
+    def _instead_of(self, unknown: str, ctx: click.Context) -> str:
+        """The option that the user may have meant, or else the sizes of the spec."""
+        # Compare without the dashes: they make short names look alike.
+        given, sizes = unknown.lstrip("-"), _long_names(ctx.meta["scope_options"])
+        if (meant := same_size(given, sizes)) is not None:
+            return f"; did you mean `--{meant[0]}`?" if meant else _listed_sizes(sizes)
+        # `--votes` is a size of another spec, and no typo for `--boxes`.
+        own = [n for n in _long_names(self.get_params(ctx)) if n != "boxes" or given[:1] == "b"]
+        return did_you_mean(given, own).replace("`", "`--", 1) or _listed_sizes(sizes)
 
     def get_params(self, ctx: click.Context) -> list[click.Parameter]:
         """The command's own parameters, then the scope's."""
@@ -140,6 +141,17 @@ class SpecCommand(GroupedCommand):
         )
         _refuse_idle_rules(ctx.params["protocol"])
         return super().invoke(ctx)
+
+
+def _long_names(parameters: Sequence[click.Parameter]) -> list[str]:
+    """The names that help shows for some options, without their dashes."""
+    shown = [p for p in parameters if isinstance(p, click.Option) and not p.hidden]
+    return [next(name[2:] for name in p.opts if name.startswith("--")) for p in shown]
+
+
+def _listed_sizes(sizes: Sequence[str]) -> str:
+    options = ", ".join(f"--{name}" for name in sizes)
+    return f"; the scope of this spec has {options}" if sizes else ""
 
 
 def _refuse_idle_rules(protocol: Protocol) -> None:

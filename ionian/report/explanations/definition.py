@@ -30,12 +30,24 @@ def print_definition(out: Console, found: Defined) -> None:
         put(out, f"used by: {', '.join(found.used_by)}", 0)
 
 
+def print_next_after_definition(
+    out: Console, spec: str, found: Defined, names: Sequence[Meaning]
+) -> None:
+    """Point to the first of the names that is a rule in the definition, or that uses it."""
+    related = {*found.rules, *found.used_by}
+    claims = [m for m in names if m.name in related and m.kind in ("property", "rule")]
+    for meaning in (claims or [m for m in names if m.name in related])[:1]:
+        _print_next(out, spec, meaning)
+
+
 def print_meanings(out: Console, spec: str, text: str, meanings: Sequence[Meaning]) -> None:
     """Print the names that a query matches, each with its summary."""
     put(out, f"`{text}` matches {len(meanings)} names:", 0, style="bold")
     for meaning in meanings:
         name = f'"{meaning.name}"' if " " in meaning.name else meaning.name
         put(out, f"{name} ({meaning.kind}){': ' if meaning.says else ''}{meaning.says}", 0)
-    first = meanings[0]
-    name = rule_id(first.name) if first.kind == "rule" else first.name
-    print_next_why(out, spec, name)
+    _print_next(out, spec, meanings[0])
+
+
+def _print_next(out: Console, spec: str, meaning: Meaning) -> None:
+    print_next_why(out, spec, rule_id(meaning.name) if meaning.kind == "rule" else meaning.name)

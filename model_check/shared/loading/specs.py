@@ -20,10 +20,10 @@ GROUPS = {
         "raft": "Raft, as in Figure 2",
         "paxos": "Single-Decree Paxos",
     },
-    "Closer to real systems; proved: raft < deployed-raft < any-raft, multi-paxos": {
+    "Closer to real systems": {
         "deployed-raft": "raft + what impl/raft adds",
-        "any-raft": "... + what other Rafts do",
-        "durable-raft": "deployed + disks; proved",
+        "any-raft": "also what other Rafts do",
+        "durable-raft": "deployed-raft with disks",
         "etcd-raft": "Raft as in etcd's library",
         "multi-paxos": "Paxos for a whole log",
         "comparison": "replicas compare outcomes",

@@ -99,12 +99,11 @@ def test_list_shows_the_specs_and_what_is_in_one(capsys):
     assert max(map(len, lines)) <= 80
     assert lines[:3] == [
         "Start here",
-        "  raft            Raft, as in Figure 2       node=3 term=2 index=2 value=1",
-        "  paxos           Single-Decree Paxos        acceptor=3 ballot=3 value=2",
+        "  raft           Raft, as in Figure 2       --nodes 3 --terms 2 --index 2",
+        "  paxos          Single-Decree Paxos        --acceptors 3 --ballots 3 --values 2",
     ]
-    assert sorted(line.split()[0] for line in lines if line.startswith("  ")) == sorted(
-        [*SHIPPED, "ionian"]
-    )
+    named = [line.split()[0] for line in lines if line.startswith("  ") and line[2] != " "]
+    assert sorted(named) == sorted(SHIPPED)
     assert run(["list", "paxos"]) == 0
     out = capsys.readouterr().out
     for part in (

@@ -23,8 +23,19 @@ REFUSALS = [
     (["check", str(Path(__file__).parent)], ["is a folder; name a file in it", "my_protocol.py"]),
     (
         ["check", "paxos", "--nodes", "3"],
-        ["unknown option --nodes", "--acceptors", "--ballots", "--values", "--without"],
+        ["unknown option --nodes; did you mean `--acceptors`?"],
     ),
+    (["bmc", "raft", "--ballot", "3"], ["unknown option --ballot; did you mean `--terms`?"]),
+    (["simulate", "multi-paxos", "--index", "3"], ["did you mean `--slots`?"]),
+    (
+        ["check", "paxos", "--entries", "3"],
+        ["the scope of this spec has --acceptors, --ballots, --values (see `ionian check paxos"],
+    ),
+    (["why", "split brain"], ["no shipped proof has the name `split brain`; `ionian why` lists"]),
+    (["why", "split brain", "--spec", "raft"], ["raft has no lemma or safety property"]),
+    (["why", "split brain", "--liveness"], ["no shipped liveness proof has the name"]),
+    (["refine", "impl", "paxos", "--acceptors", "3"], ["Did you mean", "--nodes"]),
+    (["help", "ckeck"], ["no such command: ckeck; did you mean `check`?"]),
     (
         ["check", "paxos", "--acceptor-count", "3"],
         ["unknown option --acceptor-count", "did you mean `--acceptors`?"],

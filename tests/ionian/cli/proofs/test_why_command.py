@@ -46,6 +46,15 @@ def test_the_name_chooses_the_proof(why, words, part):
     assert part in why(*words)
 
 
+def test_a_term_of_the_paper_leads_to_the_claims_about_it(why):
+    shown = why("leader")
+    for name in ("leader_completeness", "leader needs a majority", "leader's commit", "role"):
+        assert name in shown
+    assert "used by" not in shown
+    assert why("follower").startswith("`follower` belongs to the variable `role`")
+    assert why("log").endswith("next: ionian why log_matching\n")
+
+
 def test_a_cut_answer_counts_the_lines_that_full_adds(why):
     *shown, last = why("handle_append_entries").splitlines()
     whole = why("handle_append_entries", "--full").splitlines()
