@@ -136,10 +136,14 @@ class Raft(Protocol):
         ),
         ThoroughScope(Scope(term=2, index=2)),
         ThoroughScope(Scope(node=5, term=2, index=1)),
-        ThoroughScope(Scope(term=4, index=1), shows=("commit only entries of the current term",)),
-        ThoroughScope(Scope(node=5, term=2, index=2)),
-        ThoroughScope(Scope(term=3, index=3)),
-        ThoroughScope(Scope(term=4, index=2)),
+        ThoroughScope(
+            Scope(term=4, index=1),
+            shows=("commit only entries of the current term",),
+            by_default=True,
+        ),
+        ThoroughScope(Scope(node=5, term=2, index=2), seconds=10),
+        ThoroughScope(Scope(term=3, index=3), seconds=10),
+        ThoroughScope(Scope(term=4, index=2), seconds=20),
     )
 
     current_term: Map[Node, Term]

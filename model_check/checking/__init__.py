@@ -5,6 +5,7 @@ if both abstract states are equal, or if the abstract protocol has a step from t
 second. The abstract protocol's own actions decide that, and nothing else is assumed of it.
 
 - `check.py`: safety and liveness at one scope.
+- `default_check.py`: the default scope together with the spec's further small scopes.
 - `thorough.py`: the check of all scopes that a spec declares for its rules.
 - `state_graph.py`: the states as a networkx graph.
 """

@@ -15,7 +15,7 @@ from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import IonianError, Protocol, ThoroughScope
 
-_UNREACHED = ("never taken", "never reached", "never possible in this scope")
+UNREACHED = ("never taken", "never reached", "never possible in this scope")
 """A scope may lack such an action or witness, so `_of_scope_list` combines these caveats."""
 
 
@@ -93,7 +93,7 @@ class ThoroughResult(EngineResult):
             alike = [
                 [other for other in others if other.what == caveat.what] for others in of_scopes
             ]
-            if not all(alike) or caveat.what in _UNREACHED:
+            if not all(alike) or caveat.what in UNREACHED:
                 continue
             names = [
                 n for n in caveat.names if all(any(n in c.names for c in some) for some in alike)

@@ -145,14 +145,22 @@ def _write_page(html_file: Path | None, result: Result) -> None:
 def _chosen(protocol: type[Protocol], rules: tuple[str, ...]) -> list[Experiment]:
     """The experiments for some rules, or for all."""
     experiments = experiments_for(protocol)
-    wanted, known = {rule_id(r) for r in rules}, [rule_id(e.rule) for e in experiments]
-    for rule in rules:
-        if rule_id(rule) not in known:
-            raise SpecError(
-                f"{protocol.ir.name} has no rule `{rule}` to remove; "
-                f"its rules are {', '.join(known)}{did_you_mean(rule, known)}"
-            )
+    known = [rule_id(experiment.rule) for experiment in experiments]
+    wanted = {_rule_to_remove(protocol, rule, known) for rule in rules}
     return [e for e in experiments if not wanted or rule_id(e.rule) in wanted]
+
+
+def _rule_to_remove(protocol: type[Protocol], name: str, known: list[str]) -> str:
+    """The rule with this name. As for `--without`, the beginning of a name suffices."""
+    rule = rule_id(name)
+    if rule not in known and any(own.startswith(rule) for own, _ in protocol.ir.rules):
+        rule = protocol.rule_named(name)
+    if rule not in known:
+        raise SpecError(
+            f"{protocol.ir.name} has no rule `{name}` to remove; "
+            f"its rules are {', '.join(known)}{did_you_mean(name, known)}"
+        )
+    return rule
 
 
 def _print_violated(result: Result, full: bool) -> None:

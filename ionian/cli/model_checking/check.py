@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -11,7 +10,12 @@ from typing import Any
 import click
 
 from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_option
-from ionian.cli.model_checking.thorough import refuse_beside_thorough, showing_removed_rules
+from ionian.cli.model_checking.thorough import (
+    further_scopes,
+    refuse_beside_thorough,
+    showing_removed_rules,
+    thorough_suggestion,
+)
 from ionian.cli.shared.long_search import long_search_options, resume_command, save_of
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import (
@@ -23,6 +27,7 @@ from ionian.cli.shared.search_options import (
 )
 from ionian.former.options import search_option
 from ionian.model_check.checking.check import check as run_check
+from ionian.model_check.checking.default_check import DefaultCheckResult, with_further_scopes
 from ionian.model_check.checking.thorough import check_thoroughly
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -32,6 +37,7 @@ from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.verdicts.verdict import words_of_start
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.check import print_result
+from ionian.report.model_checking.default_check import print_default_check
 from ionian.report.model_checking.search_progress import expectation, live_progress
 from ionian.report.model_checking.thorough import print_scope_row, print_thorough_result
 from ionian.report.shared.printing import console
@@ -114,8 +120,9 @@ def check(
     ionian check raft --nodes 3 --terms 2
     ionian check paxos --acceptors 5 --ballots 2
 
-    `ionian check SPEC --help` lists these options. With --without and no scope, Ionian picks a
-    scope in which the rule matters.
+    `ionian check SPEC --help` lists these options. Without options, further small scopes of the
+    spec may follow the default one. With --without and no scope, Ionian picks a scope in which the
+    rule matters.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 inconclusive, 4 internal error.
     """  # noqa: D301  # \b is for click
@@ -130,8 +137,9 @@ def check(
         return 0
     start = start_of(protocol, from_file, at)
     saved = save_of(settings.pop("save"), settings.pop("resume"))
+    asked_time = settings.pop("max_time")
 
-    def search(sized: Protocol) -> Result:
+    def search(sized: Protocol, max_time: float | None = asked_time) -> Result:
         with live_progress(console(stderr=True)) as progress:
             return run_check(
                 sized,
@@ -140,6 +148,7 @@ def check(
                 save=saved,
                 progress=progress,
                 prover=prover,
+                max_time=max_time,
                 **settings,
             )
 
@@ -148,10 +157,19 @@ def check(
         last = _prove(found.origin.spec) if found else ""
         return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
     result = search(protocol)
+    if result and (scopes := further_scopes(protocol)):
+        return _finish_default_check(output, with_further_scopes(result, scopes, search))
     if from_file is not None:
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
         result = replace(result, bounds=bounds)
     return output.finish(protocol, result, print_result, _next(protocol, result, saved))
+
+
+def _finish_default_check(output: Output, found: DefaultCheckResult) -> int:
+    origin = found.origin
+    assert origin.protocol is not None
+    steps = (thorough_suggestion(origin, found.scope_list), _prove(origin.spec)) if found else ()
+    return output.finish(origin.protocol, found, print_default_check, "\n".join(steps))
 
 
 def _settings(
@@ -209,8 +227,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
         return f"{expectation(result)}\nnext: choose a smaller scope, or {larger}"
     without = result.origin.without
     if result.untested_rules:
-        removed = "".join(f" --without {rule}" for rule in without)
-        return f"next: ionian check {shlex.quote(spec)} --thorough{removed}"
+        return thorough_suggestion(result.origin, ScopeList.of(type(protocol)))
     if without and spec in SHIPPED and ScopeList.of(type(protocol)).showing(without) is None:
         return f"next: ionian break {spec} --rule {without[0]}"
     return _prove(spec)

@@ -1,15 +1,45 @@
-"""Takes the scopes of `check --thorough` and `check --without` from the spec's scope list."""
+"""Takes the scopes of `check`, `--thorough` and `--without` from the spec's scope list."""
 
 from __future__ import annotations
+
+import math
+import shlex
+from dataclasses import fields
 
 import click
 from click.core import ParameterSource
 
+from ionian.cli.shared.output import Output
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.spec.language import Protocol
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.words.wording import counted
+from ionian.spec.language import Protocol, Scope
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
 _NOT_A_WHOLE_SEARCH = ("constraints", "max_depth", "estimate", "print_code")
+_NOT_ABOUT_THE_SEARCH = ("spec", "watch", "workers", *(field.name for field in fields(Output)))
+
+
+def further_scopes(protocol: Protocol) -> tuple[Scope, ...]:
+    """The scopes that follow the default one. There are none if the user has shaped the search."""
+    options = click.get_current_context().command.params
+    if _given(*(str(o.name) for o in options if o.name not in _NOT_ABOUT_THE_SEARCH)):
+        return ()
+    return ScopeList.of(type(protocol)).further_scopes(protocol.scope)
+
+
+def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
+    """The command that checks all listed scopes, and what it costs."""
+    removed = "".join(f" --without {rule}" for rule in origin.without)
+    scopes = counted(len(scope_list.entries), "scope")
+    if scope_list.seconds >= 120:
+        cost = f"about {scope_list.seconds / 60:.0f} min on two cores"
+    elif scope_list.seconds:
+        cost = f"about {10 * math.ceil(scope_list.seconds / 10)} s on two cores"
+    else:
+        cost = "the larger ones may take minutes"
+    command = f"ionian check {shlex.quote(origin.spec)} --thorough{removed}"
+    return f"next: {command}\n  ({scopes}; {cost})"
 
 
 def refuse_beside_thorough() -> None:

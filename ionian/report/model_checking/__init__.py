@@ -1,6 +1,7 @@
 """The reports of searches in a finite scope.
 
 - `check.py`, `thorough.py`: `check`, `refine` and `simulate`, and `check --thorough`.
+- `default_check.py`: one verdict for the default scope and the further ones.
 - `search_progress.py`: the status line of a running search, and its estimate.
 - `bounded.py`: `bmc` and `induct`.
 - `cross_check.py`: CPython's cross-check of a solver's result.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 
 from rich.console import Console
 from rich.table import Table
@@ -35,28 +36,31 @@ def print_result(out: Console, result: Result, *, full: bool = False, stats: boo
 
     `full` shows all variables of a counterexample, `stats` the counts behind the verdict.
     """
+    print_search(out, result, stats=stats, shown=set())
+    if result.trace is None and result.unjudged is not None:
+        out.print()
+        print_trace(out, result.unjudged, full=full)
+    print_end(out, result, _where(result), full=full, joint="; but ")
+
+
+def print_search(out: Console, result: Result, *, stats: bool, shown: set[str]) -> None:
+    """Print what was searched. `shown` collects the notes, so that none is printed twice."""
     print_origin(out, result.origin)
-    put(out, _searched(result), 0, style="dim")
+    searched = _searched(result)
+    put(out, searched.replace(f" ({BOX})", "") if BOX in shown else searched, 0, style="dim")
     if result.no_diagrams == ONE_PROCESS:
         put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
     if result.proved and result.found_nothing:
-        put(
-            out,
-            f"proved by Z3, so that the reductions apply: {', '.join(result.proved)}",
-            0,
-            style="dim",
-        )
-    print_warnings(out, result)
+        proved = ", ".join(result.proved)
+        put(out, f"proved by Z3, so that the reductions apply: {proved}", 0, style="dim")
+    print_warnings(out, replace(result, warnings=[w for w in result.warnings if w not in shown]))
+    shown.update(result.warnings, [BOX] * result.boxes)
     if stats:
         _print_reductions(out, result)
         _print_audit(out, result)
         _print_coverage(out, result)
         _print_constraints(out, result)
         put(out, _figures(result), 0)
-    if result.trace is None and result.unjudged is not None:
-        out.print()
-        print_trace(out, result.unjudged, full=full)
-    print_end(out, result, _where(result), full=full, joint="; but ")
 
 
 def _searched(result: Result) -> str:
@@ -238,15 +242,20 @@ def _where(result: Result) -> str:
             f"{for_ever(result.trace.loop, len(result.trace.steps))}"
         )
     if result.trace is not None:
-        return (
-            f"{result.property} after {counted(len(result.trace.steps), 'step')}{_shortest(result)}"
-        )
+        steps = counted(len(result.trace.steps) - result.steps_before_start, "step")
+        return f"{result.property} after {steps}{_shortest(result)}"
+    return holds_in([result], "this scope")
+
+
+def holds_in(results: Sequence[Result], scopes: str) -> str:
+    """The meaning of HOLDS for the same properties in some scopes, which `scopes` names."""
+    result = results[0]
     own = [
         name
         for name in result.properties
         if name not in (TYPE_INVARIANT, DEADLOCK, *result.temporal)
     ]
-    states = "state within the bounds above" if result.bounds else "reachable state of this scope"
+    states = "state within the bounds above" if result.bounds else f"reachable state of {scopes}"
     groups = ((own, states), (result.temporal, "fair run"))
     checked = ", and ".join(
         f"{counted(len(names), 'property', 'properties')}, in every {where}"
@@ -259,7 +268,7 @@ def _where(result: Result) -> str:
             if result.properties == (DEADLOCK,)
             else "no error was found, but the spec has no property to check"
         )
-    return checked + evidence([result])
+    return checked + evidence(results)
 
 
 def evidence(results: Sequence[Result]) -> str:
@@ -277,24 +286,21 @@ def evidence(results: Sequence[Result]) -> str:
 
 
 def _shortest(result: Result) -> str:
-    """Whether a shorter counterexample may exist."""
+    """Where the steps of a counterexample are counted from, and whether fewer may suffice."""
+    start = f" from {result.bounds.start}" if result.bounds.start else ""
     if result.found_by_walk:
-        return "; a random walk found this run, so it may not be the shortest"
+        return f"{start}; a random walk found this run, so it may not be the shortest"
     protocol = result.origin.protocol
     if (
         result.eager
         and protocol
         and ScopeList.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
     ):
-        return "; --no-eager finds the shortest run"
+        return f"{start}; --no-eager finds the shortest run"
     if result.eager or result.bounds.constraints or result.bounds.actions:
-        return "; a shorter run may exist"
+        return f"{start}; a shorter run may exist"
     # A depth limit does not matter: the search is breadth-first.
-    return (
-        f", the fewest from {result.bounds.start}"
-        if result.bounds.start
-        else ", the fewest possible"
-    )
+    return f", the fewest{start or ' possible'}"
 
 
 def print_refinement(out: Console, result: RefinementResult, *, full: bool, stats: bool) -> None:

@@ -7,10 +7,11 @@ shows it. Constants have no such order: they must be equal.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
+import math
+from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 
-from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, ThoroughScope
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
 from ionian.spec.language.declarations.scope_lists import scope_list_name
 
@@ -30,8 +31,10 @@ class ScopeList:
 
         A class with a `default_scope` of its own inherits none: its states grow differently.
         """
-        sized = (c for c in spec.__mro__ if scope_list_name(c) or "default_scope" in vars(c))
-        owner = next(sized)
+        return cls._declared_by(next(_owners(spec)), spec)
+
+    @classmethod
+    def _declared_by(cls, owner: type, spec: type[Protocol]) -> ScopeList:
         attribute = scope_list_name(owner)
         declared = vars(owner).get(attribute, ())
         try:
@@ -39,11 +42,28 @@ class ScopeList:
                 raise IonianError(f"expected a tuple of ThoroughScope; write {EXAMPLE}")
             lacking = () if owner is spec else not_taken_over(spec)
             entries = (entry for entry in declared if not any(map(entry.scope.sizes.get, lacking)))
-            return cls(spec, tuple(_completed(spec, owner, entry) for entry in entries))
+            # A variant may have dropped a rule of the class that declares the list.
+            author = owner if issubclass(owner, Protocol) else spec
+            rules = _rules_named(author, [name for entry in declared for name in entry.shows])
+            return cls(spec, tuple(_completed(spec, rules, entry) for entry in entries))
         except IonianError as error:
             if owner is not spec and isinstance(error, ScopeError):
                 return cls(spec, ())  # the class has more sorts than its base, or needs larger ones
             raise spec.ir.place.error(f"`{attribute}` of {spec.ir.name}: {error}") from None
+
+    def further_scopes(self, default: Scope) -> tuple[Scope, ...]:
+        """The scopes that belong to the default check, unless the default scope includes them.
+
+        A variant inherits them even if it has a list of its own, so that it is tested no less.
+        """
+        lists = (self._declared_by(owner, self.spec) for owner in _owners(self.spec))
+        marked = (entry.scope for each in lists for entry in each.entries if entry.by_default)
+        return tuple(scope for scope in dict.fromkeys(marked) if not self.includes(default, scope))
+
+    @property
+    def seconds(self) -> float:
+        """Roughly how long all the scopes take. 0 if the spec gives no time."""
+        return sum(entry.seconds for entry in self.entries)
 
     def includes(self, scope: Scope, other: Scope) -> bool:
         """Whether a scope has no smaller sort than another scope, and the same constants."""
@@ -94,16 +114,45 @@ class ScopeList:
         return known[-1] if known else None
 
 
+def _owners(spec: type[Protocol]) -> Iterator[type]:
+    """The classes that declare a list, up to the first one that sets the default scope."""
+    for owner in spec.__mro__:
+        if "default_scope" in vars(owner):
+            yield owner
+            return
+        if scope_list_name(owner):
+            yield owner
+
+
 def _is_entry(entry: object) -> bool:
     if not isinstance(entry, ThoroughScope) or not isinstance(entry.shows, tuple | list):
+        return False
+    if not isinstance(entry.seconds, int | float) or not 0 <= entry.seconds < math.inf:
         return False
     return isinstance(entry.scope, Scope) and all(isinstance(rule, str) for rule in entry.shows)
 
 
-def _completed(spec: type[Protocol], owner: type, entry: ThoroughScope) -> ThoroughScope:
+def _rules_named(author: type[Protocol], names: Iterable[str]) -> dict[str, str]:
+    """The rule for each name. Raises SpecError for a name that may be misspelled.
+
+    If the other names cover all rules, an unknown one is that of a deleted guard. Deleting a guard
+    is how readers inject a bug, so they must get the counterexample, and not this error.
+    """
+    rules, errors = dict[str, str](), list[SpecError]()
+    for name in names:
+        try:
+            rules[name] = author.rule_named(name)
+        except SpecError as error:
+            errors.append(error)
+    if errors and set(dict(author.ir.rules)) - set(rules.values()):
+        raise errors[0]
+    return rules
+
+
+def _completed(
+    spec: type[Protocol], rules: Mapping[str, str], entry: ThoroughScope
+) -> ThoroughScope:
     scope = spec._complete((spec.default_scope or Scope()).replace(**entry.scope.sizes))
-    # A variant may have dropped a rule of the class that declares the list.
-    author = owner if issubclass(owner, Protocol) else spec
-    rules = [author.rule_named(name) for name in entry.shows]
+    shown = (rules[name] for name in entry.shows if name in rules)
     kept = dict(spec.ir.rules)
-    return replace(entry, scope=scope, shows=tuple(rule for rule in rules if rule in kept))
+    return replace(entry, scope=scope, shows=tuple(rule for rule in shown if rule in kept))

@@ -64,6 +64,8 @@ class Result(EngineResult, Outcome, Shown):
     """
     not_checked: tuple[str, ...] = ()
     """The temporal properties that the bounds of the search exclude. The verdict names them."""
+    steps_before_start: int = 0
+    """The length of the given run at whose end the search began. A counterexample includes it."""
     asked_scope: Scope | None = None
     """The scope that the caller named beside the protocol, if any."""
 
@@ -240,19 +242,32 @@ def unreached(result: Result) -> Iterator[Caveat]:
     """The caveats that weaken a verdict, so that `assert_holds` must be told to allow them."""
     blocked = _blocked(result)
     witnesses = [name for name, depth in result.witnesses.items() if depth is None]
-    larger = _raising(result, result.left_scope)
-    # If no step left the scope, more elements of any sort may help. In a bounded search, the
-    # bounds are the likelier cause.
-    switches = dict(result.origin.protocol.ir.switches) if result.origin.protocol else {}
-    sizes = [name for name in result.origin.scope.sizes if name not in switches]
-    if not larger and not result.bounds and sizes:
-        larger = f"raise {' or '.join(map(scope_option, sizes))}"
+    larger = _larger_scope(result)
     for what, names, fix in (
         ("never possible in this scope", blocked, _raising(result, set(blocked))),
         ("never reached", witnesses, larger),
         ("first condition never true", result.vacuous, larger),
     ):
         yield from naming("never_reached", what, names, fix, "fails_assertion")
+
+
+def _larger_scope(result: Result) -> str:
+    """The advice to raise the sizes that may keep a state from being reached."""
+    protocol, sizes = result.origin.protocol, result.origin.scope.sizes
+    if protocol is None:
+        return ""
+    names = [name for name in sizes if name not in dict(protocol.ir.switches)]
+    usual = (protocol.default_scope or Scope()).sizes
+    # A default scope is meant to reach everything, so a smaller size is the first suspect.
+    suspects = [name for name in names if sizes[name] < usual.get(name, 0)]
+    exceeded = _exceeded(result, result.left_scope)
+    if not suspects and exceeded:
+        # No step can exceed an unordered sort, but a state may still need more of its elements.
+        sorts = protocol.sort_names()
+        suspects = [*exceeded, *(n for n in names if n in sorts and not sorts[n].ordered)]
+    elif not suspects and not result.bounds:  # in a bounded search, the bounds are the likely cause
+        suspects = names
+    return _advice(suspects)
 
 
 def cut_short(result: Result) -> tuple[Caveat, ...]:
@@ -336,11 +351,18 @@ def _blocked(result: Result) -> list[str]:
 
 def _raising(result: Result, actions: set[str]) -> str:
     """The advice to raise the sorts whose last element these actions may pass, if there are any."""
+    return _advice(_exceeded(result, actions))
+
+
+def _exceeded(result: Result, actions: set[str]) -> list[str]:
     if result.origin.protocol is None:
-        return ""
+        return []
     nodes = [a for a in result.origin.protocol.ir.actions if a.name in actions]
-    options = sorted({scope_option(sort_option(s.name)) for s in sorts_passed(*nodes)})
-    return f"raise {' or '.join(options)}" if options else ""
+    return sorted({sort_option(sort.name) for sort in sorts_passed(*nodes)})
+
+
+def _advice(sizes: list[str]) -> str:
+    return f"raise {' or '.join(map(scope_option, sizes))}" if sizes else ""
 
 
 def _untested_rules(scope_list: ScopeList, result: Result) -> str:
@@ -353,7 +375,7 @@ def _untested_rules(scope_list: ScopeList, result: Result) -> str:
     names = scope_list.written(result.untested_rules)
     count = len(result.untested_rules)
     which = f"the {rules} {names}" if count <= _MOST_NAMED else f"{count} of the spec's rules"
-    return f"this scope {'cannot' if is_listed else 'may not'} test {which}"
+    return f"this scope {'cannot' if is_listed else 'might not'} test {which}"
 
 
 def _how_to_see_deadlocks(scope_list: ScopeList, result: Result) -> str:

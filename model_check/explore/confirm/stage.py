@@ -53,6 +53,7 @@ def confirm(
         properties=properties,
         checked=_checked(request.options, properties),
         bounds=Bounds(options.constraints, options.max_depth, words_of_start(request.start)),
+        steps_before_start=len(request.start.steps) if request.start else 0,
         untested_rules=prepared.untested_rules,
         is_unaudited=not prepared.options.audit,
         no_boxes=entry.no_boxes or _why_not("boxes", entry, failures),

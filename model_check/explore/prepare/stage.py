@@ -87,6 +87,7 @@ def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
 
     Raises IonianError if no set is left.
     """
+    as_written = protocol
     if not options.as_written:
         protocol = normalized(protocol, options.cover)
     causes, warnings = list(obstacles(protocol.ir, options)), []
@@ -96,14 +97,24 @@ def _lost_sets(protocol: Protocol, options: Options) -> list[str]:
             found = f"`{name}` is not reduced, so the search may take far longer: {own[0].found}"
             warnings.append(advice_at(own[0].place, found, own[0].instead))
     if not message_sets(protocol, options):
-        raise IonianError(
-            f"--eager drops dead messages, but {protocol.ir.name} has no set of messages."
-            " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
-            " In a set of messages, steps only add members (`self.sent |= {m}`), "
-            "and only receive them (`require(m in self.sent)`)."
-            " No constraint reads it, and no further message can repair a violated property."
-        )
+        raise _nothing_to_reduce(as_written, options)
     return warnings
+
+
+def _nothing_to_reduce(protocol: Protocol, options: Options) -> IonianError:
+    name = protocol.ir.name
+    if not options.cover and message_sets(normalized(protocol, True), replace(options, cover=True)):
+        return IonianError(
+            f"the sets of messages of {name} can be reduced only with covering, because its guards "
+            "do more than receive one message. Use --cover, or --no-eager to keep all messages."
+        )
+    return IonianError(
+        f"--eager drops dead messages, but {name} has no set of messages."
+        " Leave --eager and --cover out; if the spec uses them by default, add --no-eager."
+        " In a set of messages, steps only add members (`self.sent |= {m}`), "
+        "and only receive them (`require(m in self.sent)`)."
+        " No constraint reads it, and no further message can repair a violated property."
+    )
 
 
 def advice_at(place: ir.Place, found: str, instead: str) -> str:

@@ -19,6 +19,10 @@ class ThoroughScope:
     _: KW_ONLY
     unreduced: bool = False
     """Whether a search of this scope also finishes without `--eager`."""
+    by_default: bool = False
+    """Whether `ionian check SPEC` without options explores this scope after the default one."""
+    seconds: float = 0
+    """Roughly how long the search takes on two cores. 0 if that is not known."""
 
 
 def scope_list_name(cls: type) -> str:

@@ -257,7 +257,7 @@ def test_a_search_goes_on_from_a_step_of_a_trace(capsys, trace_file):
     out = capsys.readouterr().out
     assert f"from the state after step 10 of {trace_file}" in " ".join(out.split())
     assert (
-        "VIOLATED agreement after 12 steps, the fewest from the state after step 10 of "
+        "VIOLATED agreement after 2 steps, the fewest from the state after step 10 of "
         f"{trace_file}" in " ".join(out.split())
     )
     assert run(["check", *BROKEN, "--from", str(trace_file), "--at", "0", "--max-depth", "3"]) == 0

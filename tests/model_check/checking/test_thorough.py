@@ -133,7 +133,7 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
     status, out = ionian("check", broken)
     assert status == 0
     assert 'this scope cannot test the rule "three at most"' in out
-    assert out.endswith("--thorough")
+    assert out.endswith("--thorough (3 scopes; the larger ones may take minutes)")
     status, out = ionian(f"check --thorough --itf {tmp_path}/run.json", broken)
     assert (status, "VIOLATED orderly after 8 steps" in out) == (1, True)
     assert run(["replay", f"{tmp_path}/run.json"]) == 0
@@ -145,7 +145,7 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
         ("--without three", 1, "--nodes 4"),
         ("--without knock", 1, "--nodes 2"),
         ("--without three --nodes 2", 0, "cannot test the rule"),
-        ("--nodes 3", 0, "may not test the rule"),
+        ("--nodes 3", 0, "might not test the rule"),
         ("--thorough --without knock", 1, "--nodes 1"),
         ("--thorough --max-memory 1", 3, "no violation in 0 of 3 scopes"),
         ("--thorough --nodes 3 --max-depth=2", 2, "leave out --nodes and --max-depth"),

@@ -1,0 +1,33 @@
+"""The report of a `check` that has searched further scopes after the default one."""
+
+from __future__ import annotations
+
+from rich.console import Console
+
+from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.shared.words.wording import counted
+from ionian.report.model_checking.check import holds_in, print_result, print_search
+from ionian.report.shared.printing import print_verdict_and_caveats
+
+
+def print_default_check(
+    out: Console, found: DefaultCheckResult, *, full: bool = False, stats: bool = False
+) -> None:
+    """Print what was searched in each scope, and then one verdict."""
+    shown: set[str] = set()
+    for result in (found.first, *found.further):
+        if result.trace is not None:
+            print_result(out, result, full=full, stats=stats)
+            return
+        print_search(out, result, stats=stats, shown=shown)
+    out.print()
+    print_verdict_and_caveats(out, found, _meaning(found), "; but ")
+
+
+def _meaning(found: DefaultCheckResult) -> str:
+    passed, rules = found.passed, found.scope_list.spec.ir.rules
+    scopes = "; ".join(map(found.options_for, passed))
+    meaning = holds_in(passed, f"{counted(len(passed), 'scope')} ({scopes})")
+    if len(passed) > 1 and len(rules) > 1 and not found.untested_rules:
+        return f"{meaning}. Together these scopes test all {len(rules)} rules"
+    return meaning

@@ -1,0 +1,134 @@
+"""`ionian check SPEC` without options: the default scope, then the spec's further small scopes.
+
+A further scope can only add a violation or more coverage. If it does not finish, the verdict of the
+default scope still holds, and says what is missing.
+"""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field, replace
+
+from ionian.model_check.checking.thorough import UNREACHED
+from ionian.model_check.explore.common.contract import ending_in_order
+from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.running.trace import Origin, scope_option
+from ionian.model_check.shared.verdicts.gate import Grounds
+from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.spec.language import Protocol, Scope, SpecError
+
+MAX_SECONDS = 30.0
+"""The time limit of each further scope."""
+
+
+@dataclass(kw_only=True, repr=False)
+class DefaultCheckResult(EngineResult):
+    """The result of a default scope that holds, and those of the further scopes."""
+
+    scope_list: ScopeList
+    first: Result
+    further: list[Result] = field(default_factory=list)
+
+    @property
+    def passed(self) -> list[Result]:
+        """The results of the scopes in which all properties hold."""
+        return [result for result in (self.first, *self.further) if result]
+
+    @property
+    def untested_rules(self) -> tuple[str, ...]:
+        """The rules that, according to the spec, none of the passed scopes tests."""
+        untested = set(self.scope_list.rules_without_scope)
+        for rule in self.first.untested_rules:
+            if all(rule in result.untested_rules for result in self.passed):
+                untested.add(rule)
+        return tuple(rule for rule, _ in self.scope_list.spec.ir.rules if rule in untested)
+
+    def options_for(self, result: Result) -> str:
+        """The options that select a result's scope. Sizes that all scopes share are left out."""
+        scopes = [each.origin.scope for each in (self.first, *self.further)]
+        return " ".join(
+            f"{scope_option(name, result.origin.protocol)} {size}"
+            for name, size in result.origin.scope.sizes.items()
+            if any(scope.sizes.get(name) != size for scope in scopes)
+        )
+
+    def grounds(self) -> Grounds:
+        """The caveats of the default scope, without those that a further scope has removed."""
+        caveats = (*self._of_further_scopes(), *self._still_true())
+        return replace(self.first.grounds(), caveats=caveats)
+
+    def of_spec(self) -> tuple[Caveat, ...]:
+        """Those of the default scope."""
+        return self.first.of_spec()
+
+    def so_far(self) -> str:
+        """What was shown before Ctrl-C."""
+        return "no violation in the default scope; a further scope is not decided"
+
+    def _of_further_scopes(self) -> Iterator[Caveat]:
+        for result in self.further:
+            scope = self.options_for(result)
+            if not result:
+                yield Caveat("skipped", NOT_COVERED, (scope,), result.stopped or result.objection)
+            elif result.not_certified:
+                yield Caveat("skipped", f"not certified: {scope}", (), result.not_certified)
+        if self.untested_rules:
+            rules = self.scope_list.written(self.untested_rules)
+            yield Caveat("never_reached", f"rules that may be untested: {rules}", routine=True)
+
+    def _still_true(self) -> Iterator[Caveat]:
+        reached = {name for result in self.passed for name in _reached(result)}
+        for caveat in replace(self.first, untested_rules=()).grounds().caveats:
+            if caveat.what not in UNREACHED:
+                yield caveat
+                continue
+            names = (name for name in caveat.names if name not in reached)
+            yield from naming(caveat.kind, caveat.what, names, caveat.fix, caveat.effect)
+
+    def to_json(self) -> dict[str, object]:
+        """The result of the default scope, or of a violated one, and a list of the others."""
+        described = self.first if self.trace is None else self.further[-1]
+        return {
+            **described.to_json(),
+            "verdict": self.verdict,
+            "stopped": self.stopped or described.stopped,
+            "further_scopes": as_json(self.further),
+            "untested_in_all_scopes": list(self.untested_rules),
+        }
+
+
+def _reached(result: Result) -> Iterator[str]:
+    yield from (name for name, count in result.coverage.items() if count.enabled)
+    yield from (name for name, depth in result.witnesses.items() if depth is not None)
+
+
+def with_further_scopes(
+    first: Result, scopes: tuple[Scope, ...], search: Callable[[Protocol, float], Result]
+) -> DefaultCheckResult:
+    """Search more scopes after the default one, up to a violation. `search` gets a time limit."""
+    spec = type(first.origin.protocol)
+    assert issubclass(spec, Protocol)
+    found = DefaultCheckResult(origin=first.origin, scope_list=ScopeList.of(spec), first=first)
+    with ending_in_order(found):
+        for scope in scopes:
+            result = _naming_the_scope(spec(scope), search)
+            found.further.append(result)
+            if result.trace is not None:
+                found.origin = result.origin
+                found.trace, found.explanation = result.trace, result.explanation
+                break
+            if result.stopped == "interrupted":
+                raise KeyboardInterrupt
+    return found
+
+
+def _naming_the_scope(protocol: Protocol, search: Callable[[Protocol, float], Result]) -> Result:
+    """The user has not chosen this scope, and needs it to reproduce an error."""
+    try:
+        return search(protocol, MAX_SECONDS)
+    except SpecError as error:
+        error.args = (f"{error}\nin the scope of: {shlex.join(Origin.of(protocol).arguments())}",)
+        raise

@@ -1,0 +1,142 @@
+"""`ionian check SPEC` without options also explores the spec's further small scopes."""
+
+import json
+import re
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+
+from ionian import check
+from ionian.cli.main import run
+from ionian.cli.model_checking import check as command
+from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.spec import raft
+from ionian.spec.language import Scope
+from tests.model_check.checking.test_thorough import ROOM
+
+pytestmark = pytest.mark.filterwarnings("ignore:overflow")
+
+SPEC = ROOM.replace('("three at most",))', '("three at most",), by_default=True, seconds=14)')
+SPEC += "\n    @may_end\n    def ends(self) -> bool:\n        return True\n"
+GUARD = '        require(len(self.inside) < 3, rule="three at most")\n'
+CROWDED = SPEC.replace("len(self.inside) < 3", "len(self.inside) < 4")
+
+
+@pytest.fixture
+def ionian_check(tmp_path, capsys, monkeypatch):
+    """Check a spec, and return the status, the report on one line, and the JSON."""
+    monkeypatch.setenv("IONIAN_PROGRAM", "python")
+
+    def checked(text, *options, name="Room"):
+        (file := tmp_path / "room.py").write_text(text)
+        result = tmp_path / "result.json"
+        status = run(["check", f"{file}:{name}", "--json", str(result), *options])
+        printed = capsys.readouterr()
+        found = json.loads(result.read_text()) if result.exists() else None
+        return status, " ".join((printed.out + printed.err).split()), found
+
+    return checked
+
+
+def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
+    status, report, found = ionian_check(SPEC)
+    assert (status, report.count("HOLDS")) == (0, 1)
+    assert "of 2 scopes (--nodes 2; --nodes 4). Together these scopes test all 2 rules" in report
+    assert "cannot test" not in report
+    assert report.endswith("--thorough (3 scopes; about 20 s on two cores)")
+    assert [each["scope"] for each in found["further_scopes"]] == [{"node": 4}]
+    assert found["untested_in_all_scopes"] == []
+
+
+def test_the_existing_keys_describe_the_default_scope(ionian_check):
+    bare, sized = (ionian_check(SPEC, *options)[2] for options in ([], ["--nodes", "2"]))
+    varying = {"seconds", "compile_seconds", "memory", "audited_states"}
+    assert all(bare[key] == value for key, value in sized.items() if key not in varying)
+
+
+@pytest.mark.parametrize("text", [CROWDED, SPEC.replace(GUARD, "")], ids=["weakened", "deleted"])
+def test_a_violation_in_a_further_scope_is_the_result(text, ionian_check, tmp_path):
+    status, report, found = ionian_check(text, "--itf", str(tmp_path / "run.json"))
+    assert (status, found["verdict"], found["scope"]) == (1, "violated", {"node": 4})
+    assert "VIOLATED orderly after 8 steps" in report
+    assert run(["replay", str(tmp_path / "run.json")]) == 0
+
+
+@pytest.mark.parametrize(
+    ("options", "status"),
+    [
+        *((each, 1) for each in ("--workers 1", "--stats", "--full", "--no-broken-lemmas")),
+        *((each, 0) for each in ("--nodes 2", "--symmetry", "--property orderly", "--no-walks")),
+        *((each, 0) for each in ("--max-time 60", "--engine native", "--no-deadlock")),
+    ],
+)
+def test_only_an_option_that_changes_the_search_turns_them_off(options, status, ionian_check):
+    assert ionian_check(CROWDED, *options.split())[0] == status
+
+
+def test_the_function_checks_one_scope(load_spec):
+    assert check(load_spec(CROWDED).Room, engine="interpreter")
+
+
+@pytest.mark.parametrize(
+    ("member", "status"),
+    [
+        ("pass", 1),
+        ("thorough_scopes = (ThoroughScope(Scope(node=3)),)", 1),
+        ("default_scope = Scope(node=2)", 0),
+    ],
+)
+def test_a_variant_inherits_them_unless_it_has_a_default_scope(member, status, ionian_check):
+    text = f"{CROWDED}\nclass Variant(Room):\n    {member}\n"
+    assert ionian_check(text, name="Variant")[0] == status
+
+
+@pytest.mark.parametrize(("reason", "status"), [("time limit of 30 s", 0), ("interrupted", 3)])
+def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkeypatch):
+    limits = []
+
+    def stopping(protocol, *, max_time, **options):
+        limits.append(max_time)
+        result = check(protocol, **options)
+        return replace(result, stopped=reason) if max_time else result
+
+    monkeypatch.setattr(command, "run_check", stopping)
+    found_status, report, found = ionian_check(SPEC)
+    assert (found_status, limits) == (status, [None, 30])
+    assert found["verdict"] == ("inconclusive" if status else "holds")
+    assert "test all" not in report
+    if not status:
+        assert "not covered: --nodes 4 (time limit of 30 s)" in report
+        assert 'rules that may be untested: "three at most"' in report
+
+
+def test_a_rule_without_a_scope_is_not_called_tested(ionian_check):
+    report = ionian_check(SPEC.replace(GUARD, f'{GUARD}        require(True, rule="new")\n'))[1]
+    assert 'rules that may be untested: "new"' in report
+    assert "test all" not in report
+
+
+def test_an_error_in_a_further_scope_names_that_scope(ionian_check):
+    status, report, _ = ionian_check(
+        SPEC.replace(GUARD, f"        assert len(self.inside) < 3\n{GUARD}")
+    )
+    assert status == 2
+    assert "--nodes 4" in report
+
+
+def test_the_default_check_of_raft_tests_every_rule():
+    scopes = ScopeList.of(raft.Raft)
+    (further,) = scopes.further_scopes(raft.Raft.default_scope)
+    assert further == Scope(node=3, term=4, index=1, value=1)
+    assert not set(scopes.untested(raft.Raft.default_scope)) & set(scopes.untested(further))
+    assert not scopes.rules_without_scope
+
+
+@pytest.mark.slow
+def test_the_bug_of_figure_8_is_found(tmp_path, capsys):
+    guard = r'        require\(\n.*\n.*rule="commit only entries of the current term",\n.*\n'
+    text, count = re.subn(guard, "", Path(raft.__file__).read_text(encoding="utf-8"))
+    (file := tmp_path / "raft.py").write_text(text, encoding="utf-8")
+    assert (count, run(["check", f"{file}:Raft", "--no-broken-lemmas"])) == (1, 1)
+    assert "VIOLATED  leader_completeness" in capsys.readouterr().out
