@@ -8,6 +8,7 @@ import inspect
 import os
 from collections.abc import Iterable
 from pathlib import Path
+from typing import NamedTuple
 
 _INSTALLED = Path(__file__).resolve().parents[2]
 
@@ -44,6 +45,15 @@ class SpecError(IonianError):
         )
         found[0].args = ("\nerror: ".join(map(str, found)),)
         return found[0]
+
+
+class SpecWarning(NamedTuple):
+    """The language accepts a line, but its author may expect another meaning."""
+
+    found: str
+    instead: str
+    file: str
+    line: int
 
 
 class HistoryOverflow(SpecError):

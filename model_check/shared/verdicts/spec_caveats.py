@@ -16,6 +16,7 @@ from ionian.model_check.shared.verdicts.redefined import (
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.declarations.optional_parts import not_taken_over
+from ionian.spec.language.errors import shown_place
 from ionian.spec.language.introspection.parse_record import reading_of
 
 
@@ -38,7 +39,14 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """What a class leaves unused, replaces or omits, given its IR at some switches."""
     replaced = (*replaced_methods(spec), *replaced_helpers(spec), *changed_properties(spec))
-    return (*unused_declarations(spec, switched), *replaced, *_left_out(spec))
+    return (*_warnings(spec), *unused_declarations(spec, switched), *replaced, *_left_out(spec))
+
+
+def _warnings(spec: type[Protocol]) -> Iterator[Caveat]:
+    """The lines that would mean something else on Python's own sets and lists."""
+    for warning in reading_of(spec).warnings:
+        place = shown_place(warning.file, warning.line)
+        yield Caveat("assumed", f"warning: {place}: {warning.found}", fix=warning.instead)
 
 
 def removed_rules(spec: type[Protocol], without: Collection[str]) -> Iterator[Caveat]:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecWarning
 from ionian.spec.language.introspection.functions import ABSENT, Definition
 from ionian.spec.language.introspection.snapshots import Snapshot
 from ionian.spec.language.ir import Helper, Property
@@ -37,6 +38,7 @@ class Reading:
     """The methods that return a value, including those that only a liveness proof uses."""
     theorems: tuple[Property, ...] = ()
     """The methods marked `@liveness`."""
+    warnings: tuple[SpecWarning, ...] = ()
 
     def definitions(self) -> Iterator[Definition]:
         """All functions that were read."""

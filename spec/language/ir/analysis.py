@@ -47,9 +47,8 @@ def _fields(kind: type) -> tuple[str, ...]:
     """The fields of a class that may hold children."""
     if issubclass(kind, (Type, e.Place, e.Helper, Procedure)):
         return ()
-    return tuple(
-        name for name in getattr(kind, "__dataclass_fields__", ()) if name not in ("type", "place")
-    )
+    names = getattr(kind, "__dataclass_fields__", ())
+    return tuple(name for name in names if name not in ("type", "place", "notes"))
 
 
 def walk(node: object, into_helpers: bool = True) -> list[object]:

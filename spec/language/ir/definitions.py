@@ -18,6 +18,7 @@ from ionian.spec.language.ir.expressions import (
     Helper,
     LetIn,
     Node,
+    Note,
     Place,
     QuorumDomain,
 )
@@ -28,6 +29,7 @@ class Statement(Node):
     """Base of all statements."""
 
     place: Place = field(default=NOWHERE, compare=False, repr=False)
+    notes: tuple[Note, ...] = field(default=(), compare=False, repr=False)
 
 
 class Require(Statement):

@@ -30,6 +30,10 @@ OPTIONAL = {"optional": True}
 """Marks a field that a spec's digest omits while it is empty, to keep older digests valid."""
 
 
+class Note:
+    """What the source says about Python's objects. Only `parsing/sharing/` reads notes."""
+
+
 @dataclass_transform(frozen_default=True, kw_only_default=True)
 class Node:
     """Base of expressions and statements.
@@ -46,6 +50,7 @@ class Expr(Node):
 
     type: Type
     place: Place = field(default=NOWHERE, compare=False, repr=False)
+    notes: tuple[Note, ...] = field(default=(), compare=False, repr=False)
 
 
 class Const(Expr):

@@ -7,5 +7,6 @@
 - `environment.py`, `narrowing.py`: the visible names, and which of them cannot be None.
 - `super_calls.py`: finds the method that `super()` calls. `results.py` splits its result.
 - `tuples.py`: the IR for tuples.
+- `sharing/`: refuses a change in place that Python would show through another name.
 - `checks.py`: checks beyond types, such as that no guard reads history.
 """

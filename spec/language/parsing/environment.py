@@ -65,10 +65,6 @@ class Environment:
         """The set comprehensions of Options whose filters exclude None."""
         self.above_loop: set[str] = set()
         """The local names that are set above the `for` around this place."""
-        self.aliases: dict[str, str] = {}
-        """For a set or a sequence that a local name may share, that name. Keys are source text."""
-        self.origins: dict[str, str] = {}
-        """For a local name that may share its collection with a variable, its text, if known."""
         self.refused: dict[str, SpecError] = {}
         """Expressions that a refused line would have defined or shown not to be None, as text.
 

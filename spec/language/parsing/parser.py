@@ -41,6 +41,7 @@ from ionian.spec.language.parsing.property_parser import (
     parse_refinement,
     parse_temporal,
 )
+from ionian.spec.language.parsing.sharing.check import check_sharing
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature
 from ionian.spec.language.parsing.statements.bodies import BodyParser
 from ionian.spec.language.parsing.tuples import refuse_unstorable
@@ -87,6 +88,8 @@ class Definitions:
         self.snapshots: dict[int, Snapshot] = {}
         self.shared_maps: dict[ir.Place, str] = {}
         """The assignments that give a variable a map without a copy, each with the map's name."""
+        self.changes_names = False
+        """Whether some method changes a local name's collection in place."""
         self.loops_over_sets: set[ir.Place] = set()
         self.signatures: dict[str, dict[str, Type]] = {}
         """The parameters of each helper as they are written, before any tuple is split."""
@@ -245,6 +248,15 @@ class Definitions:
         parsed = {name: self._parsed.get(method) for name, method in self.methods.items()}
         return {name: found for name, found in parsed.items() if isinstance(found, ir.Helper)}
 
+    def values_with_changes(
+        self, whole: ir.ProtocolIR
+    ) -> list[ir.Property | ir.Helper | ir.Expr] | None:
+        """The definitions without effects. None if no method changes a local name in place."""
+        if not self.changes_names:
+            return None
+        mapped = (value for mapping in whole.refinements for _, value in mapping.assignments)
+        return [*whole.properties, *self.theorems, *self.helpers().values(), *mapped]
+
     def unused(self) -> set[str]:
         """The functions of mixins that nothing has called."""
         return {
@@ -341,13 +353,15 @@ def read_protocol(cls: type, base: type) -> Reading:
     if any(isinstance(type_, TupleType) for type_ in types):
         refuse_unstorable((found.init, *found.actions, *found.properties))
     check_protocol(found)
+    warnings = check_sharing(whole, definitions.values_with_changes(whole))
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
     functions = list(definitions.functions.values())
     snapshots = tuple(definitions.snapshots.values())
     reading = Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
-    return replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
+    theorems = tuple(definitions.theorems)
+    return replace(reading, helpers=definitions.helpers(), theorems=theorems, warnings=warnings)
 
 
 def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:

@@ -46,9 +46,13 @@ def without_loop(
             return None
         results.append(result)
     changed = [result.target for result in results]
-    is_read = names_in(*changed) & (captured | names_in(*(result.iterations for result in results)))
+    read = captured | names_in(*(result.iterations for result in results))
+    is_read = names_in(*changed) & read
     if not results or is_read or len(set(map(ast.unparse, changed))) < len(changed):
         return None
+    for result in results:
+        # Another name for the same set would see the earlier iterations (`parsing/sharing/`).
+        vars(result.statement)["read_in_loop"] = read
     return [*above, *(result.statement for result in results)]
 
 

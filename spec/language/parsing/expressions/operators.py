@@ -24,7 +24,8 @@ from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.idioms.calls import meaning_of
 from ionian.spec.language.parsing.idioms.operands import as_choice
 from ionian.spec.language.parsing.narrowing import Known, shown
-from ionian.spec.language.parsing.tuples import parts, split, tuple_of
+from ionian.spec.language.parsing.sharing import notes
+from ionian.spec.language.parsing.tuples import parts, rebuilt, split, tuple_of
 from ionian.spec.language.rewriting.conversions import REPLACED, Site
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.source import Source
@@ -76,7 +77,7 @@ class Operators:
         It is coerced to the expected type if one is given.
         """
         if (simpler := self.simplified(node)) is not node:
-            return self.kept(simpler, expected)
+            return self._with_notes(node, self.kept(simpler, expected))
         empty = self.parse_empty(node, expected)
         if empty is not None:
             return empty
@@ -89,7 +90,24 @@ class Operators:
         found = self.fixed.value(fixed, expected) if fixed else method(node, expected)
         if found.place is ir.NOWHERE:
             found = replace(found, place=self.source.place(node))
+        if fixed and fixed.has(set, list, dict):
+            found = notes.noted_value(found, notes.FixedObject(fixed.name))
+        found = self._with_notes(node, found)
         return found if expected is None else self.coerce(node, found, expected)
+
+    def _with_notes(self, node: ast.expr, found: ir.Expr) -> ir.Expr:
+        """A value with what its text says about Python's objects."""
+        if not notes.has_collection(found.type):
+            return found
+        function = self.called(node.func) if isinstance(node, ast.Call) else None
+        note = notes.note_for(node, function, self.source.place(node), self.env.states)
+        if line := vars(node).get("changed_by"):
+            note = self._change_of_name(line)
+        return rebuilt(found, lambda part: notes.noted_value(part, note)) if note else found
+
+    def _change_of_name(self, line: ast.AugAssign) -> notes.Changed:
+        """See `statements/local_names.py`."""
+        raise NotImplementedError
 
     def simplified(self, node: ast.expr) -> ast.expr:
         """The simpler expression that an idiom means, which CPython then runs, too."""
@@ -151,7 +169,9 @@ class Operators:
     def size_of(members: ir.Expr, place: ir.Place) -> ir.Expr:
         """The length of a set or a sequence. No engine has a value for a bare `Set()`."""
         is_bare = members.type == SetType(NoneType())
-        return number(0) if is_bare else ir.Size(type=INT, of=members, place=place)
+        if is_bare:
+            return replace(number(0), notes=(notes.SameAs(members),))
+        return ir.Size(type=INT, of=members, place=place)
 
     def _refuse(self, node: ast.expr) -> NoReturn:
         text = ast.unparse(node)
@@ -172,7 +192,7 @@ class Operators:
         if found.type == expected:
             return found
         if isinstance(found, ir.SetExpr) and not found.elements and isinstance(expected, SetType):
-            return ir.SetExpr(type=expected, elements=(), place=found.place)
+            return replace(found, type=expected)
         if isinstance(expected, OptionType) and isinstance(found.type, NoneType):
             return ir.Const(type=expected, value=None, place=found.place)
         if isinstance(found.type, OptionType) and found.type.of == expected:
@@ -208,7 +228,8 @@ class Operators:
             instead = f"for no value, declare it as Option[{sort}], and write None"
             self.source.error(node, f"the elements of {sort} begin at 0", instead)
         if isinstance(found, ir.Const) and found.value is not None and found.value >= 0:
-            return self.definitions.element(sort, found.value, self.source.place(node))
+            element = self.definitions.element(sort, found.value, self.source.place(node))
+            return replace(element, notes=found.notes)
         return as_element(found, sort)
 
     def convert(self, node: ast.expr, type_: Type) -> None:

@@ -56,8 +56,9 @@ _COPYING = (list, tuple, dict, copy.copy, copy.deepcopy)
 
 
 def _method(parser: Operators, call: ast.Call, owner: ast.expr, name: str) -> ast.expr | None:
-    if parser.fixed.find(owner):
-        return None
+    if fixed := parser.fixed.find(owner):
+        is_copy = name == "copy" and not call.args and fixed.has(set, frozenset)
+        return expression(call, "set(S)", S=owner) if is_copy else None
     is_listed = isinstance(meaning_of(parser, owner) or owner, ast.ListComp)
     match name, call.args, None if is_listed else parser.type_of(owner):
         case "copy", [], MapType() | SetType() | SeqType():

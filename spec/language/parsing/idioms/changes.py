@@ -29,8 +29,6 @@ def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
         case _:
             return None
     if found is not None:
-        instead = "call .copy() where the two get the same value, or copy.deepcopy for a map"
-        parser.refuse_aliases(line, owner, instead)
         ast.copy_location(found, line)
         vars(found)["made"] = ("assignment",)
     return found

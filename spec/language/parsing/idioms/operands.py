@@ -61,4 +61,6 @@ def with_entry(parser: Operators, old: ast.expr, key: ast.expr, value: ast.expr)
     if not isinstance(type_, MapType) or type_.keys[1:]:
         return None
     text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
-    return expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
+    found = expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
+    vars(found)["has_one_new_entry"] = True
+    return found

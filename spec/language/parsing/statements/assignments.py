@@ -14,6 +14,7 @@ from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
 from ionian.spec.language.parsing.expressions.operators import map_form
 from ionian.spec.language.parsing.idioms.changes import as_assignment
 from ionian.spec.language.parsing.narrowing import after
+from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.local_names import LocalNames
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.conversions import Site
@@ -63,7 +64,7 @@ class Stores(LocalNames):
             (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
         )
         if isinstance(base, ast.Name) and key:
-            self.refuse_change_of_alias(target, base.id)
+            self.refuse_change_of_name(target, base.id)
         owned = (
             isinstance(base, ast.Attribute)
             and isinstance(base.value, ast.Name)
@@ -183,14 +184,13 @@ class Stores(LocalNames):
         change = ast.copy_location(ast.AugAssign(target, operator, operand), node)
         instead = f"write {ast.unparse(written_out(change))}"
         if isinstance(owner, ast.Name):
-            self.refuse_change_of_alias(call, owner.id)
+            self.refuse_change_of_name(call, owner.id)
             if owner.id in self.env.above_loop:
                 instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
                 instead = ONE_PER_STEP if kind is SeqType else instead
             self.source.error(
                 call, f"only a variable can change in place, not `{owner.id}`", instead
             )
-        self.refuse_aliases(call, owner, instead)
         if name != "remove" and (meant := as_assignment(self, change)):
             self.source.edits[Site.of(node)] = meant
             return [self._store(meant.targets[0], meant.value)]
@@ -206,24 +206,16 @@ class Stores(LocalNames):
         )
         return [*checks, *self._augmented(change)]
 
-    def refuse_aliases(self, node: ast.AST, changed: ast.expr, instead: str) -> None:
-        """Refuse a change in place of a variable whose value also has a local name."""
-        while isinstance(changed, ast.Subscript):
-            changed = changed.value
-        if alias := self.env.aliases.get(ast.unparse(changed)):
-            self.source.error(node, f"in Python, this may also change `{alias}`", instead)
-
     def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         variable, keys, type_ = self._target(target)
         found = self.kept(value, type_)
-        self.note_stored(target, value, found)
         if (
             isinstance(type_, MapType)
             and not keys
             and (isinstance(value, ast.Name) or self.fixed.find(value))
         ):
             self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
-            found = self._entry_by_entry(found, type_)
+            found = notes.noted(self._entry_by_entry(found, type_), notes.SameAs(found))
         if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
             # Under CPython the variable would share the map with another value.
             text = ast.unparse(value)

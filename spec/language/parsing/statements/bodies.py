@@ -18,6 +18,7 @@ from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.idioms.changes import as_assignment
 from ionian.spec.language.parsing.narrowing import Known, after, shown
 from ionian.spec.language.parsing.results import PAIRS, side_of, variable_of
+from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.parsing.statements.assignments import Stores
 from ionian.spec.language.parsing.statements.helper_bodies import HelperBody
@@ -57,7 +58,7 @@ class BodyParser(Stores):
             if isinstance(node, ast.If) and not only_sets_names and _passes_name_on(node, rest):
                 return found + self.statements([with_rest(node, rest)])
             with self._noting(node):
-                statements = self._statement(node)
+                statements = notes.with_change(node, self.source.place(node), self._statement(node))
                 self.env.known = after(statements, self.env.known)
                 if isinstance(node, ast.If | ast.For) and not only_sets_names:
                     # A name that a branch has changed has no single value below it.
@@ -330,7 +331,7 @@ class BodyParser(Stores):
             if fixed := self.fixed.find(call.func.value):
                 self.source.error(call, f"`{fixed.name}` is fixed", "only a variable can change")
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
-            self.refuse_change_of_alias(call, owner)
+            self.refuse_change_of_name(call, owner)
             match self.value(call.func.value).type, call.func.attr:
                 case MapType(), _:
                     instead = f"write {owner}[key] = value"

@@ -18,20 +18,17 @@ from ionian.spec.language.execution.plain_values import conversion_to
 from ionian.spec.language.parsing.expressions.calls import ExpressionParser
 from ionian.spec.language.parsing.expressions.fixed_constants import number
 from ionian.spec.language.parsing.narrowing import after
+from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.tuples import is_split, rebuilt
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import (
-    Parsed,
     stored_names,
     uses_of_list,
     written_out,
 )
-from ionian.spec.language.types import INT, MapType, SeqType, SetType, Type, closure, is_undecided
+from ionian.spec.language.types import INT, Type, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
-_COPYING = ("set", "Set", "frozenset", "list", "tuple", "dict", "copy", "deepcopy")
-_CONTAINER = SetType | SeqType | MapType
-_NEW = ir.SetExpr | ir.SetComprehension | ir.SetOperation | ir.EmptySeq | ir.Append | ir.Part
 
 
 class Branch(ast.expr):
@@ -122,7 +119,9 @@ def _value_of(name: str, node: ast.stmt) -> ast.expr:
         case ast.Assign(targets=[ast.Name()]):
             return node.value
         case ast.AugAssign():
-            return written_out(node).value
+            value = written_out(node).value
+            vars(value)["changed_by"] = node
+            return value
         case ast.Assign(value=value) | ast.AnnAssign(value=ast.expr() as value):
             return Assigned(name, node, value)
     assert isinstance(node, ast.If)
@@ -162,43 +161,14 @@ class LocalNames(ExpressionParser):
                 if isinstance(entries, ast.ListComp) and (lets := self._list(node, name, entries)):
                     return lets
         node = _completed(node, set(self.env.locals))
-        self._refuse_shared_change(node)
+        for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
+            self.source.edits[Site.of(change)] = written_out(change)
         texts = {name: _value_of(name, node) for name in names_set_by(node)}
         values = {name: self.named(text) for name, text in texts.items()}
         plain = [name for name in texts if self._changeable(texts[name])]
         lets = [let for name, value in values.items() for let in self._let(node, name, value)]
         self.env.plain_sets |= {self.env.locals[name][0] for name in plain}
-        for name, text in texts.items():
-            self._note_sharing(name, text, values[name])
         return lets
-
-    def _note_sharing(self, name: str, text: ast.expr, value: ir.Expr) -> None:
-        """Remember which other names and variables may hold the same object as a name."""
-        env = self.env
-        for shared in sorted(set(_shared_by(text, value)) - {name, *env.states}):
-            if shared.endswith("()"):
-                variables = [
-                    f"self.{read.variable}" for read in _results(value) if isinstance(read, ir.Read)
-                ]
-                env.aliases |= dict.fromkeys(variables, name)
-                if not all(isinstance(result, _NEW) for result in _results(value)):
-                    env.origins[name] = ""
-                continue
-            env.aliases |= {shared: name, name: shared}
-            if shared.partition(".")[0] in env.states or shared in env.origins:
-                is_entry = isinstance(text, ast.Attribute | ast.Subscript)
-                is_entry = is_entry and isinstance(value, ir.Read | ir.Entry | ir.Unwrap)
-                is_entry = is_entry and shared not in env.locals
-                env.origins[name] = ast.unparse(text) if is_entry else ""
-
-    def note_stored(self, target: ast.expr, text: ast.expr, value: ir.Expr) -> None:
-        """Remember the local sets and lists that a variable now holds, too."""
-        for name in filter(self._is_collection, _shared_by(text, value)):
-            self.env.origins[name] = ast.unparse(target) if isinstance(text, ast.Name) else ""
-            self.env.aliases[ast.unparse(target).partition("[")[0]] = name
-
-    def _is_collection(self, name: str) -> bool:
-        return name in self.env.locals and isinstance(self.env.locals[name][1], SetType | SeqType)
 
     def _list(self, node: ast.stmt, name: str, entries: ast.ListComp) -> list[ir.Let]:
         """A list as the set of its entries and their number. Empty if the method needs more."""
@@ -217,30 +187,34 @@ class LocalNames(ExpressionParser):
             lets += counting
         return lets
 
-    def _refuse_shared_change(self, node: ast.stmt) -> None:
-        """Refuse `a |= b` for one of Python's own sets, if that may change another name, too."""
-        for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
-            name = ast.unparse(change.target)
-            self.refuse_change_of_alias(change, name)
-            other = self.env.aliases.get(name)
-            is_shared = self._is_collection(name) and other in self.env.locals
-            if other and (is_shared or self._changeable(change.target)):
-                found = f"`{name}` and `{other}` may be the same set"
-                self.source.error(change, found, f"write {ast.unparse(written_out(change))}")
-            self.source.edits[Site.of(change)] = written_out(change)
+    def _change_of_name(self, line: ast.AugAssign) -> notes.Changed:
+        """The note for `s |= more` or `s.add(x)`, where s is a local name."""
+        self.definitions.changes_names = True
+        name, longer = ast.unparse(line.target), ast.unparse(written_out(line))
+        looped = sorted(vars(line).get("read_in_loop", set()) & self.env.locals.keys() - {name})
+        target, *others = (
+            self.parse(ast.copy_location(ast.Name(each, ast.Load()), line))
+            for each in (name, *looped)
+        )
+        change = notes.Changed(self.source.place(line), name, longer)
+        match self.env.values.get(self.env.locals[name][0]):
+            case ir.Field(record=ir.Name()) if not Site.of(line.value).made:
+                # As for a variable: a record's set is usually a `frozenset`.
+                change = replace(change, operator=notes.operator_of(line))
+        return replace(change, of_name=target, read_in_loop=tuple(others))
 
-    def refuse_change_of_alias(self, change: ast.AST, name: str) -> None:
-        """Refuse a change in place of a local name, if it would also change a variable."""
-        if origin := self.env.origins.get(name):
+    def refuse_change_of_name(self, change: ast.AST, name: str) -> None:
+        """Refuse a change in place of a parameter, or of a name for a variable's value."""
+        parameters = self.env.method.tree.args.args if self.env.method else []
+        instead = "change the variable itself, as in self.x[n].add(a)"
+        if any(name == parameter.arg for parameter in parameters):
+            found = f"a change of the parameter `{name}` would not reach the caller"
+            self.source.error(change, found, instead)
+        value = self.env.values.get(self.env.locals.get(name, ("",))[0])
+        if isinstance(value, ir.Read) and not value.notes:
+            origin = f"self.{value.variable}{'[...]' * bool(value.keys)}"
             instead = f"remove that name, and write {origin} in its place"
             self.source.error(change, f"`{name}` is another name for `{origin}`", instead)
-        if name in self.env.origins:
-            instead = "change the variable itself, as in self.x[n].add(a), or change a .copy()"
-            self.source.error(change, f"`{name}` may be another name for a variable", instead)
-        parameters = self.env.method.tree.args.args if self.env.method else []
-        if not isinstance(change, ast.AugAssign) and any(name == p.arg for p in parameters):
-            found = f"a change of the parameter `{name}` would not reach the caller"
-            self.source.error(change, found, "change the variable itself, as in self.x[n].add(a)")
 
     def convert(self, node: ast.expr, type_: Type) -> None:
         """A name that has another type in each branch is converted after the `if`."""
@@ -297,7 +271,7 @@ class LocalNames(ExpressionParser):
 
         def named(part: ir.Expr) -> ir.Expr:
             if is_undecided(part.type):
-                return part
+                return notes.noted_value(part, notes.EmptySet(name, place))
             lets.append(ir.Let(name=self.env.unique(name), value=part, place=place))
             return ir.Name(type=part.type, name=lets[-1].name, place=place)
 
@@ -320,54 +294,3 @@ class LocalNames(ExpressionParser):
                 f"`{name}` already means something else in this file or in Python",
                 "choose another name",
             )
-
-
-def _results(value: ir.Expr) -> list[ir.Expr]:
-    """The expressions whose values another one may return."""
-    match value:
-        case ir.Call():
-            return _results(value.helper.body)
-        case ir.LetIn():
-            own = ir.Name(type=value.value.type, name=value.name)
-            found = _results(value.body)
-            return [e for e in found if e != own] + (_results(value.value) if own in found else [])
-        case ir.Conditional():
-            return _results(value.then) + _results(value.otherwise)
-    return [value]
-
-
-def _shared_by(text: ast.expr, value: ir.Expr) -> list[str]:
-    """The local names, variables and calls whose objects a value may hold without a copy."""
-    if not any(isinstance(part, _CONTAINER) for part in closure([value.type])):
-        return []
-    is_nested = isinstance(value.type, MapType) and isinstance(value.type.value, _CONTAINER)
-    own: list[str] = []
-    parts: list[ast.expr] = []
-    match text:
-        case ast.Name():
-            own = [text.id]
-        case ast.Attribute(value=inner):
-            own, parts = [ast.unparse(text)], [inner]
-        case ast.Subscript(slice=ast.Slice()):
-            pass
-        case ast.Call(func=function):
-            name = ast.unparse(function).rpartition(".")[2]
-            if name in _COPYING:
-                shares = is_nested and name != "deepcopy"
-            else:
-                own = [f"{ast.unparse(function)}()"]
-                shares = not all(isinstance(result, _NEW) for result in _results(value))
-            if shares:
-                parts = [*text.args, *(keyword.value for keyword in text.keywords)]
-                parts += [function.value] if isinstance(function, ast.Attribute) else []
-        case ast.Subscript() | Branch() | Assigned() | Parsed():
-            parts = [text.value]
-        case ast.DictComp() if is_nested:
-            parts = [text.value]
-        case ast.IfExp():
-            parts = [text.body, text.orelse]
-        case ast.Tuple() | ast.BoolOp():
-            parts = text.elts if isinstance(text, ast.Tuple) else text.values
-        case ast.Dict() if is_nested:
-            parts = text.values
-    return own + [shared for part in parts for shared in _shared_by(part, value)]

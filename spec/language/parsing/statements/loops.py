@@ -8,6 +8,7 @@ split (`loop_splitting.py`).
 from __future__ import annotations
 
 import ast
+import itertools
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -17,11 +18,11 @@ from ionian.spec.language.execution.plain_values import ASCENDING
 from ionian.spec.language.parsing.checks import accesses, order_dependent
 from ionian.spec.language.parsing.expressions.operators import map_form
 from ionian.spec.language.parsing.narrowing import unless_read
+from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import ONE_PER_STEP
 from ionian.spec.language.parsing.statements.loop_splitting import gathered
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import stored_names, without_jumps
-from ionian.spec.language.rewriting.templates import names_in
 from ionian.spec.language.scope_bounds.flow import Flow
 from ionian.spec.language.scope_bounds.inlining import Inliner
 from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
@@ -29,7 +30,7 @@ from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
 if TYPE_CHECKING:
     from ionian.spec.language.parsing.statements.bodies import BodyParser
 
-_CHANGES = ("add", "discard", "remove", "update", "clear", "append", "extend", "pop")
+_LISTING = (list, tuple, sorted, itertools.product, itertools.permutations, itertools.combinations)
 
 
 def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
@@ -51,9 +52,6 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
     env.above_loop = set(env.locals)
     binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
-    for name in stored_names(node.target):
-        if isinstance(parser.type_of(ast.copy_location(ast.Name(name), node)), SetType | SeqType):
-            env.origins[name] = ""
     if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
         source.edits[Site.of(node.iter)] = ASCENDING
     return binders
@@ -73,12 +71,22 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
         ]
         # An earlier iteration may have written to any variable.
         env.known = unless_read(env.known, set(parser.definitions.variables))
-        entries = sorted(env.origins.keys() & stored_names(node.target) & _read_after_change(node))
-        walked = (ast.unparse(e) for e in ast.walk(node.iter) if isinstance(e, ast.Attribute))
-        shared = {v: name for v in walked for name in entries if v not in env.aliases}
-        env.aliases |= shared
         body = (*lets, *parser.block(without_jumps(node.body, ast.Continue)))
-        env.aliases = dict(env.aliases.items() - shared.items())
+    loop = notes.Loop(place, ast.unparse(node.iter), binders, body, _iterates_copy(parser, node))
+    return [notes.noted(statement, loop) for statement in _statements(parser, node, loop)]
+
+
+def _iterates_copy(parser: BodyParser, node: ast.For) -> bool:
+    """Whether a `for` lists its values before the first iteration."""
+    if not isinstance(node.iter, ast.Call):
+        return False
+    is_listed = parser.called(node.iter.func) in _LISTING
+    return is_listed or parser.called_on_value(node.iter) == "indices"
+
+
+def _statements(parser: BodyParser, node: ast.For, loop: notes.Loop) -> list[ir.Statement]:
+    """A loop in a form that the engines support."""
+    env, place, binders, body = parser.env, loop.place, loop.binders, loop.body
     if not all(isinstance(binder.domain, ir.SortDomain) for binder in binders):
         parser.definitions.loops_over_sets.add(place)
     binder = binders[0]
@@ -98,18 +106,6 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
     if any(isinstance(part, ir.Append | ir.Concat) for part in ir.walk_all(body)):
         instead = ONE_PER_STEP
     parser.source.error(node, "the result of this `for` may depend on its order", instead)
-
-
-def _read_after_change(loop: ast.For) -> set[str]:
-    """The names that an iteration may read after it has changed a set or a list in place."""
-    found: set[str] = set()
-    for node in ast.walk(loop):
-        for block in (getattr(node, "body", []), getattr(node, "orelse", [])):
-            for position, line in enumerate(block if isinstance(block, list) else []):
-                if any(isinstance(e, ast.Attribute) and e.attr in _CHANGES for e in ast.walk(line)):
-                    repeats = isinstance(line, ast.For)
-                    found |= names_in(*block[position if repeats else position + 1 :])
-    return found
 
 
 def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:

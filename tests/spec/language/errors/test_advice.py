@@ -55,20 +55,6 @@ def mixins(first, second, base=""):
 
 CASES = [
     (
-        "write self.votes = self.votes | {n}",
-        doing("s = {n}; self.votes = s; self.votes«.add(n)» = self.votes | {n}»"),
-    ),
-    ("call .copy() where", doing("s = {n}; self.votes = s«».copy()»; self.votes.clear()")),
-    ("or change a .copy()", doing("s = {n}; self.votes, x = s, n; «s»u = s.copy(); u».add(n)")),
-    ("or change a .copy()", doing("s = Group(self.votes).members«».copy()»; s.add(n)")),
-    ("write s = s | {n}", doing("s = self.votes.copy(); u = s; «s.add(n)»s = s | {n}»")),
-    ("or change a .copy()", with_sets("old = self.x.copy(); s = old[n]«».copy()»; s.add(n)")),
-    ("copy.deepcopy for a map", with_sets("old = «dict»copy.deepcopy»(self.x); self.x[n].clear()")),
-    (
-        "write self.x[k] = self.x[k] | {n}",
-        with_sets("for k, s in self.x.items(): self.x[k]«.add(n)» = self.x[k] | {n}»; x = s"),
-    ),
-    (
         "assign it on a line of its own",
         with_sets("«self.flag, self.x = self.flag,»self.x =» self.x.copy()"),
     ),
@@ -167,10 +153,10 @@ CASES = [
         ),
     ),
     ("write self.votes in its place", doing("«s = self.votes; s»self.votes».remove(n)")),
-    ("write self.votes in its place", doing("«s = self.votes; s»self.votes».add(n)")),
-    ("write self.votes in its place", doing("«s = self.votes; s»self.votes» -= {n}")),
+    ("change the variable itself", doing("«s = self.votes; s»self.votes».add(n)")),
+    ("change the variable itself", doing("«s = self.votes; s»self.votes» -= {n}")),
     (
-        "write self.votes in its place",
+        "change the variable itself",
         doing("«s = {n}; self.votes = s; s»self.votes».add(n)"),
     ),
     (
@@ -179,12 +165,6 @@ CASES = [
     ),
     ("write self.log in its place", doing("«s = self.log; s»self.log».pop()")),
     ("write self.votes in its place", doing("«s = self.votes; s»self.votes».clear()")),
-    (
-        "or change a .copy()",
-        doing(
-            "s = self.mine()«».copy()»; s.add(n)", "def mine(self) -> set[Node]: return self.votes"
-        ),
-    ),
     (
         "change the variable itself",
         spec(
@@ -197,7 +177,6 @@ CASES = [
         "would not reach the caller",
         spec("def put(self, s: set[Node], n: Node) -> None: «s»self.votes».add(n)"),
     ),
-    ("call .copy() where", doing("s = self.votes«».copy()»; self.votes.clear()")),
     ("write s = s - {n}", doing("s = {n}; «s.remove(n)»s = s - {n}»")),
     ("compute it directly", in_action("x = 0\n«for k in Node: x += x»x = sum(1 for k in Node)»")),
     ("write is_majority({n}, self.votes)", doing("x = «is_quorum»is_majority»({n}, self.votes)")),

@@ -198,18 +198,6 @@ CASES = [
         },
     ),
     (
-        "old = self.votes\n«self.votes.add(n)",
-        "in Python, this may also change `old`; write self.votes = self.votes | {n}",
-    ),
-    (
-        "old = self.log\n«self.log.append(Message(n, 0))",
-        "in Python, this may also change `old`; write self.log = self.log + [Message(n, 0)]",
-    ),
-    (
-        "x = {n}\ny = x\n«y |= self.votes",
-        "`y` and `x` may be the same set; write y = y | self.votes",
-    ),
-    (
         "«n = self.log[1].sender",
         "`n` is a parameter, which cannot change; choose another name",
         "k = self.log[1].sender",

@@ -1,0 +1,114 @@
+"""Checks all definitions of a protocol for collections that Python would share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import TypeAlias
+
+from ionian.spec.language import ir
+from ionian.spec.language.errors import SpecError, SpecWarning
+from ionian.spec.language.parsing.sharing.expressions import Value
+from ionian.spec.language.parsing.sharing.heap import Conflict, Heap
+from ionian.spec.language.parsing.sharing.holdings import NOTHING, of_type, part_at
+from ionian.spec.language.parsing.sharing.messages import error_for, warning_for
+from ionian.spec.language.parsing.sharing.notes import Changed
+from ionian.spec.language.parsing.sharing.statements import Runner
+
+Changes: TypeAlias = dict[tuple[str, int], Changed]
+"""For a variable and a number of keys, a line that changes the collection there in place."""
+
+
+def check_sharing(
+    protocol: ir.ProtocolIR, values: Iterable[ir.Property | ir.Helper | ir.Expr] | None
+) -> tuple[SpecWarning, ...]:
+    """Raise SpecError if Python would give another result than the IR. Returns the warnings.
+
+    `values` are the definitions without effects. None if no method changes a local name in place.
+    """
+    actions = (protocol.init, *protocol.actions)
+    heaps = [_step(protocol, action, skips_conditions=values is None) for action in actions]
+    changes = _changes_of_earlier_values(heaps)
+    conflicts: list[Conflict] = []
+    for action, heap in zip(actions, heaps, strict=True):
+        is_suspect = heap.has_missed or heap.conflicts
+        if is_suspect or any(_in_later_steps(heap, changes)):
+            exact = _step(protocol, action, skips_conditions=False)
+            conflicts += [*exact.conflicts, *_in_later_steps(exact, changes)]
+    for definition in values or ():
+        conflicts += _value(protocol, definition).conflicts
+    if errors := _distinct(c for c in conflicts if not (c.missed.is_tolerated or c.is_later)):
+        raise SpecError.of(map(error_for, errors))
+    return tuple(map(warning_for, _distinct(conflicts)))
+
+
+def _step(protocol: ir.ProtocolIR, action: ir.Action, skips_conditions: bool) -> Heap:
+    runner = Runner(protocol.variables, skips_conditions)
+    for parameter in action.parameters:
+        # A member of a set cannot change.
+        is_member = isinstance(parameter.domain, ir.SetDomain)
+        found = () if is_member else of_type(runner.symbols, parameter.type, (parameter.name,))
+        runner.bind(parameter.name, Value(runner.unknown(), frozenset(found)), action.place)
+    runner.run(action.body)
+    _read_variables(runner.heap)
+    return runner.heap
+
+
+def _value(protocol: ir.ProtocolIR, definition: ir.Property | ir.Helper | ir.Expr) -> Heap:
+    runner = Runner(protocol.variables)
+    names, parts = [], [definition]
+    if isinstance(definition, ir.Helper):
+        names, parts = [name for name, _ in definition.parameters], [definition.body]
+    elif isinstance(definition, ir.Property):
+        names = [binder.name for binder in definition.parameters]
+        parts = [part for part in (definition.premise, definition.body) if part]
+    for name in names:
+        runner.bind(name, Value(runner.unknown(), NOTHING), definition.place)
+    for part in parts:
+        assert isinstance(part, ir.Expr)
+        runner.read(part)
+    _read_variables(runner.heap)
+    return runner.heap
+
+
+def _read_variables(heap: Heap) -> None:
+    for name, value in heap.variables.items():
+        heap.read(value, f"self.{name}")
+
+
+def _changes_of_earlier_values(steps: list[Heap]) -> Changes:
+    """The changes by a method of what a variable has held since an earlier step."""
+    changes: Changes = {}
+    for target, missed, holder, path in (each for heap in steps for each in heap.mutations):
+        is_earlier = target.object.origin == (holder, len(path))
+        if isinstance(holder, str) and is_earlier and not missed.is_tolerated:
+            changes.setdefault((holder, len(path)), missed.change)
+    return changes
+
+
+def _in_later_steps(heap: Heap, changes: Changes) -> Iterator[Conflict]:
+    """The conflicts if a step leaves one object with two holders, and a later step changes it."""
+    for (variable, depth), change in changes.items():
+        if variable in heap.variables:
+            later = heap.next_step()
+            path = tuple(heap.symbols.unknown() for _ in range(depth))
+            later.change(
+                part_at(heap.symbols, later.variable(variable), path), change, variable, path
+            )
+            _read_variables(later)
+            yield from (replace(conflict, is_later=True) for conflict in later.conflicts)
+
+
+def _distinct(conflicts: Iterable[Conflict]) -> list[Conflict]:
+    """The first conflict of each change, in the order of the source."""
+
+    def order(conflict: Conflict) -> tuple[object, ...]:
+        read = conflict.read_as.place if conflict.read_as else ir.NOWHERE
+        places = conflict.missed.change.place, read, conflict.sharing.place
+        positions = ((place.file, place.line, place.column) for place in places)
+        return conflict.is_later, *positions, conflict.keeper
+
+    first: dict[ir.Place, Conflict] = {}
+    for conflict in sorted(conflicts, key=order):
+        first.setdefault(conflict.missed.change.place, conflict)
+    return list(first.values())

@@ -1,0 +1,206 @@
+"""A spec that shares collections does what its text does on Python's own, or is refused."""
+
+import itertools
+import random
+import re
+from collections import Counter
+from textwrap import indent
+
+import pytest
+
+from ionian import SpecError
+from ionian.cli.main import run
+from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.values import Undefined
+from tests.spec.language.errors.refusals import wrong_and_right
+from tests.spec.language.parsing.sharing_specs import (
+    DECLARATIONS,
+    as_written,
+    plain,
+    plain_class,
+    random_spec,
+    spec_with,
+)
+
+WRITE = "self.logs[n].append(1)"
+
+# Each case is an action and the method `work`. «wrong»right» follows the message's advice.
+REFUSED = [
+    ("q = self.logs[n]«».copy()»\nself.work(n, p, set(), [])\nself.size = len(q)", WRITE),
+    ("self.work(n, p, set(), self.logs[p]«».copy()»)", f"{WRITE}\nself.size = len(b)"),
+    ("q = self.log\nself.log «+=»= self.log +» [1]\nself.size = len(q)",),
+    ("s = self.own(p)«».copy()»\nself.sets[n].add(p)\nself.seen = set(s)",),
+    ("s = self.same(self.some)«».copy()»\ns.add(n)",),
+    ("s, q = self.both(n)\nself.log«s[n].clear()»s[n] = []»\nself.size = len(q)",),
+    ("self.other = self.some«».copy()»\nself.some.add(n)",),
+    ("s = {n}\nself.other = s«».copy()»\nself.other.clear()\nself.seen = set(s)",),
+    ("s = {n}\nt = s«».copy()»\nif n != p: t |= {p}\nself.seen = s",),
+    ("e = set()\nself.other = e«».copy()»\nself.other.add(n)\nself.size = len(e)",),
+    ("e = set()\ns = e«».copy()»\ns.add(n)\nself.seen = e",),
+    ("row = «dict»copy.deepcopy»(self.sets)\nself.sets[n].add(p)\nself.seen = set(row[p])",),
+    ("row = self.rows[n]«».copy()»\nself.rows[n][p] = {n}\nself.seen = set(row[p])",),
+    ("box = Box(self.some«».copy()», [])\nself.some.add(n)\nself.seen = set(box.nodes)",),
+    ("self.maybe = self.some«».copy()»\nself.some.add(n)",),
+    ("self.queue.append(self.some«».copy()»)\nself.some.add(n)",),
+    ("self.sets = «dict.fromkeys(Node, set())»{k: set() for k in Node}»\nself.sets[n].add(n)",),
+    ("s = {n}\nfor k in Node: self.sets[k] = s«».copy()»\nself.sets[n].add(p)",),
+    ("for k in «self.some»list(self.some)»: self.some.discard(k)",),
+    ("s = self.some«».copy()»\nfor k in Node:\n if not s: self.some.add(k)",),
+    ("s = {n} - {p}\nt = s«».copy()»\nfor k in Node:\n if not t: s.add(k)\nself.seen = s",),
+    ("s = {n}\nt = s«».copy()»\nf = lambda: len(t)\ns.add(p)\nself.size = f()",),
+    ("self.other = FIXED«».copy()»\nself.other.add(n)",),
+]
+ACCEPTED = [
+    ("q = self.logs[n]\nself.size = len(q)\nself.work(n, p, set(), q)", WRITE),
+    ("require(n != p)\nq = self.logs[p]\nself.work(n, p, set(), [])\nself.size = len(q)", WRITE),
+    (f"if n == p: return\nq = self.logs[p]\n{WRITE}\nself.size = len(q)",),
+    (f"require(p in set(Node) - {{n}})\nq = self.logs[p]\n{WRITE}\nself.size = len(q)",),
+    (f"q = self.logs[n]\nself.logs[n] = []\n{WRITE}\nself.log = q",),
+    (f"q = self.logs[n]\nif p in self.some: {WRITE}\nelse: self.size = len(q)",),
+    (f"q = self.logs[n]\nif n == p: {WRITE}\nif n != p: self.size = len(q)",),
+    (f"q = self.logs[n]\n{WRITE}\nq = self.logs[n]\nself.size = len(q)",),
+    ("self.some, self.other = self.other, self.some\nself.some.add(n)",),
+    ("box = Box(self.some, self.log)\nself.some.add(n)\nself.size = len(box.log)",),
+    ("s = self.some\nself.some |= {k for k in Node if k not in s}",),
+    ("s = self.some\nself.some = self.some | {n}\nself.some.add(p)\nself.seen = s",),
+    ("row = self.sets.copy()\nself.sets[n] = set()\nself.sets[n].add(p)\nself.seen = row[n]",),
+    ("self.other = self.queue.head\nself.queue = self.queue.tail\nself.other.add(n)",),
+    ("s = self.queue.pop()\ns.add(n)\nself.seen = s",),
+    ("s = self.sets[n]\nfor k in Node: self.sets[k] = set()\nself.sets[n].add(p)\nself.seen = s",),
+    ("s = self.sets[n]\nfor k in Node:\n if k != n: self.sets[k].add(p)\nself.seen = set(s)",),
+    ("for k in Node:\n e = set()\n self.sets[k] = e\nself.sets[n].add(p)",),
+    ("s = set()\nif n != p:\n s.add(n)\n c = len(s)\nelse: c = 0\nself.seen, self.size = s, c",),
+]
+
+
+def outcome(take_step):
+    try:
+        return take_step()
+    except (IndexError, Undefined):
+        return "undefined"
+    except RuntimeError:  # a set has changed during a loop over it
+        return "error"
+
+
+def agrees_with_python(module, classes):
+    protocol, cls = module.P(), plain_class(classes, module)
+
+    def in_ionian(state, step):
+        after = protocol.attempt(state, step)
+        return after and {name: plain(value) for name, value in after.items()}
+
+    for state in protocol.initial_states():
+        for step in protocol.choices(protocol.ir.action("act"), state):
+            expected = outcome(lambda: as_written(cls, state, step))  # noqa: B023
+            if outcome(lambda: in_ionian(state, step)) != expected:  # noqa: B023
+                return False
+    return True
+
+
+def warnings_within_step(module):
+    return [found for found in reading_of(module.P).warnings if "new value" in found.found]
+
+
+@pytest.mark.parametrize("case", REFUSED, ids=[case[0] for case in REFUSED])
+def test_a_shared_change_is_refused_with_advice_that_works(case, load_spec, monkeypatch):
+    wrong, right = wrong_and_right(spec_with(*case))
+    with pytest.raises(SpecError, match="in place|may also change") as caught:
+        load_spec(DECLARATIONS + wrong)
+    pairs = zip(*((DECLARATIONS + text).splitlines() for text in (wrong, right)), strict=True)
+    (changed,) = (number for number, (a, b) in enumerate(pairs, 1) if a != b)
+    assert f".py:{changed}: " in str(caught.value)
+    assert agrees_with_python(load_spec(DECLARATIONS + right), right)
+
+    monkeypatch.setattr("ionian.spec.language.parsing.parser.check_sharing", lambda *_: ())
+    if "FIXED" not in wrong:
+        assert not agrees_with_python(load_spec(DECLARATIONS + wrong), wrong)
+
+
+@pytest.mark.parametrize("case", ACCEPTED, ids=[case[0] for case in ACCEPTED])
+def test_what_means_the_same_is_accepted(case, load_spec):
+    classes = spec_with(*case)
+    module = load_spec(DECLARATIONS + classes)
+    assert not warnings_within_step(module)
+    assert ".head" in classes or agrees_with_python(module, classes)
+
+
+def test_the_message_shows_the_lines(load_spec):
+    wrong, _ = wrong_and_right(spec_with(*REFUSED[0]))
+    with pytest.raises(SpecError) as caught:
+        load_spec(DECLARATIONS + wrong)
+    assert re.sub(r"\S*\.py:[\d:]+|(?<=line )\d+", "_", str(caught.value)).splitlines() == [
+        "_ `q` may share a collection with `self.logs[n]`, and is read after line _ has changed "
+        "that in place; to keep the old value, call .copy() in line _, or write "
+        "`self.logs[n] = self.logs[n] + [1]` in line _; for the new value, "
+        "read `self.logs[n]` again",
+        "  _ q = self.logs[n]",
+        "  _ self.logs[n].append(1)",
+        "  _ self.size = len(q)",
+    ]
+
+
+@pytest.mark.parametrize(
+    "change", ["self.some |= {n}", "self.some -= {n}", "self.log += self.logs[n]"]
+)
+def test_an_operator_keeps_its_meaning_and_warns(change, load_spec):
+    action = f"s, q = self.some, self.log\n{change}\nself.seen, self.size = set(s), len(q)"
+    module = load_spec(DECLARATIONS + spec_with(action))
+    (warning,) = warnings_within_step(module)
+    protocol = module.P()
+    for state in protocol.initial_states():
+        for _, after in protocol.successors(state):
+            assert after == state or (after["seen"], after["size"]) == (state["some"], 1)
+    followed = action.replace(change, warning.instead.split("`")[1])
+    assert not reading_of(load_spec(DECLARATIONS + spec_with(followed)).P).warnings
+
+
+def test_a_verdict_warns_of_a_value_that_python_would_share_with_a_later_step(load_spec, capsys):
+    later = "    @action\n    def later(self, n: Node) -> None: self.some.add(n)\n"
+    later += "    @invariant\n    def fine(self) -> bool: return self.size == 0\n"
+    wrong, right = wrong_and_right(spec_with("self.other = self.some«».copy()»") + later)
+    for classes, is_warned in ((wrong, True), (right, False)):
+        file = load_spec(DECLARATIONS + classes).__file__
+        assert run(["check", f"{file}:P", "--engine", "interpreter"]) == 0
+        assert ("warning" in capsys.readouterr().out) == is_warned
+
+
+def test_many_branches_do_not_multiply_the_cases(load_spec):
+    tests = itertools.islice(itertools.cycle(["n in self.some", "p in self.other"]), 40)
+    lines = (f"if {test}: self.sets[n] = self.sets[p]\nself.other.add(n)\n" for test in tests)
+    with pytest.raises(SpecError, match="another part of `self.sets`"):
+        load_spec(DECLARATIONS + spec_with("".join(lines) + "self.sets[n].add(n)"))
+
+
+def test_a_rule_does_not_show_that_keys_differ_because_it_may_be_removed(load_spec):
+    action = f"require(n != p, rule='others')\nq = self.logs[p]\n{WRITE}\nself.size = len(q)"
+    with pytest.raises(SpecError, match="`q` may share"):
+        load_spec(DECLARATIONS + spec_with(action))
+
+
+def test_a_property_cannot_change_a_variable(load_spec):
+    claim = "@invariant\ndef fine(self) -> bool:\n s = self.some\n s.update(Node)\n return bool(s)"
+    with pytest.raises(SpecError, match="may also change `self.some`"):
+        load_spec(DECLARATIONS + spec_with("pass") + indent(claim, "    "))
+
+
+@pytest.mark.parametrize(
+    "seeds",
+    [
+        pytest.param(range(40), marks=pytest.mark.slow),
+        pytest.param(range(40, 1500), marks=pytest.mark.long),
+    ],
+)
+def test_a_random_spec_agrees_with_python_or_is_refused(seeds, load_spec):
+    outcomes = Counter()
+    for seed in seeds:
+        classes = random_spec(random.Random(seed))
+        try:
+            module = load_spec(DECLARATIONS + classes)
+        except SpecError:
+            outcomes["refused"] += 1
+            continue
+        if not warnings_within_step(module):
+            assert agrees_with_python(module, classes), f"{seed}: {module.__file__}"
+            outcomes["agrees"] += 1
+    assert outcomes["agrees"] > len(seeds) / 2
+    assert outcomes["refused"] > len(seeds) / 10
