@@ -21,16 +21,17 @@ F = TypeVar("F", bound=Callable[..., Any])
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _FOLDER = click.Path(file_okay=False, path_type=Path)
-_EXTRA = (
-    "google",
-    "h11",
-    "hpack",
-    "ngh2",
-    "prometheus_client",
-    "sortedcontainers",
-    "starlette",
-    "uvloop",
-)
+_EXTRA = {
+    "google": "protobuf",
+    "h11": "h11",
+    "hpack": "hpack",
+    "ngh2": "ngh2",
+    "prometheus_client": "prometheus-client",
+    "sortedcontainers": "sortedcontainers",
+    "starlette": "starlette",
+    "uvloop": "uvloop",
+}
+"""The package of the extra that provides each module."""
 
 
 def _flag(name: str, meaning: str, **details: Any) -> Callable[[F], F]:
@@ -132,9 +133,10 @@ def serve(*, local: int | None, **options: Any) -> int:
         from ionian.serve.start import environment, flags, process  # noqa: PLC0415  # an extra
         from ionian.serve.start import local as several  # noqa: PLC0415  # an extra
     except ModuleNotFoundError as error:
-        if str(error.name).partition(".")[0] not in _EXTRA:
+        package = _EXTRA.get(str(error.name).partition(".")[0])
+        if package is None:
             raise
-        raise IonianError(f"ionian serve needs {error.name}: {install_command('serve')}") from None
+        raise IonianError(f"ionian serve needs {package}: {install_command('serve')}") from None
     given = flags.Flags(**{name: value for name, value in options.items() if value is not None})
     context = click.get_current_context()
     supported = [str(option.envvar) for option in context.command.params]

@@ -80,8 +80,14 @@ def test_an_incomplete_file_keeps_the_old_ones_in_use(tmp_path, caplog, name):
         ("ETCD_TLS_MIN_VERSION", "TLS1.3", 2, "unset ETCD_TLS_MIN_VERSION"),
         ("ETCD_CLIENT_CERT_AUTH", "1", 2, "--client-cert-auth needs --trusted-ca-file"),
         ("ETCD_CLIENT_CERT_AUTH", "maybe", 2, "is not a valid boolean"),
-        ("ETCD_TRUSTED_CA", "a.pem", 0, "'ETCD_TRUSTED_CA' is unknown"),
-        ("ETCD_DISCOVERY_SERVICE_HOST", "a", 0, "is unknown"),
+        ("ETCD_TRUSTED_CA", "a.pem", 0, "ignores these variables: ETCD_TRUSTED_CA"),
+        ("ETCD_DISCOVERY_SERVICE_HOST", "a", 0, "ignores"),
+        ("ETCD_LOG_LEVEL", "debug", 0, "ignores"),
+        ("ETCD_AUTO_TLS", "False", 0, "ignores"),
+        ("ETCD_AUTO_TLS", "true", 2, "unset ETCD_AUTO_TLS"),
+        ("ETCD_UNSAFE_NO_FSYNC", "true", 0, "ignores"),
+        ("ETCD_WAL_DIR", "/wal", 2, "unset ETCD_WAL_DIR"),
+        ("ETCD_\x1b[2J", "a", 0, r"ETCD_\\x1b"),
         ("ETCD_NAME", "b", 0, "--name overrides the variable ETCD_NAME"),
         ("ETCD_CLIENT_CRL_FILE", "", 0, "^$"),
     ],
@@ -94,15 +100,21 @@ def test_no_variable_is_ignored_silently(monkeypatch, capsys, name, value, statu
 
 
 @needs_etcd
-def test_each_flag_of_etcd_is_supported_or_its_variable_is_refused():
+def test_etcds_own_defaults_give_one_warning_and_its_protections_are_refused():
     shown = subprocess.check_output(
         ["etcd", "--help"], stderr=subprocess.STDOUT, text=True, env=environment()
     )
-    flags = re.findall(r"^  --([\w-]+)", shown, re.MULTILINE)
+    defaults = {
+        f"ETCD_{flag.upper().replace('-', '_')}": value
+        for flag, value in re.findall(r"^  --([\w-]+) '?(.*?)'?$", shown, re.MULTILINE)
+    }
     supported = [option.envvar for option in serve.params]
-    others = {f"ETCD_{flag.upper().replace('-', '_')}" for flag in flags}.difference(supported)
-    assert len(others) > 40
-    for name in others:
+    (warning,) = check(defaults, supported)
+    assert warning.count("ETCD_") > 40
+    others = defaults.keys() - set(supported)
+    protections = list(filter(re.compile("CRL|TLS|CERT|CIPHER|WHITELIST|WAL_").search, others))
+    assert len(protections) >= 10
+    for name in protections:
         with pytest.raises(StartError, match=name):
             check({name: "1"}, supported)
 
