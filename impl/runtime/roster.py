@@ -37,6 +37,8 @@ class Reader(Struct, frozen=True, array_like=True):
     """False unless the node has read the whole log with them."""
     previous: bytes = b""
     """The shapes that a rollback would return to, if there are any."""
+    defaults: bytes = b""
+    """The defaults of its classes. Earlier releases neither state them nor pass them on."""
 
 
 class Lease(Struct, frozen=True):
@@ -125,7 +127,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         readers = {self.node: Reader(incarnation, shapes, is_binding=False)} | self.readers
         return replace(self, life=incarnation, shapes=shapes, readers=readers)
 
-    def confirmed(self) -> Roster:
+    def confirmed(self, defaults: bytes) -> Roster:
         """This roster, once the node has read the whole log with its current classes."""
         known = self.readers[self.node]
         previous = known.previous
@@ -136,7 +138,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             in_use = {each.shapes for node, each in self.readers.items() if node != self.node}
             if not previous or previous not in in_use or known.shapes in in_use:
                 previous = known.shapes
-        reader = Reader(self.life + _CONFIRMED, self.shapes, previous=previous)
+        reader = Reader(self.life + _CONFIRMED, self.shapes, previous=previous, defaults=defaults)
         return replace(self, readers=self.readers | {self.node: reader})
 
     def after_failure(self, needs_other_code: bool) -> Roster:

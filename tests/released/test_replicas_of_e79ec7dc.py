@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.impl.runtime.clusters import PATIENCE, items, with_cluster
+from tests.impl.runtime.clusters import PATIENCE, items, until, with_cluster
 from tests.impl.runtime.machine.test_defaults import Hundred, Thousand
 from tests.impl.runtime.replica.test_changing_classes import journal_of
 
@@ -63,8 +63,10 @@ async def submit_at_release(cluster, release, ids, more_fields=(), *, takes_snap
 @with_cluster
 async def test_the_release_follows_recorded_defaults_and_keeps_them(cluster, release, caplog):
     await submit_at_release(cluster, release, [1, 2, 3])
-    await cluster.start(1, 2, machine=journal_of(Hundred))
+    await cluster.start(1, 2, 3, machine=journal_of(Hundred))
     await cluster[1].submit(Hundred(text="a"))
+    await until(lambda: not cluster[1]._driver.applier.sessions.reading.defaults.unrecorded())
+    await cluster.kill(3)
     await submit_at_release(cluster, release, [3], takes_snapshots=True)
     await cluster.kill(1, 2)
     await submit_at_release(cluster, release, [1, 2, 3], takes_snapshots=True)

@@ -16,7 +16,7 @@ from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storag
 from ionian.impl.runtime.disk import records
 from ionian.impl.runtime.disk.files import File, Folder
 from ionian.impl.runtime.errors import NoDescriptor
-from ionian.impl.runtime.formats import AFTER_SECOND_ENTRY, FIRST, SECOND, SECOND_ENTRY
+from ionian.impl.runtime.formats import FIRST, SECOND_ENTRY, needed_for
 from ionian.impl.runtime.roster import Roster
 from ionian.impl.runtime.tasks import logger
 
@@ -79,7 +79,7 @@ class Log:
         path = self.folder.path / NAME
         data = self.folder.read(NAME)
         salt = self._salt = records.read_preamble(data, _KIND, path)
-        self._version = self._needed_version = records.version_in(data)
+        self._version = records.version_in(data)
         offset = records.PREAMBLE_SIZE
         while True:
             size = records.size_of(data[offset : offset + records.HEADER_SIZE], salt, offset)
@@ -99,6 +99,8 @@ class Log:
         if any(data[offset:]):
             self.torn_at = offset
         self._end = self._reserved = offset
+        stored = self.storage.entries(self.storage.first_index(), self.storage.last_index())
+        self._needed_version = max([self._version, *map(needed_for, stored.commands)])
 
     def repair(self) -> None:
         """Truncate a torn write, and sync what was read."""
@@ -119,11 +121,17 @@ class Log:
         """Queue a write. The file of a snapshot must be durable already."""
         if type(write) is Snapshot:  # it replaces all entries
             self._queue = [change for change in self._queue if type(change) is not _Append]
-        elif type(write) is Entries and self._needed_version == FIRST:
+        elif type(write) is Entries:
             for entry in write.commands:
-                if SECOND_ENTRY <= entry < AFTER_SECOND_ENTRY:
-                    self._needed_version = SECOND
+                if entry >= SECOND_ENTRY:
+                    self._needed_version = max(self._needed_version, needed_for(entry))
         self._queue.append(_change(write))
+
+    def require(self, version: int) -> None:
+        """Queue a change of the file's version, so that releases without it refuse the folder."""
+        if version > self._needed_version and self.roster is not None:
+            self._needed_version = version
+            self._queue.insert(0, _SetRoster(self.roster))  # any write replaces the file
 
     @property
     def unsynced(self) -> Sized:

@@ -15,7 +15,7 @@ from pathlib import Path
 from zlib import crc32
 
 from ionian.impl.runtime.errors import DamagedFile, WrongFolder
-from ionian.impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.formats import FIRST, THIRD
 
 PREAMBLE_SIZE = HEADER_SIZE = 20
 _MARK = b"\xd3REC"
@@ -42,9 +42,9 @@ def read_preamble(data: bytes, kind: bytes, path: Path) -> int:
     if not fields.startswith(kind) or _sealed(fields, 0) != data[:PREAMBLE_SIZE]:
         raise DamagedFile(f"{path} is damaged at its beginning, or is another kind of file")
     _, version, salt = _PREAMBLE.unpack(fields)
-    if version not in (FIRST, SECOND):
+    if not FIRST <= version <= THIRD:
         found = f"{path} has format version {version}"
-        raise WrongFolder(f"{found}, but this release reads up to {SECOND}; upgrade Ionian")
+        raise WrongFolder(f"{found}, but this release reads up to {THIRD}; upgrade Ionian")
     return int(salt)
 
 

@@ -14,10 +14,12 @@ from msgspec.structs import replace
 from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine import time_zones
 from ionian.impl.runtime.machine.declared_types import Bits, Declared
-from ionian.impl.runtime.machine.defaults import Defaults, key_of
+from ionian.impl.runtime.machine.defaults import Defaults, Encoded, key_of
+from ionian.impl.runtime.machine.values import Codec
 
 MAX_ANNOUNCED = 64 << 10
 """The limit on the compressed schemas, in bytes. They must fit into a handshake."""
+_MAX_DEFAULTS = 16 << 10
 
 
 class Shape(Struct, frozen=True, array_like=True):
@@ -60,6 +62,22 @@ def announced(data: bytes) -> dict[str, Shape]:
     return msgpack.decode(zlib.decompress(data), type=dict[str, Shape])
 
 
+def announce_defaults(own: Encoded) -> bytes:
+    """A node's defaults as bytes. If they are too large, the smallest ones."""
+    announced = {}
+    room = _MAX_DEFAULTS
+    for key, data in sorted(own.items(), key=lambda pair: len(pair[1])):
+        room -= len(key) + len(data)
+        if room >= 0:
+            announced[key] = data
+    return msgpack.encode(announced) if announced else b""
+
+
+def announced_defaults(data: bytes) -> Encoded:
+    """The defaults in these bytes."""
+    return msgpack.decode(data, type=Encoded) if data else {}
+
+
 class Foreign(Declared):
     """The classes of another member. It makes no values, but fails where that member would."""
 
@@ -70,10 +88,15 @@ class Foreign(Declared):
         self._shapes = shapes
         self._own = own
         self._defaults = defaults
+        self.codec = Codec(self)
 
     def fields_of(self, name: str) -> Collection[str]:
         """The fields that the member's class has."""
         return self._shapes[name].names if name in self._shapes else ()
+
+    def has_default(self, name: str, field: str) -> bool:
+        """Whether the member's class has the field, with a fixed default."""
+        return field in self.fields_of(name) and field not in self._shapes[name].required
 
     def drop(self, name: str, field: str, data: bytes) -> None:
         """The member would get the recorded default back, once its class has the field."""
@@ -85,8 +108,8 @@ class Foreign(Declared):
     def make(self, name: str, plain: Any) -> object:
         """Raise Unreadable with what the member lacks."""
         shape = self._shapes.get(name)
-        own = self._own[name]
-        if shape is None or shape.kind != own.kind:
+        own = self._own.get(name, shape)  # another member's default may have any class
+        if shape is None or own is None or shape.kind != own.kind:
             raise Unreadable(f"lacks the type {name}")
         if shape.kind == "moment" and plain[2] in own.names and plain[2] not in shape.names:
             raise Unreadable(f"lacks the time zone {plain[2]}", fix="install tzdata there")
@@ -101,6 +124,10 @@ class Foreign(Declared):
             raise Unreadable(f"lacks {name}.{lacking}")
         for needed in sorted(shape.required.difference(used)):
             raise Unreadable(f"needs {name}.{needed}", fix="give that field a fixed default")
+        if shape.kind == "record" and self._defaults is not None:
+            for filled in shape.names.difference(used):
+                if recorded := self._defaults.recorded.get(key_of(name, filled)):
+                    self.codec.decode(recorded)
         return object()
 
 

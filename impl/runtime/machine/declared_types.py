@@ -133,6 +133,11 @@ class Declared:
         record = self.records.get(self._by_name.get(name, object))
         return () if record is None else record.fields
 
+    def has_default(self, name: str, field: str) -> bool:
+        """Whether the dataclass with this name has the field, with a fixed default."""
+        record = self.records.get(self._by_name.get(name, object))
+        return record is not None and field in record.defaults
+
     def drop(self, name: str, field: str, data: bytes) -> None:
         """An unknown field has its writer's default. Raises Unreadable if it must not be lost."""
 
@@ -142,6 +147,8 @@ class Declared:
             raise Unreadable(f"a value of the undeclared type {name!a:.80}")
         try:
             return self.forms[self._by_name[name]].make(plain)
+        except Unreadable:  # a default that was filled in
+            raise
         except Exception as error:  # it must not be mistaken for an exception from `apply`
             raise Unreadable(
                 f"a {name} that cannot be constructed here ({error!s:.200})"

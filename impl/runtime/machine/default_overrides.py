@@ -4,26 +4,30 @@ With the running code's defaults, a replay after an upgrade would build another 
 carries those of its writer's defaults that differ from the recorded ones. All nodes apply it with
 these, and with the recorded ones for the other fields. `restore` gets only the recorded ones.
 
-A batch falls back to the recorded default while a member lacks the field or cannot read the new
-default, and beyond 1 MiB of changed defaults.
+If a member cannot read one of these, the writer picks another. See `default_choice.py` in
+`replica/rolling_upgrades/`.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any
 
 from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine.constructors import call_with
-from ionian.impl.runtime.machine.defaults import Defaults, field_of
+from ionian.impl.runtime.machine.defaults import Defaults, field_of, key_of
 from ionian.impl.runtime.machine.long_work import LongWork
 
 
 class Overrides:
     """Runs the user's code with the `wanted` defaults. It is false if that changes nothing."""
 
-    def __init__(self, defaults: Defaults, wanted: Mapping[str, bytes]) -> None:
+    def __init__(
+        self, defaults: Defaults, wanted: Mapping[str, bytes], droppable: Collection[str] = ()
+    ) -> None:
+        wanted = {k: data for k, data in wanted.items() if k in defaults.own or k not in droppable}
+        self._defaults = defaults
         self._codec = defaults.for_copies
         self._error: Unreadable | None = None
         self._factories: dict[type, dict[str, Callable[[], object]]] = {}
@@ -52,7 +56,7 @@ class Overrides:
         try:
             if field not in self._codec.declared.fields_of(owner):
                 self._codec.declared.drop(owner, field, data)
-            return self._codec.decode(data)
+            return self._defaults.value_of(key_of(owner, field), data, self._codec)
         except Unreadable as error:
             self._error = error
             raise

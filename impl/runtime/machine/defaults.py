@@ -8,12 +8,16 @@ The first committed record of a field counts, even for all earlier entries. A no
 unrecorded default therefore guesses it, pauses until the log has decided, and reads the value again
 if the guess was wrong. `replica/rolling_upgrades/after_restart.py` proposes the records.
 
-They travel in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
+A record is final, so there is none while a member lacks the field: the release may yet be
+withdrawn. Until then the default is *provisional*. A node uses its own, but leaves it out of its
+commands and snapshots, so nothing remains of it after a rollback.
+
+The records are in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
 """
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Mapping
+from collections.abc import Collection, Generator, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
 from hashlib import blake2b
@@ -44,6 +48,9 @@ class FieldName(NamedTuple):
     owner: str
     field: str
 
+    def __str__(self) -> str:
+        return f"{self.owner}.{self.field}"
+
 
 def field_of(key: str) -> FieldName:
     """The inverse of `key_of`."""
@@ -62,7 +69,9 @@ class Defaults:
         self.guesses: Encoded = {}
         """The defaults that the last decoded value needed and `recorded` lacked."""
         self.filled: set[str] = set()
-        """The keys of all fields that a value has lacked."""
+        """The keys of all fields that a stored or a constructed value has lacked."""
+        self.provisional: frozenset[str] = frozenset()
+        """The keys of the provisional defaults, until this node has applied their records."""
         self.is_waiting = False
         self.can_wait = False
         """False without a cluster that could decide, as in `salvage`."""
@@ -85,10 +94,10 @@ class Defaults:
             return
         self.recorded = found | self.recorded
         for key, data in self._assumed.items():
-            if not self.is_same(data, self.recorded.get(key, data)):
-                used = f"this node has used its own default of {key.removesuffix(_SUFFIX)}"
+            if key not in self.provisional and not self.is_same(data, self.recorded.get(key, data)):
+                used = f"this node has used its own default of {field_of(key)}"
                 raise Outdated(f"{used}, but the cluster has recorded another; start it again")
-        self.needs_records = self.needs_records and not self.own.keys() <= self.recorded.keys()
+        self.needs_records = not all(map(self.decided, self.own))
         self.changed = {
             key: data
             for key, data in self.own.items()
@@ -108,19 +117,53 @@ class Defaults:
                     changed[field] = self.for_copies.decode(self.recorded[key])
         return changed
 
-    def unrecorded(self) -> Encoded:
-        """What this node would like the log to record."""
-        wanted = self.own | self._assumed | (self.guesses if self.is_waiting else {})
-        return {key: data for key, data in wanted.items() if key not in self.recorded}
+    def value_of(self, key: str, data: bytes, codec: Codec) -> object:
+        """Decode a default that a value needs. Raises Unreadable."""
+        if data == (self.decided(key) or data):
+            self.filled.add(key)
+        try:
+            return codec.decode(data)
+        except Unreadable as error:
+            back = "put back what the code lacks, and start the node again"
+            later = "to remove it later, first replace such values and call snapshot() at each node"
+            found = f"a value whose default of {field_of(key)} is {error}"
+            raise Unreadable(found, error.fix or f"{back}; {later}") from None
+
+    def unrecorded(self) -> list[str]:
+        """The keys of this node's defaults that have no record."""
+        return [key for key in self.own if key not in self.recorded]
 
     def decided(self, key: str) -> bytes | None:
         """The default that the state must use, if there is one yet."""
         return self.recorded.get(key) or self._assumed.get(key)
 
-    def assume(self) -> None:
-        """Continue with the guesses. `learn` stops the node if one of them turns out wrong."""
-        self._assumed |= {key: data for key, data in self.guesses.items() if not self.decided(key)}
-        self.needs_records = False
+    def assume(self, keys: Iterable[str]) -> None:
+        """Continue with guesses or own defaults. `learn` stops the node if one turns out wrong."""
+        known = self.own | self.guesses
+        self._assumed |= {key: known[key] for key in keys if not self.decided(key)}
+        self.needs_records = not all(map(self.decided, self.own))
+
+    def make_provisional(self, keys: Collection[str]) -> None:
+        """Continue with own defaults that a record may still replace."""
+        self.assume(keys)
+        self._set_provisional(self.provisional.union(keys))
+
+    def overturned(self, baseline: Mapping[str, bytes]) -> bool:
+        """Whether a baseline replaces a provisional default, which the state may contain."""
+        return not self.provisional.isdisjoint(self.changed.keys() & baseline.keys())
+
+    def settle(self, baseline: Mapping[str, bytes]) -> None:
+        """The state has the defaults of this baseline, so they are stored from now on."""
+        settled = self.provisional.intersection(baseline)
+        self._assumed = {key: data for key, data in self._assumed.items() if key not in settled}
+        self._set_provisional(self.provisional - settled)
+
+    def _set_provisional(self, keys: frozenset[str]) -> None:
+        self.provisional = keys
+        for codec in (self.for_log, self.for_copies):
+            for kind, record in codec.declared.records.items():
+                names = [name for name in record.fields if key_of(kind.__name__, name) in keys]
+                record.provisional = frozenset(names)
 
     def first(self, baseline: Mapping[str, bytes]) -> Encoded:
         """The likely record of each own default, with a baseline that `learn` has not yet got."""
@@ -130,7 +173,7 @@ class Defaults:
     def wait(self) -> Generator[LongWork[Any], None, bool]:
         """Pause until all defaults are decided. Returns whether the guesses were right."""
         if not self.can_wait:
-            self.assume()
+            self.assume([*self.own, *self.guesses])
         while self.needs_records or not all(map(self.decided, self.guesses)):
             self.is_waiting = True
             yield PAUSE
@@ -141,7 +184,7 @@ class Defaults:
 
     def is_same(self, one: bytes, other: bytes) -> bool:
         """Whether two encoded values are equal, even if different releases wrote them."""
-        return _Hasher(self.recorded, ()).is_same(one, other) if one != other else True
+        return one == other or _Hasher(self.own | self.recorded, ()).is_same(one, other)
 
 
 def own_defaults(codec: Codec) -> Encoded:
@@ -178,8 +221,7 @@ class _Classes(Declared):
         if own is None:
             allowed = f"a plain or declared type and at most {MAX_DEFAULT} bytes"
             raise ValueError(f"the default of the new field {field} needs {allowed}")
-        self._defaults.filled.add(key)
-        return self.codec.decode(self._default(key, own))
+        return self._defaults.value_of(key, self._default(key, own), self.codec)
 
     def drop(self, name: str, field: str, data: bytes) -> None:
         if not self._defaults.is_same(data, self._default(key_of(name, field), data)):

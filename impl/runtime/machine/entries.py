@@ -46,10 +46,12 @@ class Batch(Head):
     baseline: dict[str, bytes] | None = None
     """What its writer adds to the baseline of those forms."""
     defaults: dict[str, bytes] | None = None
-    """Its writer's defaults, where they differ from the recorded ones.
+    """The defaults for `apply`, where they differ from the recorded ones.
 
     See `default_overrides.py`.
     """
+    droppable: tuple[str, ...] = ()
+    """The keys of those defaults that a node without the field ignores."""
 
 
 class _Unread(Head):
@@ -70,7 +72,7 @@ def check_size(command: bytes) -> bytes:
 
 def encode_batch(batch: Batch, version: int, entry_format: int = FIRST) -> bytes:
     """The entry for a batch whose commands need this version of `apply`."""
-    unused = 3 if batch.forms == UNSTATED else 1
+    unused = 4 if batch.forms == UNSTATED else 2
     data = msgpack.encode(batch if batch.defaults else astuple(batch)[:-unused])
     if entry_format == SECOND:
         version = max(version, 1) | _IS_SECOND

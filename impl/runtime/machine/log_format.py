@@ -52,10 +52,10 @@ class LogFormat:
 
     def overrides_for(self, batch: Batch) -> Overrides:
         """The defaults with which to apply the batch that has begun."""
-        return self._overrides(*(batch.defaults or {}).items())
+        return self._overrides(batch.droppable, *(batch.defaults or {}).items())
 
-    def _new_overrides(self, *of_writer: tuple[str, bytes]) -> Overrides:
-        return Overrides(self.defaults, self.defaults.recorded | dict(of_writer))
+    def _new_overrides(self, droppable: tuple[str, ...], *chosen: tuple[str, bytes]) -> Overrides:
+        return Overrides(self.defaults, self.defaults.recorded | dict(chosen), droppable)
 
     def form_of(self, result: object, index: int) -> object:
         """The form of a result of the current entry."""

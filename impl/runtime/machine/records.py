@@ -107,6 +107,8 @@ class Record:
         self.defaults = {name: make() for name, make in self.factories.items()}
         self.first_defaults: dict[str, object] = {}
         """The defaults that the log has recorded, where they differ from the current ones."""
+        self.provisional: frozenset[str] = frozenset()
+        """The fields whose default is not stored, because the log has yet to record it."""
 
     def plain(self, record: object) -> dict[str, object]:
         """All fields. Raises TypeError if the object has more."""
@@ -121,7 +123,10 @@ class Record:
         return {name: getattr(record, name) for name in self.fields}
 
     def take_defaults(self, plain: dict[str, object]) -> dict[str, object]:
-        """Move the fields that have their default, or their first default, out of `plain`."""
+        """Move the fields that have their default, or their first default, out of `plain`.
+
+        Returns them, except for the provisional ones.
+        """
         taken = {}
         for name, default in self.defaults.items():
             value = plain[name]
@@ -131,6 +136,8 @@ class Record:
                 first = self.first_defaults[name]
                 if type(value) is type(first) and _is_same(value, first):
                     taken[name] = plain.pop(name)
+        for name in self.provisional:
+            taken.pop(name, None)
         return taken
 
     def make(self, plain: dict[str, object]) -> object:

@@ -193,6 +193,8 @@ class Sessions:
         if defaults.needs_records and batch.commands:
             yield from defaults.wait()
         apply = self._begin(batch)
+        if defaults.provisional and batch.baseline:
+            yield from self._settle(batch.baseline)
         decode = (self.codec if batch.forms else self.reading.earlier_codec).decode
         guesses = defaults.guesses
         done = _Done([], [], [])
@@ -240,6 +242,21 @@ class Sessions:
         if may_differ and (overrides := reading.overrides_for(batch)):
             return partial(overrides.call, self.machine.apply)
         return self.machine.apply
+
+    def _settle(self, records: Baseline) -> Iterator[LongWork[object]]:
+        """Replace provisional defaults in the state. A snapshot lacks them, so a restore does."""
+        defaults = self.reading.defaults
+
+        def refill() -> None:
+            parts = chunking.split(state_of(self.machine.snapshot()), self.codec)
+            state = chunking.join(parts, self.codec)
+            Overrides(defaults, defaults.first({})).call(self.machine.restore, state)
+
+        if defaults.overturned(records):
+            work = LongWork[object](refill)
+            yield work
+            work.result()
+        defaults.settle(records)
 
     def _read_again(
         self, batch: Batch, read: Callable[[], object]
@@ -392,8 +409,15 @@ class Sessions:
         self.digests = Digests(mark.origin, index, [mark.digest])
 
     def has_restored_too_early(self) -> bool:
-        """Whether the log has recorded other defaults than the last `restore` ran with."""
-        return self._restored_with != self.reading.defaults.first({})
+        """Whether the log has recorded other defaults than the last `restore` ran with.
+
+        This also settles the provisional defaults that the snapshot has records of.
+        """
+        defaults = self.reading.defaults
+        baseline = self.reading.named_forms.baseline
+        is_overturned = defaults.overturned(baseline)
+        defaults.settle(baseline)
+        return is_overturned or self._restored_with != defaults.first({})
 
     def baseline_in(self, snapshot: Iterable[bytes], index: int) -> Baseline:
         """The baseline of a snapshot. This changes nothing, and raises Outdated like `restore`."""

@@ -47,7 +47,7 @@ class Admission:
         room = MAX_HANDSHAKE // 2
         for node in dict.fromkeys([self.roster.node, *self._node.members.nodes, *known]):
             if reader := known.get(node):
-                room -= len(reader.shapes) + len(reader.previous)
+                room -= len(reader.shapes) + len(reader.previous) + len(reader.defaults)
                 if room >= 0:
                     readers[node] = reader
         return replace(self.roster, readers=readers)

@@ -14,9 +14,10 @@ from functools import lru_cache, partial
 from typing import Any
 
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
-from ionian.impl.runtime.machine.defaults import Encoded, key_of, own_defaults
+from ionian.impl.runtime.machine.defaults import Encoded, field_of, key_of, own_defaults
 from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.objects.access import Access
+from ionian.impl.runtime.tasks import logger
 
 
 @dataclass(slots=True)
@@ -38,6 +39,7 @@ class Decoder:
             record.factories.clear()
         self._codec = Codec([kind])
         self._own = own_defaults(self._codec)
+        self._reported: set[str] = set()
         for each, record in self._codec.declared.records.items():
             for name in record.factories:
                 if (key := key_of(each.__name__, name)) in self._own:
@@ -59,7 +61,14 @@ class Decoder:
     def _fill(self, key: str) -> object:
         attempt = _attempt.get()
         data = attempt.recorded.get(key) or attempt.guesses.setdefault(key, self._own[key])
-        return self._codec.decode(data)
+        value = self._codec.decode(data)
+        if data != self._own[key] and key not in self._reported:
+            self._reported.add(key)
+            if (own := self._codec.decode(self._own[key])) != value:
+                differs = f"the default of {field_of(key)} is {own!a:.200} here"
+                old = f"stored values without that field get {value!a:.200}, its first default"
+                logger.warning("%s, but %s; if that is wrong, write them again", differs, old)
+        return value
 
 
 decoder_for = lru_cache(maxsize=256)(Decoder)

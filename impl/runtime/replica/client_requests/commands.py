@@ -112,7 +112,7 @@ class Commands:
         self._is_undecided = self._readers.awaits_defaults()
         while self.waiting and self._has_room() and not self._is_undecided:
             batch = self._take()
-            if must_fit and batch.version != UNVERSIONED:
+            if must_fit:
                 batch = self._fitted(batch)
             if not batch.calls:
                 if self.waiting and self._must_wait(self.waiting[0]):
@@ -169,7 +169,9 @@ class Commands:
         calls = []
         for position, call in enumerate(batch.calls):
             try:
-                call.command = self._readers.fitted(call.command)
+                self._readers.check_defaults()
+                if batch.version != UNVERSIONED:
+                    call.command = self._readers.fitted(call.command)
             except NotApplied as error:
                 call.result.set_exception(error)
             except Undecided:

@@ -29,6 +29,7 @@ from ionian.impl.runtime.errors import (
     WrongFolder,
     described,
 )
+from ionian.impl.runtime.formats import THIRD
 from ionian.impl.runtime.machine.applier import Applier
 from ionian.impl.runtime.machine.digests import Mark
 from ionian.impl.runtime.machine.entries import decode_batch
@@ -187,6 +188,7 @@ class Driver:
             readers,
             self.tasks,
             self._propose,
+            self.wake,
         )
         self.commands = Commands(
             self.comparison, self.versions, readers, self.id, roster.life, *limits
@@ -511,9 +513,10 @@ class Driver:
         log = self.log
         while host.writing is None:
             if self.admission.roster is not log.roster:
-                log.write(
-                    self.admission.roster
-                )  # durable before anything that depends on a new peer
+                # It must be durable before anything that depends on a new peer.
+                log.write(self.admission.roster)
+            if self._defaults.changed and self.upgrade.is_confirmed:
+                log.require(THIRD)
             if not host.has_work() and not log.unsynced:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))

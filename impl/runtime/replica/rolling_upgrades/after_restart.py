@@ -9,15 +9,17 @@ whole log.
 
 from __future__ import annotations
 
+import logging
 from collections.abc import Callable
+from contextlib import suppress
 from functools import partial
 
 from ionian.impl.host import RaftHost
 from ionian.impl.raft.members import without_members
-from ionian.impl.runtime.errors import Diverged, Outdated
-from ionian.impl.runtime.machine import entries
+from ionian.impl.runtime.errors import Diverged, Outdated, Unreadable
+from ionian.impl.runtime.machine import class_schemas, entries
 from ionian.impl.runtime.machine.applier import Applier
-from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, key_of
+from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, field_of, key_of
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
@@ -39,6 +41,7 @@ class Upgrade:
         readers: Readers,
         tasks: Tasks,
         propose: Callable[[bytes], bool],
+        wake: Callable[[], None],
     ) -> None:
         assert host.node is not None, "the host is up"
         self.is_busy = True
@@ -53,10 +56,13 @@ class Upgrade:
         self._readers = readers
         self._tasks = tasks
         self._propose = propose
+        self._wake = wake
         self._leader_commit: int | None = None
         self._caught_up_at: int | None = None
         """An index that includes all that was committed before this start."""
         self._checked_index = 0
+        self._reported: set[str] = set()
+        """The changed defaults of which this node has warned."""
         self._has_unrecorded = False
         self._is_reading = False
         self._proposed: tuple[int, bytes] | None = None
@@ -71,6 +77,8 @@ class Upgrade:
         if self._node.leader is not None and not self._peer_health.problem(self._node.leader):
             self._readers.look()  # from now on, a member that has started can catch up
         self.is_busy = self.is_busy or self._has_unrecorded
+        if self.is_confirmed and self._defaults.changed:
+            self._report_changes(self._defaults.filled - self._reported, logging.WARNING)
 
     def proceed(self) -> None:
         """Take the next step."""
@@ -117,8 +125,26 @@ class Upgrade:
     def _confirm(self) -> None:
         if not self.is_confirmed:
             self.is_confirmed = True
-            self._admission.update(self._admission.roster.confirmed())
+            defaults = class_schemas.announce_defaults(self._defaults.own)
+            self._admission.update(self._admission.roster.confirmed(defaults))
             self._warn_of_earlier_changes()
+            used = {*self._defaults.filled, *self._readers.lacked()}
+            self._report_changes(used, logging.WARNING)
+            self._report_changes(self._defaults.changed.keys() - used, logging.INFO)
+
+    def _report_changes(self, keys: set[str], level: int) -> None:
+        """Say which value old data gets. The record may come from a release that was withdrawn."""
+        defaults = self._defaults
+        for key in sorted(keys.intersection(defaults.changed)):
+            with suppress(Unreadable):  # no value can get it, so none has
+                own = defaults.for_copies.decode(defaults.own[key])
+                first = defaults.for_copies.decode(defaults.recorded[key])
+                differs = f"the default of {field_of(key)} is {own!a:.200} here"
+                old = f"old data without that field gets {first!a:.200}, which the log has recorded"
+                fix = "if that is wrong, correct the data with a command"
+                logger.log(level, "node %d: %s, but %s; %s", self._node.id, differs, old, fix)
+            if level == logging.WARNING:
+                self._reported.add(key)
 
     def _warn_of_earlier_changes(self) -> None:
         """Release 0.4.0 recorded no defaults, and no node knows what the others' snapshots hold."""
@@ -131,15 +157,22 @@ class Upgrade:
                 logger.warning("node %d: %s, so %s; compare them", self._node.id, cause, risk)
 
     def _record_defaults(self) -> None:
-        unrecorded = self._defaults.unrecorded()
+        defaults = self._defaults
+        unrecorded = defaults.unrecorded()
         self._has_unrecorded = bool(unrecorded)
-        if not unrecorded:
+        if defaults.is_waiting:  # a node that lacks a field has no say in its default
+            defaults.assume(defaults.guesses.keys() - defaults.own.keys())
+        records: Encoded = {}
+        if unrecorded and self._readers.can_record():
+            records = self._readers.records()
+            if not defaults.provisional.union(records).issuperset(unrecorded):
+                defaults.make_provisional([key for key in unrecorded if key not in records])
+                self._wake()
+        elif defaults.is_waiting:
+            defaults.assume(unrecorded)
+        if not records:
             return
-        if not self._readers.can_record():
-            if self._defaults.is_waiting:
-                self._defaults.assume()
-            return
-        entry = entries.with_defaults(_first_part(unrecorded))
+        entry = entries.with_defaults(_first_part(records))
         proposal = (self._node.current_term, entry)
         if proposal != self._proposed and self._propose(entry):
             self._proposed = proposal

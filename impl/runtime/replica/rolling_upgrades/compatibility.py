@@ -16,11 +16,12 @@ from ionian.impl.raft import Members, Raft
 from ionian.impl.runtime.errors import NotApplied, Unreadable
 from ionian.impl.runtime.formats import FIRST, SECOND
 from ionian.impl.runtime.machine import class_schemas, clients
-from ionian.impl.runtime.machine.defaults import MAX_DEFAULT, Encoded, field_of
+from ionian.impl.runtime.machine.defaults import Encoded, field_of, key_of
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
 from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.machine.values import Codec, codec_for
 from ionian.impl.runtime.network.admission import Admission
+from ionian.impl.runtime.replica.rolling_upgrades.default_choice import Choice, DefaultChoice
 from ionian.impl.runtime.roster import Reader, Roster
 from ionian.impl.runtime.system.current import system
 
@@ -73,6 +74,11 @@ class Readers:
         """The members that may run a release without format 2."""
         self._starts: dict[int, dict[int, float]] = {}
         """For each member: its current incarnation, and when this node noticed that life."""
+        self._announced: list[Encoded] = []
+        """The other members' defaults."""
+        self._choice = Choice()
+        self._chosen_for: Encoded | None = None
+        """The records from which the choice was made; None if the members have changed since."""
         self._has_defaults = False
 
     def meet(self) -> None:
@@ -85,28 +91,58 @@ class Readers:
             self._sort(self._admission.roster, self._node.members)
         if self._earlier and self._reading.format == SECOND:
             self._earlier = []  # they stop in any case
-        return bool(self._own and (self._unlike or self._earlier))
+        defaults = self._reading.defaults
+        if self._chosen_for is not defaults.recorded:
+            self._chosen_for = defaults.recorded
+            binding = [member.binding for member in self._unlike.values()]
+            self._choice = self._chooser(binding).for_apply()
+        return bool(self._unlike or (self._own and self._earlier) or self._choice.too_large)
 
     def can_record(self) -> bool:
         """Whether all members would keep recorded defaults."""
         self.look()
         return not self._earlier
 
+    def records(self) -> Encoded:
+        """The defaults that the log can record now: those of the fields that all members have."""
+        self.look()
+        classes = [
+            member.binding if member.started_at is None or self._problem(n) else member.unconfirmed
+            for n, member in self._unlike.items()
+        ]
+        return self._chooser(classes).to_record()
+
+    def lacked(self) -> list[str]:
+        """The keys of the changed defaults whose field some member lacks."""
+        self.look()
+        chooser = self._chooser([member.binding for member in self._unlike.values()])
+        return list(filter(chooser.is_lacked, self._reading.defaults.changed))
+
+    def _chooser(self, classes: list[Codec | None]) -> DefaultChoice:
+        return DefaultChoice(self._reading.defaults, list(filter(None, classes)), self._announced)
+
     def awaits_defaults(self) -> bool:
-        """Whether commands must wait until this node has applied a record of each default."""
-        if not self._has_defaults:
-            baseline = self._reading.named_forms.baseline
-            self._has_defaults = self._reading.defaults.own.keys() <= baseline.keys()
-        return not self._has_defaults and self.can_record()
+        """Whether commands must wait until each default is provisional, or recorded and applied."""
+        if self._has_defaults:
+            return False
+        defaults = self._reading.defaults
+        unapplied = defaults.own.keys() - self._reading.named_forms.baseline.keys()
+        self._has_defaults = not unapplied
+        if self._has_defaults or not self.can_record():
+            return False
+        is_open = unapplied <= defaults.provisional and unapplied.isdisjoint(defaults.recorded)
+        return not is_open or bool(self.records())
 
     def _sort(self, roster: Roster, members: Members) -> None:
         self._roster, self._members = roster, members
-        self._unlike, self._earlier = {}, []
+        self._unlike, self._earlier, self._announced = {}, [], []
+        self._chosen_for = None
         for node in filter(roster.folders.__contains__, members.nodes):
             reader = roster.readers.get(node)
             if reader is None or not reader.shapes:
                 self._earlier.append(node)
             elif node != roster.node:
+                self._announced.append(class_schemas.announced_defaults(reader.defaults))
                 member = self._member(node, reader)
                 if member.binding or member.unconfirmed:
                     self._unlike[node] = member
@@ -125,7 +161,7 @@ class Readers:
         theirs = class_schemas.announced(announced)
         if theirs == self._own:
             return None
-        return Codec(class_schemas.Foreign(theirs, self._own, self._reading.defaults))
+        return class_schemas.Foreign(theirs, self._own, self._reading.defaults).codec
 
     def fitted(self, command: bytes) -> bytes:
         """The command in a form that all members read.
@@ -141,14 +177,29 @@ class Readers:
         codec = self._reading.defaults.for_copies
         if self._earlier:
             command = self._terse.encode(self._terse.decode(command))
-            guess = Codec(class_schemas.Foreign(self._reading.observed.guess(self._own), self._own))
+            guess = class_schemas.Foreign(self._reading.observed.guess(self._own), self._own).codec
             if refusal := _refusal(self._earlier[0], guess, command):
                 raise refusal
-        elif any(record.first_defaults for record in codec.declared.records.values()):
+        elif any(r.first_defaults or r.provisional for r in codec.declared.records.values()):
             command = codec.encode(codec.decode(command))  # its caller knew only the current ones
         for node, member in self._unlike.items():
             self._check(node, member, command)
         return command
+
+    def check_defaults(self) -> None:
+        """Raise like `fitted`, unless all members can read the defaults that `apply` would get."""
+        if key := self._choice.too_large:
+            large = f"the changed default of {field_of(key)} does not fit into an entry"
+            raise NotApplied(f"the command was not applied, since {large}; make it smaller")
+        for key, data in self._choice.with_classes.items():
+            for node, member in self._unlike.items():
+                classes = member.binding or self._reading.codec
+                try:
+                    if classes.declared.has_default(*field_of(key)):
+                        self._check(node, member, data)
+                except NotApplied as error:
+                    need = f"it needs a default of {field_of(key)} that all members can read"
+                    raise NotApplied(f"{error} ({need})") from None
 
     def _check(self, node: int, member: _Member, command: bytes) -> None:
         refusal = _refusal(node, member.binding, command)
@@ -174,29 +225,13 @@ class Readers:
             batch.forms = FIRST
             return encode_batch(batch, version)
         batch.forms = SECOND
-        batch.baseline = self._reading.named_forms.news or None
-        if self._reading.defaults.changed:
-            batch.defaults = self._readable_defaults()
-        is_plain = version == UNVERSIONED and not self._own
+        news = self._reading.named_forms.news
+        if news and (provisional := self._reading.defaults.provisional):
+            news = {k: v for k, v in news.items() if key_of(*k.rsplit(".", 1)) not in provisional}
+        batch.baseline = news or None
+        batch.defaults, batch.droppable = self._choice.changed, tuple(self._choice.droppable)
+        is_plain = version == UNVERSIONED and not self._own and not batch.defaults
         return encode_batch(batch, version, self._reading.format if is_plain else SECOND)
-
-    def _readable_defaults(self) -> Encoded:
-        """A changed default takes effect in `apply` once all members can hold its value."""
-        readable = {}
-        room = MAX_DEFAULT
-        for key, data in self._reading.defaults.changed.items():
-            members = self._unlike.items()
-            if len(data) <= room and all(_holds(n, m.binding, key, data) for n, m in members):
-                readable[key] = data
-                room -= len(data)
-        return readable
-
-
-def _holds(node: int, codec: Codec | None, key: str, data: bytes) -> bool:
-    if codec is None:
-        return True
-    owner, field = field_of(key)
-    return field in codec.declared.fields_of(owner) and not _refusal(node, codec, data)
 
 
 def _refusal(node: int, codec: Codec | None, command: bytes) -> NotApplied | None:

@@ -56,7 +56,7 @@ class TestTheLog(StorageContract):
 
     def write_later_version(self, folder):
         with closing(LogStorage(folder)) as storage:
-            storage.log._needed_version = 3
+            storage.log._needed_version = 4
             storage.log._replace_file()
 
 

@@ -100,7 +100,8 @@ async def test_a_nested_default_may_change(virtual):
 @in_virtual_time
 async def test_a_changed_default_waits_until_all_members_can_hold_it(virtual, old):
     await virtual.found(machine=bank(*old))
-    await roll_out(virtual, bank(100), 1)
+    await roll_out(virtual, bank(100), *ALL)
+    await roll_out(virtual, bank(*old), 3)
     await roll_out(virtual, bank(Level.HIGH), 1, 2)
     await virtual[1].submit("a")
     await virtual[3].snapshot()

@@ -101,8 +101,9 @@ async def test_a_node_may_skip_the_release_of_the_first_default(virtual, monkeyp
 @in_virtual_time
 async def test_only_the_first_default_may_be_dropped(virtual):
     await virtual.found(machine=journal_of(Old))
-    await roll_out(virtual, Hundred, 1)
+    await roll_out(virtual, Hundred, *ALL)
     await virtual[1].submit(Hundred(text="a"))
+    await roll_out(virtual, Old, 3)
     await roll_out(virtual, Thousand, 1, 2)
     with pytest.raises(NotApplied, match=r"node 3 lacks Note\.limit"):
         await virtual[1].submit(Thousand(text="b"))
@@ -145,7 +146,7 @@ async def test_a_default_that_cannot_be_recorded_fills_nothing(virtual):
 def test_a_wrong_assumption_stops_the_node():
     defaults = Defaults([Hundred])
     assert defaults.for_log.decode(Codec([Old]).encode(Old(text="a"))).limit == 100
-    defaults.assume()
+    defaults.assume(defaults.guesses)
     with pytest.raises(Outdated, match=r"its own default of Note\.limit"):
         defaults.learn({key_of("Note", "limit"): encode(500)})
 

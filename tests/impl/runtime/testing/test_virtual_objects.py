@@ -16,7 +16,6 @@ from ionian.impl.runtime.objects.store import Objects
 from ionian.impl.runtime.objects.wait_queues import WaitQueue
 from ionian.impl.runtime.replica.client_requests.commands import Commands
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
 from ionian.impl.runtime.testing.real_run import Outcome
 from ionian.impl.runtime.testing.virtual.objects.episodes import OF_OBJECTS, play
@@ -24,7 +23,7 @@ from tests.impl.runtime.testing.test_mutants import inject
 
 UNDONE = {
     "commands are not checked against the members": (
-        (Commands.propose, "if must_fit and", "if False and"),
+        (Commands.propose, "if must_fit:", "if False:"),
         "classes, node . has stopped: .* cannot be constructed here",
     ),
     "results count by position": (
@@ -40,7 +39,7 @@ UNDONE = {
         r"defaults, (the \w+ of account \d+ was|node . has stopped: .* differs)",
     ),
     "any default may be dropped": (
-        (Defaults.is_same, "if one != other", "if False"),
+        (Defaults.is_same, "one == other or", "True or"),
         r"defaults, (the \w+ of account \d+ was|node . has stopped: .* differs)",
     ),
     "classes bind before they have read the log": (
@@ -50,10 +49,6 @@ UNDONE = {
             "if refusal := _refusal(node, member.unconfirmed, command):",
         ),
         "canary, a caller got",
-    ),
-    "defaults are recorded before the log is read": (
-        (Upgrade.proceed, "self._checked_index >= index", "True"),
-        "canary, .* the default of a release that cannot start",
     ),
     "equal states excuse nothing": (
         (Comparison._is_audited, "if not peers", "if True"),

@@ -85,6 +85,8 @@ class Rollout:
         self._numbers = count()
         self._seen: dict[str, object] = {}
         """The first value that anybody has written or read, for each field of each account."""
+        self._is_rolled_out = False
+        """Until all members have had the new fields at once, their defaults are provisional."""
 
     async def play(self) -> None:
         """Play the episode. At its end, all nodes have all fields, and must agree on them."""
@@ -96,6 +98,7 @@ class Rollout:
             for node in nodes.members:
                 nodes.kill(node)
             await asyncio.gather(*map(self._upgrade, nodes.members))
+            await self._notice_rollout()
             await asyncio.gather(*map(self._read, nodes.running()))
         except ReplicaError as error:
             self._world.find(f"a caller got {described(error)}")
@@ -111,12 +114,20 @@ class Rollout:
         node.excuse = ()
         await self._start(node, self._random.choice(_WITH_FIELDS))
 
+    async def _notice_rollout(self) -> None:
+        members = self._nodes.members
+        has_fields = all(node.replica and node.version in _WITH_FIELDS for node in members)
+        if has_fields and not self._is_rolled_out:
+            await asyncio.gather(*map(self._read, members))
+            await asyncio.sleep(1)  # the log records the defaults
+            self._is_rolled_out = True
+
     def _see(self, node: Node, account: dict[str, Any]) -> None:
         for name, value in account.items():
             what = f"{name} of account {account['number']}"
             if value == _NEVER:
                 self._world.find(f"the {what} has the default of a release that cannot start")
-            if self._seen.setdefault(what, value) != value:
+            if self._is_rolled_out and self._seen.setdefault(what, value) != value:
                 self._world.find(f"the {what} was {self._seen[what]}, but is {value} at {node.id}")
 
     async def _read(self, node: Node) -> None:
@@ -158,6 +169,7 @@ class Rollout:
         await asyncio.sleep(0.1)  # the others learn of its classes
 
     async def _use(self) -> None:
+        await self._notice_rollout()
         for node in self._nodes.running():
             if self._random.random() < 0.4:
                 try:
