@@ -83,6 +83,18 @@ def statement_at(file: str, line: int) -> ast.stmt | None:
     return max(around, key=lambda node: node.lineno, default=None)
 
 
+def text_at(place: Place, kinds: tuple[type[ast.expr], ...] = (ast.expr,)) -> str:
+    """The longest expression of some kinds that begins at a place. Else the line there."""
+    statement = statement_at(place.file, place.line) if place.file else None
+    for node in ast.walk(statement) if statement else ():
+        if isinstance(node, kinds) and (node.lineno, node.col_offset + 1) == (
+            place.line,
+            place.column,
+        ):
+            return ast.unparse(node)
+    return linecache.getline(place.file, place.line).strip()
+
+
 def statements_around(node: ast.AST, line: int) -> Iterator[ast.stmt]:
     """The statements below a node that include a line, the outer ones first."""
     for part in ast.iter_child_nodes(node):
@@ -168,7 +180,19 @@ class Source:
 
     def error(self, node: ast.AST, found: str, instead: str) -> NoReturn:
         """Refuse a construct: what was found, and what to write instead."""
+        if vars(node).get("made"):
+            found = self._in_written_terms(node, found)
         raise self.place(node).error(f"{found}; {instead}")
+
+    def _in_written_terms(self, node: ast.AST, found: str) -> str:
+        """A finding about a node that a rewrite has made. The reader has never seen its text."""
+        written = ast.get_source_segment("".join(linecache.getlines(self.file)), node) or ""
+        written, made = " ".join(written.split()), ast.unparse(node)
+        if not written or written == made:
+            return found
+        if f"`{made}`" in found:
+            return found.replace(f"`{made}`", f"`{written}`")
+        return f"`{written}` is read as `{made}` here, but {found}"
 
 
 @dataclass(frozen=True)

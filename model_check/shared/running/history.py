@@ -14,7 +14,10 @@ whole protocol. The history may then exceed the scope.
 TLA+ has the same rule for auxiliary variables (Lamport and Merz, "Auxiliary variables in TLA+",
 2017). A loop is repeated until its history repeats, too, unless that outgrows the scope.
 
-**Limits.** The updates of ignored history are not evaluated, so a search does not notice
+**No assertion is skipped.** If an update reaches an `assert` or a `.remove`, its operands are still
+evaluated. If they read history, or the line is more than one plain update, that history is kept.
+
+**Limits.** The other updates of ignored history are not evaluated, so a search does not notice
 if one is undefined.
 """
 
@@ -25,7 +28,7 @@ import copy
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any
+from typing import Any, TypeAlias
 
 from ionian.model_check.shared.running.effects import writes
 from ionian.model_check.shared.running.evaluation import guarded
@@ -34,7 +37,15 @@ from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.errors import HistoryOverflow
 from ionian.spec.language.execution.states import OverflowedState
 from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.parsing.sharing.notes import Loop
 from ionian.spec.language.parsing.statements.local_names import names_set_by
+from ionian.spec.language.scope_bounds.conditions import has_assertion
+
+_Change: TypeAlias = ir.Store | ir.Insert | ir.Remove
+_STRICT = ir.Read | ir.SetOperation | ir.Append | ir.Concat | ir.Neighbour | ir.Shift | ir.Extremum
+"""These always evaluate all their parts."""
+_Updates: TypeAlias = dict[ir.Place, str]
+"""The places of the statements to remove. An update with an assertion has its variable's name."""
 
 
 def unread_history(
@@ -51,6 +62,8 @@ def unread_history(
         return ()
     actions = (protocol.init, *protocol.actions)
     statements = [found for action in actions for found in _statements(action.body, {})]
+    if has_assertion(*actions):
+        needed = needed.union(*_asserted(statements))
     while more := {
         name
         for statement, read in statements
@@ -92,15 +105,17 @@ def ir_without_history(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> ir.Pro
     )
 
 
-def _updates(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> set[ir.Place]:
+def _updates(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> _Updates:
     statements = (
         found for action in (whole.init, *whole.actions) for found in _statements(action.body, {})
     )
-    return {
-        s.place
+    removed = [
+        s
         for s, read in statements
         if not read.isdisjoint(ignored) or getattr(s, "variable", "") in ignored
-    }
+    ]
+    asserting = (s for s in removed if isinstance(s, _Change) and has_assertion(s))
+    return {s.place: "" for s in removed} | {s.place: s.variable for s in asserting}
 
 
 def projected(state: State, smaller: Protocol) -> State:
@@ -210,11 +225,50 @@ def _matters(statement: ir.Statement, needed: set[str]) -> bool:
     )
 
 
-def _without(node: Any, places: set[ir.Place]) -> Any:
+def _asserted(statements: list[tuple[ir.Statement, set[str]]]) -> Iterator[set[str]]:
+    """For each statement with an assertion, the variables without which it cannot be evaluated."""
+    names: dict[str, set[str]] = {}
+    for statement, read in statements:
+        if isinstance(statement, ir.Let):
+            names[statement.name] = read
+        if not has_assertion(statement):
+            continue
+        if not isinstance(statement, _Change):
+            yield read
+        elif (operands := _operands(statement)) is None:
+            yield read | {statement.variable}
+        else:
+            yield read - {statement.variable} | _read_by(tuple(operands), names)
+
+
+def _operands(change: _Change) -> list[ir.Expr] | None:
+    """What an update evaluates besides its own variable. None if that decides what is evaluated."""
+    if any(isinstance(note, Loop) for note in change.notes):
+        return None  # it is made from a whole `for`
+    found, waiting = [], list(ir.children(change))
+    for part in waiting:
+        assert isinstance(part, ir.Expr)
+        if change.variable not in ir.reads(part):
+            found.append(part)
+        elif isinstance(part, _STRICT):
+            waiting += ir.children(part)
+        else:
+            return None
+    return found
+
+
+def _evaluation(change: _Change, position: int) -> Iterator[ir.Statement]:
+    """The statements that replace an update with an assertion."""
+    for number, operand in enumerate(_operands(change) or ()):
+        name = f"asserted_{change.place.line}_{position}_{number}"
+        yield ir.Let(name=name, value=operand, place=change.place)
+
+
+def _without(node: Any, places: _Updates) -> Any:
     """A part of the IR without the statements at some places."""
     match node:
         case tuple():
-            return tuple(_without(item, places) for item in node if item.place not in places)
+            return tuple(kept for pair in enumerate(node) for kept in _remains(*pair, places))
         case ir.Action() | ir.Procedure() | ir.ForEach():
             return replace(node, body=_without(node.body, places))
         case ir.If():
@@ -226,7 +280,14 @@ def _without(node: Any, places: set[ir.Place]) -> Any:
     return node
 
 
-def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
+def _remains(position: int, item: Any, places: _Updates) -> Iterator[Any]:
+    if item.place not in places:
+        yield _without(item, places)
+    elif places[item.place]:
+        yield from _evaluation(item, position)
+
+
+def _methods(cls: type[Protocol], owner: type, places: _Updates) -> type:
     """A plain copy of one of a spec's classes, with `pass` for the statements at these places.
 
     CPython runs these methods, so they must lose the same statements as the IR.
@@ -250,8 +311,8 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
                         if isinstance(part, ast.expr)
                     ),
                 ]
-                if not places.isdisjoint(map(method.source.place, starts)):
-                    block[i] = _stand_in(statement)
+                if found := [places[at] for at in map(method.source.place, starts) if at in places]:
+                    block[i] = _stand_in(statement, found[0])
         # An argument of an inherited action is a statement of the IR.
         for call in (node for node in ast.walk(tree) if isinstance(node, ast.Call)):
             for i, argument in enumerate(call.args):
@@ -261,7 +322,24 @@ def _methods(cls: type[Protocol], owner: type, places: set[ir.Place]) -> type:
     return made
 
 
-def _stand_in(removed: ast.stmt) -> ast.stmt:
-    """A statement without effect. It keeps the local names, which `super()` may still be given."""
+def _stand_in(removed: ast.stmt, variable: str) -> ast.stmt:
+    """A statement without effect. It keeps the local names, which `super()` may still be given.
+
+    If it replaces an update of a `variable` with an assertion, it evaluates the operands.
+    """
+    if variable:
+        operands = ast.Tuple(list(_written_operands(removed, variable)), ast.Load())
+        return ast.Expr(operands, lineno=removed.lineno, end_lineno=removed.lineno)
     targets: list[ast.expr] = [ast.Name(name, ast.Store()) for name in names_set_by(removed)]
     return ast.Assign(targets, ast.Constant(None)) if targets else ast.Pass()
+
+
+def _written_operands(node: ast.AST, variable: str) -> Iterator[ast.expr]:
+    """The largest expressions within a node that do not mention a variable."""
+    for part in ast.iter_child_nodes(node):
+        is_variable = isinstance(part, ast.Attribute) and part.attr == variable
+        attributes = (inner.attr for inner in ast.walk(part) if isinstance(inner, ast.Attribute))
+        if variable in attributes:
+            yield from () if is_variable else _written_operands(part, variable)
+        elif isinstance(part, ast.expr):
+            yield part

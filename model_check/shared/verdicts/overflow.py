@@ -106,6 +106,8 @@ def _without(
     lost = _reading(protocol, evaluated, overflows)
     if any(_kind(each) in ("constraint", "mapping") for each in lost):
         return None
+    if overflows[-1].variable not in unread_history(protocol.ir):
+        return None  # an assertion reads it
     ignored = unread_history(protocol.ir, *(each for each in evaluated if each not in lost))
     if overflows[-1].variable not in ignored:
         raise overflows[-1]

@@ -31,7 +31,10 @@ OPTIONAL = {"optional": True}
 
 
 class Note:
-    """What the source says about Python's objects. Only `parsing/sharing/` reads notes."""
+    """What the source says beyond the meaning of a node, as that it copies a list.
+
+    A note changes no value, and is no part of a spec's digest.
+    """
 
 
 @dataclass_transform(frozen_default=True, kw_only_default=True)

@@ -36,9 +36,9 @@ def without_jumps(body: list[ast.stmt], jump: type[ast.Return | ast.Continue]) -
 
 
 def with_rest(choice: ast.If, rest: list[ast.stmt]) -> ast.If:
-    """An `if` with the statements below it at the end of both branches."""
-    whole = ast.If(choice.test, choice.body + rest, choice.orelse + rest)
-    return ast.copy_location(whole, choice)
+    """An `if` with the statements below it at the end of each branch that reaches them."""
+    then, otherwise = (b if always_returns(b) else b + rest for b in (choice.body, choice.orelse))
+    return ast.copy_location(ast.If(choice.test, then, otherwise), choice)
 
 
 def _may_jump(statement: ast.stmt, jump: type[ast.stmt]) -> bool:

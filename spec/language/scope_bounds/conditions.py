@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, INT, OptionType, SeqType, WindowType
@@ -52,6 +52,22 @@ def defined_if(condition: ir.Expr, value: ir.Expr, place: ir.Place) -> ir.Expr:
     option = OptionType(value.type)
     some, none = ir.Some(type=option, value=value), ir.Const(type=option, value=None)
     return ir.Unwrap(type=value.type, option=branch(condition, some, none), place=place)
+
+
+@dataclass(frozen=True)
+class Assertion(ir.Note):
+    """This value is undefined if an `assert` fails, or if `.remove` finds no member."""
+
+
+def assertion(condition: ir.Expr, place: ir.Place) -> ir.Expr:
+    """A value that is true, or undefined if a condition does not hold."""
+    return replace(defined_if(condition, TRUE, place), notes=(Assertion(),))
+
+
+def has_assertion(*nodes: object) -> bool:
+    """Whether some nodes, or their helpers, may reach an assertion."""
+    values = (item for item in ir.walk_once(nodes) if isinstance(item, ir.Unwrap))
+    return any(Assertion() in value.notes for value in values)
 
 
 def last_of(e: ir.Expr) -> ir.Expr:

@@ -17,4 +17,6 @@ The others translate a construct into simpler IR, so that no engine needs a case
 - `fixed_values.py`, `fixed_constants.py`: sets and tables that Python computes at import.
 - `enabled_actions.py`: `enabled`.
 - `elements.py`, `ranges.py`: numbers and ranges that mean elements of a sort.
+
+`usage.py` says how to use a function, when a spec uses it in another form.
 """

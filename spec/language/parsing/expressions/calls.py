@@ -16,6 +16,12 @@ from ionian.spec.language.introspection.functions import unwrapped
 from ionian.spec.language.parsing.expressions.extrema import Extrema
 from ionian.spec.language.parsing.expressions.fixed_constants import NAMED_ELEMENTS
 from ionian.spec.language.parsing.expressions.operators import SET_METHODS
+from ionian.spec.language.parsing.expressions.usage import (
+    has_method,
+    other_form,
+    usage_of,
+    usage_of_method,
+)
 from ionian.spec.language.parsing.idioms.calls import with_defaults
 from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
 from ionian.spec.language.rewriting.conversions import Site
@@ -87,7 +93,11 @@ class ExpressionParser(Extrema):
             return self._set_call(node, expected)
         if function is values.Map:
             return self._map_call(node, expected)
-        if isinstance(function, type) and function.__module__ != "itertools":
+        if (
+            isinstance(function, type)
+            and function.__module__ != "itertools"
+            and function is not range
+        ):
             return self._construct(node, function)
         if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
             "ionian.spec.language"
@@ -98,20 +108,14 @@ class ExpressionParser(Extrema):
         self._refuse_function(node)
 
     def _refuse_function(self, node: ast.Call) -> NoReturn:
-        given = ", ".join(map(ast.unparse, node.args))
-        same = f"write set({given})"
+        if usage := usage_of(node):
+            self.source.error(node, other_form(node), usage)
         by_position = "iterate over the positions, which count from 1: for i in log.indices()"
         fixes = {
             "dict": "write {k: value for k in Node}",
-            "list": same if given else "write []",
-            "tuple": same if given else "write []",
-            "enumerate": "positions count from 1: write for i, entry in enumerate(log, 1)",
-            "combinations": "write itertools.permutations(s, 2) for pairs, else subsets(Node)",
             "isinstance": "a set holds one kind of record: write an action for each kind",
-            "zip": by_position,
             "pairwise": by_position,
             "reversed": by_position,
-            "abs": "write max(a, b) - min(a, b) for a distance",
             "next": (
                 "to choose an element, make it a parameter of the action: "
                 "`x: Node`, with require(x in self.s)"
@@ -395,9 +399,10 @@ class ExpressionParser(Extrema):
             instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
             if func.attr in ("keys", "values", "items"):
                 instead = f"iterate over the keys: for k in {sequence.type.keys[0]}"
-        self.source.error(
-            node, f"a value of type {sequence.type} has no `.{func.attr}(...)`", instead
-        )
+        found = f"a value of type {sequence.type} has no `.{func.attr}(...)`"
+        if has_method(sequence.type, func.attr):
+            found = other_form(node)
+        self.source.error(node, found, instead)
 
     def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
         """The value of a `@property` of a record, or of the protocol. None for another member."""
@@ -466,6 +471,8 @@ class ExpressionParser(Extrema):
                 least = f"min(at for at in {whole}.indices() if {whole}[at] == {value})"
                 self.source.error(node, found, f"write {least}")
             case _:
+                if has_method(type_, name):
+                    self.source.error(node, other_form(node), usage_of_method(name))
                 self.source.error(
                     node,
                     f"a sequence has no `.{name}(...)` with {self._given(node)}",

@@ -40,6 +40,8 @@ def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
             return None if is_helper else _method(parser, node, owner, name)
         case ast.Call(function, [ast.BinOp(a, ast.Sub(), b)], []) if parser.called(function) is abs:
             return expression(node, "max(int(A) - int(B), int(B) - int(A))", A=a, B=b)
+        case ast.Call(function, [number], []) if parser.called(function) is abs:
+            return expression(node, "max(int(A), -int(A))", A=number)
         case (
             ast.Call(function, [one, ast.Starred(others)], [])
             | ast.Call(function, [ast.BinOp(ast.List([one]), ast.Add(), others)], [])

@@ -342,7 +342,9 @@ class Evaluator:
             case notes.FixedObject():
                 return frozenset([Holding((), Object(note, (self.unknown(),)))]) | inner(value)
             case notes.SameAs():
-                return self.evaluate(note.original).holdings
+                if notes.has_collection(e.type):
+                    return self.evaluate(note.original).holdings
+                self.read(note.original)
             case notes.Changed(of_name=ir.Expr() as name):
                 return self._change_name(name, note) | inner(value)
         return value

@@ -46,6 +46,12 @@ def warning_for(conflict: Conflict) -> SpecWarning:
         )
         return SpecWarning(found, _copy(conflict, place), place.file, place.line)
     place, other = change.place, _other(conflict)
+    if read and not change.operator:
+        found = (
+            f"if `{change.target}` is `{read.name}`, Python cannot continue the `for` in "
+            f"{_line(read.place, place)}"
+        )
+        return SpecWarning(found, f"iterate over `list({read.name})`", place.file, place.line)
     if read:
         other = f"`{read.name}` in {_line(read.place, place)}"
     found = (

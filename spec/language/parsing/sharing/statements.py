@@ -152,8 +152,14 @@ class Runner(Evaluator):
     def _advance(self, loop: notes.Loop, collection: int) -> None:
         """A loop reads its collection again before each iteration."""
         name = notes.Named(loop.iterated, loop.place, is_iterated=True)
-        held = outermost(self.value_of(collection).holdings)
-        self.heap.read(frozenset(holding._replace(read_as=name) for holding in held))
+        for holding in outermost(self.value_of(collection).holdings):
+            if missed := holding.missed:
+                # If two entries of a map are one set after all, Python raises an error. It cannot
+                # give another result, and a protocol often keeps a node out of its own set.
+                is_set = isinstance(loop.binders[0].domain, ir.SetDomain)
+                if is_set and _are_other_entries(loop.iterated, missed.change.target):
+                    missed = missed._replace(is_tolerated=True)
+                self.heap.read(frozenset([holding._replace(read_as=name, missed=missed)]))
 
     def _for_each_key(self, variable: str, depth: int, key: Symbol) -> None:
         """What an arbitrary iteration has assigned to its own entry, each one has."""
@@ -164,6 +170,10 @@ class Runner(Evaluator):
         )
         above = frozenset(holding for holding in value if len(holding.path) <= depth)
         self.heap.variables[variable] = merged(above.union(entries))
+
+
+def _are_other_entries(first: str, second: str) -> bool:
+    return first != second and first.partition("[")[0] == second.partition("[")[0]
 
 
 def _line_of(s: ir.Statement) -> notes.Loop | ir.Place | None:

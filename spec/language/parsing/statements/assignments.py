@@ -20,7 +20,7 @@ from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed, used_as, written_out
 from ionian.spec.language.rewriting.templates import expression
-from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
+from ionian.spec.language.scope_bounds.conditions import assertion
 from ionian.spec.language.types import (
     MapType,
     RecordType,
@@ -199,7 +199,7 @@ class Stores(LocalNames):
             return self._augmented(change)
         place, is_member = self.source.place(node), ast.Compare(given, [ast.In()], [owner])
         test = self.parse(ast.copy_location(is_member, node))
-        checks, _ = self.evaluated_once("removed", defined_if(test, TRUE, place), place)
+        checks, _ = self.evaluated_once("removed", assertion(test, place), place)
         self.source.edits[Site.of(is_member)] = IS_MEMBER
         self.source.edits[Site.of(node)] = ast.copy_location(
             ast.If(is_member, [copy.deepcopy(change)], []), node

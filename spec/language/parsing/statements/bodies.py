@@ -14,6 +14,7 @@ from ionian.spec.language.introspection.functions import Definition, name_after_
 from ionian.spec.language.introspection.marks import MARKED_HELPERS
 from ionian.spec.language.parsing.environment import Closure
 from ionian.spec.language.parsing.expressions.operators import REFERENCE
+from ionian.spec.language.parsing.expressions.usage import has_method, other_form
 from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.idioms.changes import as_assignment
 from ionian.spec.language.parsing.narrowing import Known, after, shown
@@ -28,7 +29,7 @@ from ionian.spec.language.parsing.super_calls import inherited_method
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import free_names, stored_names, with_rest
 from ionian.spec.language.rewriting.templates import expression
-from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
+from ionian.spec.language.scope_bounds.conditions import assertion
 from ionian.spec.language.types import (
     BOOL,
     MapType,
@@ -143,7 +144,7 @@ class BodyParser(Stores):
         self.source.edits[Site.of(failed)] = HAS_FAILED
         self.source.edits[Site.of(node)] = ast.copy_location(ast.Expr(failed), node)
         self.env.known |= shown(test, True)
-        return defined_if(test, TRUE, self.source.place(node))
+        return assertion(test, self.source.place(node))
 
     def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         match node.func:
@@ -342,6 +343,8 @@ class BodyParser(Stores):
                 case _:
                     self.parse(call)  # raises the error of a method that does not exist
                     instead = f"write {owner} = {ast.unparse(call)}"
+            if has_method(self.type_of(call.func.value), call.func.attr):
+                self.source.error(call, other_form(call), instead)
         self.source.error(call, f"`{ast.unparse(call)}` has no effect in an action", instead)
 
     def _require(self, call: ast.Call) -> ir.Statement:

@@ -140,9 +140,24 @@ CASES = [
         },
     ),
     (
-        "x = «abs(self.term[n] + -1)",
-        "a spec cannot call `abs`; write max(a, b) - min(a, b) for a distance",
-        "x = max(self.term[n], 1) - min(self.term[n], 1)",
+        "x = «abs(self.term[n], 1)",
+        "`abs(self.term[n], 1)` is not a form of `abs` that a spec can use here; write abs(x) for one number",
+        "skew = int(self.term[n]) - 1\nx = abs(skew)",
+    ),
+    (
+        "x = len(«quorums(Node))",
+        "`quorums(Node)` is not a form of `quorums` that a spec can use here; use it in a `for`, as in any(... for q in quorums(Node))",
+        "x = sum(1 for q in quorums(Node))",
+    ),
+    (
+        "x = «self.log.indices()",
+        "`self.log.indices()` is not a form of `indices` that a spec can use here; write it in a `for`, as in any(... for i in log.indices())",
+        "x = {i for i in self.log.indices()}",
+    ),
+    (
+        "x = «filter(lambda k: k == n, Node)",
+        "`filter(lambda k: k == n, Node)` is not allowed in a spec; put it inside all(...), any(...) or first(...)",
+        "x = any(k == n for k in Node)",
     ),
     (
         "x = «sorted(self.sent)",
@@ -151,7 +166,7 @@ CASES = [
     ),
     (
         "for i, m in «enumerate(self.log): pass",
-        "a spec cannot call `enumerate`; positions count from 1: write for i, entry in enumerate(log, 1)",
+        "`enumerate(self.log)` is not a form of `enumerate` that a spec can use here; positions count from 1: write for i, entry in enumerate(log, 1)",
         "for i, m in enumerate(self.log, 1): require(self.log[i] == m)",
     ),
     (

@@ -74,6 +74,7 @@ IDIOMS = [
     "self.terms = set().union(*({self.x[k], self.t} for k in self.some))",
     "self.t, self.y[n] = self.maybe or 1, abs(1 - int(self.t))",
     "self.t, self.y[n] = min(2, *self.x.values()), max([0] + [self.x[k] for k in self.some])",
+    "skew = int(self.t) - 1\nself.t, self.y[n] = abs(skew), abs(self.x[n])",
     "self.t = self.i = 0",
     "self.t = self.y[n] = 2 - int(self.t)",
     "self.x, self.y = {}, {}\nfor k in Node:\n self.x[k] = 0\n self.y[k] = 1 if k == n else 2",
