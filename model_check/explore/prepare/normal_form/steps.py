@@ -8,6 +8,9 @@ from typing import Any
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.ir_copies import ReadBefore, is_total, uses, with_ir
+from ionian.model_check.explore.common.saved_options import asked_of
+from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
+from ionian.model_check.explore.prepare.normal_form.conditions import Conditions
 from ionian.model_check.explore.prepare.normal_form.sets import Sets, Source, joined
 from ionian.model_check.shared.running.history import without_history
 from ionian.spec.language import Protocol, ir
@@ -20,19 +23,34 @@ Body = tuple[ir.Statement, ...]
 def searched(protocol: Protocol, options: Options) -> Protocol:
     """The protocol that a search explores: in normal form, and without ignored history."""
     smaller = without_history(protocol, options.ignored)
-    return (
-        smaller if options.as_written else normalized(smaller, options.cover, options.with_counts)
-    )
+    if options.as_written:
+        return smaller
+    if options.save and options.save.resume:
+        # An older search has kept its conditions as they were written, and so must its rest.
+        older = _with_normal_sets(smaller, smaller.ir, options.cover, options.with_counts)
+        if asked_of(options.save).get("spec digest") == spec_digest(as_saved(older)):
+            return older
+    return normalized(smaller, options.cover, options.with_counts)
 
 
 def normalized(protocol: Protocol, cover: bool = False, with_counts: bool = True) -> Protocol:
     """The protocol with the new IR. It is the same object if there is nothing to rewrite."""
-    spec, sets = protocol.ir, Sets(protocol.context.sizes)
+    spec, conditions = protocol.ir, Conditions()
+    actions = tuple(replace(a, body=conditions.of_statements(a.body)) for a in spec.actions)
+    properties = tuple(map(conditions.of_property, spec.properties))
+    spec = replace(spec, actions=actions, properties=properties)
+    return _with_normal_sets(protocol, spec, cover, with_counts)
+
+
+def _with_normal_sets(
+    protocol: Protocol, spec: ir.ProtocolIR, cover: bool, with_counts: bool
+) -> Protocol:
+    sets = Sets(protocol.context.sizes)
     actions = tuple(
         _Action(sets, action, cover, with_counts).rewritten() for action in spec.actions
     )
     properties = tuple(with_parts(claim, sets.rewritten) for claim in spec.properties)
-    if (actions, properties) == (spec.actions, spec.properties):
+    if (actions, properties) == (protocol.ir.actions, protocol.ir.properties):
         return protocol
     return with_ir(protocol, replace(spec, actions=actions, properties=properties))
 

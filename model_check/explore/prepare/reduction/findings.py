@@ -52,14 +52,30 @@ def against(e: ir.Expr, rises: bool = True) -> Iterator[ir.Read]:
 
     Without `rises`: those by which it may do the opposite.
     """
+    return (cause.read for cause in causes(e, rises))
+
+
+@dataclass(frozen=True)
+class Cause:
+    """A read by which a larger set may move a condition in the wrong direction.
+
+    `unclear` is the expression whose direction is unknown. None if it is known to be wrong.
+    """
+
+    read: ir.Read
+    unclear: ir.Expr | None = None
+
+
+def causes(e: ir.Expr, rises: bool = True) -> Iterator[Cause]:
+    """The reads of `against`, each with the reason."""
     parts = _directions(e)
-    if parts is None:
-        if not (rises and isinstance(e, ir.Read) and not e.keys):
-            yield from (x for x in ir.walk(e) if isinstance(x, ir.Read))
+    if isinstance(e, ir.Read) and not e.keys:
+        yield from () if rises else (Cause(e),)
         return
-    yield from (read for part in parts.along for read in against(part, rises))
-    yield from (read for part in parts.opposed for read in against(part, not rises))
-    yield from (x for x in ir.walk_all(parts.other) if isinstance(x, ir.Read))
+    parts = parts or _Parts(other=(e,))
+    yield from (cause for part in parts.along for cause in causes(part, rises))
+    yield from (cause for part in parts.opposed for cause in causes(part, not rises))
+    yield from (Cause(x, e) for x in ir.walk_all(parts.other) if isinstance(x, ir.Read))
 
 
 @dataclass(frozen=True)

@@ -11,7 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.explore.prepare.reduction.earlier_guards import unless_rising
-from ionian.model_check.explore.prepare.reduction.findings import against, inlined
+from ionian.model_check.explore.prepare.reduction.findings import Cause, against, causes, inlined
 from ionian.spec.language import ir
 from ionian.spec.language.ir import reads
 from ionian.spec.language.scope_bounds.inlining import with_parts
@@ -36,6 +36,12 @@ def other_reads(statements: tuple[ir.Statement, ...], with_counts: bool = True) 
         else:
             found |= unless_rising(statement.condition)
     return found
+
+
+def cause_in_guard(guard: ir.Require, variable: str) -> Cause | None:
+    """Why more members of a set may disable a total guard. None if they cannot."""
+    found = causes(_simpler(inlined(guard.condition)))
+    return next((cause for cause in found if cause.read.variable == variable), None)
 
 
 def _simpler(node: Any) -> Any:
