@@ -20,7 +20,7 @@ from pathlib import Path
 from ionian.conformance.code_proofs import prove_code
 from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.shared.process.workers import as_internal_error, interrupts_held
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
 from ionian.spec.language import IonianError
@@ -69,7 +69,7 @@ class Proof:
     reached: Mapping[str, list[int]] = field(default_factory=dict)
     """Empty unless all is proved: a bug in a line may show in any obligation."""
     any_size: bool = False
-    """Whether the proof is forevery number of nodes, and so also for `nodes`."""
+    """Whether the proof is for every number of nodes, and so also for `nodes`."""
 
     def lines_in(self, file: Path) -> list[int]:
         """The lines of a file that some path has reached."""
@@ -100,7 +100,7 @@ def summary_of(proof: CodeProof) -> Proof:
     return Proof(
         status,
         nodes=proof.nodes,
-        any_size=proof.is_for_any_size if proof else target.nodes == ANY_SIZE,
+        any_size=proof.is_for_any_size,
         obligations=len(target.obligations),
         proved=len(proof.proved),
         reused=sum(outcome.is_reused for outcome in proof.outcomes),

@@ -1,9 +1,9 @@
 """A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
 
 `python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With
-`--deployed`, it asks about AnyRaft, whose queries include those of DeployedRaft. cvc5 is an
-optional extra: `pip install -e '.[second-solver]'`. The proof hints say which lemmas each query
-assumes.
+`--deployed`, it asks about AnyRaft, whose queries include those of DeployedRaft, and with
+`--durable` about DurableRaft. cvc5 is an optional extra: `pip install -e '.[second-solver]'`. The
+proof hints say which lemmas each query assumes.
 """
 
 from __future__ import annotations
@@ -124,10 +124,12 @@ def write_row(proof: str, answers: Iterable[str]) -> None:
 
 @click.command()
 @click.option("--deployed", is_flag=True, help="Ask about the proof of AnyRaft and DeployedRaft.")
-def main(deployed: bool) -> None:
+@click.option("--durable", is_flag=True, help="Ask about the proof of DurableRaft.")
+def main(deployed: bool, durable: bool) -> None:
     """Ask about the proofs of Voting, Paxos, Multi-Paxos and Raft, and write the table."""
     require_clone()
-    for name in ("any-raft",) if deployed else ("voting", "paxos", "multi-paxos", "raft"):
+    large = ["any-raft"] * deployed + ["durable-raft"] * durable
+    for name in large or ("voting", "paxos", "multi-paxos", "raft"):
         found = list(opinions(shipped_proof(name)))
         write_row(name, (opinion.answer for opinion in found))
         for opinion in found:

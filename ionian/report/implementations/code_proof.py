@@ -20,6 +20,8 @@ _MOST_DOUBTS = 3
 _MOST_ALIKE = 2
 """A counterexample shows at most this many lines with the same label."""
 _LABEL = 9
+_FEW_IDS = 4
+"""Enough to replace one member of three."""
 
 
 def bars(proof: CodeProof) -> Text:
@@ -72,13 +74,9 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
     who = special.get(subject.nodes, f"each of {subject.nodes} nodes")
     if subject.has_changes:
         who = "any number of ids" if subject.nodes == ANY_SIZE else counted(subject.nodes, "id")
-    if proof.needs_a_size:
-        who = f"at most {proof.nodes} ids"
     out.print(verdict_line(proof.verdict, f"{_place(proof)} follows {subject.spec}, for {who}"))
     if subject.has_changes:
         put(out, "with membership changes, but without leases, under the assumptions below", 0)
-    for doubt in proof.needs_a_size[: None if full else 1]:
-        put(out, f"{doubt.place}: {doubt.reason}", 0, style="bold")
     put(out, f"covered: {subject.covers}", 0)
     if subject.nodes == 1:
         put(out, "a single node exchanges no message, so this says little about a cluster", 2)
@@ -93,6 +91,8 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
     replays = counted(sum(outcome.replays for outcome in outcomes), "path")
     compared = number(sum(outcome.compared for outcome in outcomes))
     put(out, f"CPython replayed {replays}, and compared the results of {compared}", 2)
+    if subject.has_changes:  # a node's path has summaries, and its replay the real classes
+        put(out, "none of those compared is a call at a node; --nodes 3 compares such calls", 2)
     put(out, "assumed:", 0)
     of_spec, *others = (caveat for caveat in proof.caveats if caveat.kind == "assumed")
     put(out, str(of_spec), 2)
@@ -192,3 +192,7 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
     if proof.stopped:
         put(out, f"next: {_command(proof)} (continues with the open obligations)", 0)
+    elif any(doubt.needs_a_size for doubt in proof.doubts):
+        changes = " --membership-changes" if proof.subject.has_changes else ""
+        command = f"{_command(proof)}{changes} --nodes {_FEW_IDS}"
+        put(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)", 0)

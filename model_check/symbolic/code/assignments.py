@@ -1,24 +1,22 @@
-"""What the source of a package assigns to a field. This only suggests a shape."""
+"""What the source of a package assigns to a field, and declares of it. This suggests a shape."""
 
 from __future__ import annotations
 
 import ast
+import inspect
 import sys
 from collections import defaultdict
 from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
-from types import FunctionType
+from types import CodeType, FunctionType
 from typing import NamedTuple
 
 
 class Assignments(NamedTuple):
     """All assignments to the fields with one name, in any class."""
 
-    annotation: str
-    """Empty if there is none."""
-    module: str
-    """The module that contains the annotation."""
+    annotations: tuple[str, ...]
     is_set_once: bool
     only_counts: bool
     """Whether each sets the field to a natural number, or adds one."""
@@ -26,14 +24,48 @@ class Assignments(NamedTuple):
 
 def assignments_to(field: str, package: str) -> Assignments:
     """Look through the imported modules of a package."""
-    annotation = home = ""
+    annotations = []
     found: dict[str, bool] = {}
     for module, file in _files_of(package):
         for place, statement in _statements_in(file).get(field, {}).items():
             found[f"{module}:{place}"] = _counts(statement)
             if isinstance(statement, ast.AnnAssign):
-                annotation, home = ast.unparse(statement.annotation), module
-    return Assignments(annotation, home, len(found) == 1, all(found.values()))
+                annotations.append(ast.unparse(statement.annotation))
+    return Assignments(tuple(annotations), len(found) == 1, all(found.values()))
+
+
+def declared_type(cls: type, field: str) -> object:
+    """The annotation of a field, in the body or a method of its class. None if it has none."""
+    for base in cls.__mro__:
+        written = inspect.get_annotations(base).get(field)
+        for method in vars(base).values():
+            if type(method) is FunctionType and field in method.__code__.co_names:
+                written = written or _annotation_in(method.__code__, field)
+        if written is not None:
+            return _evaluated(written, base.__module__)
+    return None
+
+
+def _annotation_in(code: CodeType, field: str) -> str | None:
+    lines = {line for *_, line in code.co_lines()}
+    for statement in _statements_in(code.co_filename).get(field, {}).values():
+        if isinstance(statement, ast.AnnAssign) and statement.lineno in lines:
+            return ast.unparse(statement.annotation)
+    return None
+
+
+@lru_cache(maxsize=256)
+def _compiled(annotation: str) -> CodeType:
+    return compile(annotation, "<annotation>", "eval")
+
+
+def _evaluated(annotation: object, module: str) -> object:
+    try:
+        while isinstance(annotation, str):
+            annotation = eval(_compiled(annotation), vars(sys.modules[module]))
+    except (NameError, AttributeError, TypeError, SyntaxError):  # only a type checker can read it
+        return None
+    return annotation
 
 
 def _counts(statement: ast.stmt) -> bool:

@@ -397,21 +397,6 @@ def modelled(value: Any) -> Any:
     return _dict(value) if type(value) is dict else value
 
 
-def _needs_reserved_prefix(pattern: re.Pattern[bytes]) -> bool:
-    text, size = pattern.pattern, len(now.path.search.reserved)
-    is_optional = text[size : size + 1] in (b"?", b"*", b"{") or b"|" in text
-    return terms.is_reserved(text) and not is_optional and not pattern.flags
-
-
-def _match(pattern: re.Pattern[bytes], method: Any) -> Callable[[Any], Any]:
-    def call(data: Any) -> Any:
-        if type(resolve(data)) is Bytes and _needs_reserved_prefix(pattern):
-            return None
-        return _natively(method)(data)
-
-    return call
-
-
 _READERS = {"get", "keys", "values", "items", "index", "count"}
 
 
@@ -419,7 +404,7 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
     """The model of a method of a plain object. None if it has none."""
     owner, name = method.__self__, method.__name__
     if isinstance(owner, re.Pattern) and name in ("match", "fullmatch"):
-        return _match(owner, method)
+        return _natively(method)
     if type(owner) is frozenset:
         return cast("Callable[..., Any]", attribute(FrozenSet(members_of(owner)), name))
     if type(owner) is str and name == "format":

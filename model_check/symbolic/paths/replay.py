@@ -41,6 +41,8 @@ class Replay(Run):
         """The inputs that it has read, without those that have their default."""
         self.lines: list[tuple[str, str]] = []
         self.observed: list[object] = []
+        self.inspect: Callable[[object], None] = lambda _: None
+        """Sees each object that the proof builds without its constructor."""
 
     def _input(self, name: str, default: Any) -> Any:
         self._uses[name] += 1
@@ -84,6 +86,10 @@ class Replay(Run):
 
     def settle(self) -> None:
         """All claims are checked already."""
+
+    def note_built(self, thing: object) -> None:
+        """Let `inspect` see the object before the code changes it."""
+        self.inspect(thing)
 
     def cite(self, lemma: str) -> None:
         """A lemma allows more messages than real nodes send."""

@@ -24,7 +24,7 @@ from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.symbolic.code.blocks import Block, Marked
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
-from ionian.model_check.symbolic.proving.results import Doubt, Outcome
+from ionian.model_check.symbolic.proving.results import Outcome
 from ionian.spec.language import IonianError
 
 _VERSIONS = 4
@@ -41,7 +41,6 @@ class _Kept(msgspec.Struct, frozen=True):
     paths: int
     replays: int
     compared: int
-    needs_a_size: list[Doubt]
 
 
 @cache  # a later edit of a file does not change what this process has imported
@@ -83,9 +82,7 @@ class Cache:
             return
         digests = self._digests_of(self._program.dependencies(outcome.executed))
         counts = outcome.paths, outcome.replays, outcome.compared
-        new = _Kept(
-            digests, outcome.reached, outcome.skipped, outcome.lemmas, *counts, outcome.needs_a_size
-        )
+        new = _Kept(digests, outcome.reached, outcome.skipped, outcome.lemmas, *counts)
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
         with suppress(OSError, IonianError):
             if not self._folder.exists():

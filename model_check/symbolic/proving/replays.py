@@ -17,6 +17,7 @@ from ionian.model_check.symbolic.code.hooks import Trusted
 from ionian.model_check.symbolic.paths.replay import Inputs, Replay
 from ionian.model_check.symbolic.proving.obligations import Obligation
 from ionian.model_check.symbolic.proving.results import Counterexample
+from ionian.model_check.symbolic.shapes.possible import Impossible, impossible_in
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of
 from ionian.model_check.symbolic.values.counts import Counts
@@ -69,6 +70,10 @@ class Replayed:
     broken: Claim | None = None
     has_passed: bool = False
     """False without a broken claim if the inputs break an assumption."""
+    error: BaseException | None = None
+    """What the code has raised, if that has broken the claim."""
+    impossible: Impossible | None = None
+    """With a broken claim: a part of the first state that the code cannot have."""
 
 
 def replay(
@@ -82,11 +87,14 @@ def replay(
     If `owns` says which files are the code's, a replay gives up when they loop too long.
     """
     run = Replay(inputs, without)
+    faults: list[Impossible | None] = []
+    run.inspect = lambda thing: faults.append(impossible_in(thing))
     with running(run), _with_few_lines(owns) if owns else nullcontext():
         try:
             obligation.prepare()()
         except Violation as violation:
-            return Replayed(run, violation.claim)
+            fault = next(filter(None, faults), None)
+            return Replayed(run, violation.claim, error=violation.__cause__, impossible=fault)
         except (PathEnd, Undecided):
             return Replayed(run)
     return Replayed(run, has_passed=True)
@@ -131,7 +139,7 @@ def explained(
     assert claim is not None, "the replay has failed"
     for name in list(found.run.used):
         fewer = again({k: v for k, v in found.run.used.items() if k != name})
-        if fewer.broken == claim:
+        if fewer.broken == claim and not fewer.impossible:
             found = fewer
     for name, table in list(found.run.used.items()):
         if isinstance(table, dict) and len(repr(table)) > _LONG_TABLE:

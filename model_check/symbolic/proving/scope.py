@@ -68,11 +68,12 @@ class Limit:
 OF_THE_ENGINE = (
     Limit(
         "arguments and message fields have exactly their declared types",
-        "A subclass counts as another type. A test shows that Raft refuses `True` as a member.",
+        "A subclass counts as another type (Raft's requirement 13, and 6 of Paxos). A test shows "
+        "that Raft refuses `True` as a member.",
     ),
     Limit(
         "no handler of a logger uses a node or raises an error",
-        "A call of a logger counts as having no effect.",
+        "A call of a logger counts as having no effect (Raft's requirement 13, and 6 of Paxos).",
     ),
 )
 

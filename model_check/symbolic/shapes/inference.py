@@ -13,7 +13,7 @@ from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
-from ionian.model_check.symbolic.code.assignments import assignments_to
+from ionian.model_check.symbolic.code.assignments import assignments_to, declared_type
 from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
@@ -104,9 +104,7 @@ def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
             return DictWith({key: _of_value(type_of(v)) for key, (_, v) in entries_of(first)})
         if written.is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
-        type_ = _USUAL.get(kind, kind)
-        if written.annotation:
-            type_ = eval(written.annotation, vars(sys.modules[written.module]))
+        type_ = declared_type(cls, name) or _USUAL.get(kind, kind)
         return _of_field(type_, ids, maxlen_of(first))
     except (_NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape

@@ -377,10 +377,12 @@ def build(cls: type[T], **fields: object) -> T:
         names = list(getattr(cls, "_fields", None) or made.__slots__)
     compare_names(cls, names, fields)
     if issubclass(cls, tuple):
-        return tuple.__new__(cls, [fields[name] for name in names])
-    found = object.__new__(cls)
-    for name, value in fields.items():
-        object.__setattr__(found, name, value)
+        found: T = tuple.__new__(cls, [fields[name] for name in names])
+    else:
+        found = object.__new__(cls)
+        for name, value in fields.items():
+            object.__setattr__(found, name, value)
+    now.run.note_built(found)
     return found
 
 

@@ -72,6 +72,7 @@ class Objects:
             now.run.starts_anew &= all(value == constants[name] for name, value in values.items())
         else:
             now.run.writes.allow(made, set(free))
+        now.run.note_built(made)
         self._made[id(made)] = _Made(made, table, values)
         return made
 

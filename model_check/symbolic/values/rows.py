@@ -43,7 +43,8 @@ from ionian.model_check.symbolic.values.terms import (
 
 def refuse(what: str) -> NoReturn:
     """A use that is modelled only for a fixed number of nodes."""
-    raise NeedsASize(f"{what} is not modelled for any number of nodes")
+    advice = "use a comprehension over the nodes, with `len`, `sum`, `any`, `all` or `sorted`"
+    raise NeedsASize(f"{what} is not modelled for any number of nodes", advice)
 
 
 def demand(condition: bool, otherwise: str) -> None:

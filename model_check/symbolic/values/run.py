@@ -100,6 +100,9 @@ class Run(ABC):
     def cite(self, lemma: str) -> None:  # noqa: B027  # optional
         """Note that the proof depends on a lemma of the spec."""
 
+    def note_built(self, thing: object) -> None:  # noqa: B027  # optional
+        """Note an object that the proof has made without its constructor."""
+
     def show(self, label: str, text: Callable[[], str]) -> None:  # noqa: B027  # optional
         """Add a line to the report of a replay."""
 

@@ -32,6 +32,10 @@ class Summaries:
         """Compare a symbolic byte string with a plain one."""
         raise Undecided(_NO_CONTENT)
 
+    def starts_with(self, data: bytes, prefix: object) -> bool:
+        """`data.startswith(prefix)`."""
+        raise Undecided(_NO_CONTENT)
+
     def concatenate(self, left: bytes, right: bytes) -> bytes:
         """`left + right`."""
         raise Undecided("`+` of a symbolic bytes is not modelled")

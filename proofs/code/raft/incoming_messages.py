@@ -17,7 +17,7 @@ from ionian.impl.raft.messages import LIMIT, Message
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.clusters import is_unseen
-from ionian.model_check.symbolic.values.lists import holds_item, items_of
+from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
@@ -61,18 +61,13 @@ class Arrival:
     is_from_a_peer: bool = True
 
 
-def reserved_contexts() -> list[bytes]:
-    """The contexts that ask and tell about a removal. They are copies, as if from a network."""
-    return [bytes(bytearray(context)) for context in (removal.QUESTION, removal.ANSWER)]
-
-
 def from_a_peer(pre_state: PreState, kind: type[Message], sender: int) -> Arrival:
     """Any message of a kind that a peer has sent. `refinement.py` claims all this of the sender."""
     given: dict[str, object] = {"sender": sender, "receiver": pre_state.world.me}
-    if kind is messages.ReadRequest and flag("m asks whether its sender is a member"):
-        given["context"], _ = reserved_contexts()
     m = _any_message(pre_state, kind, given)
     now.run.assume(_has_usual_numbers(m))
+    if isinstance(m, messages.ReadRequest):
+        now.run.assume(m.context != removal.ANSWER)
     return _arrival_of(pre_state, m)
 
 
@@ -86,10 +81,9 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     may_change = any_of(w.node.config.dynamic_members, w.node.log.configurations.index > 0)
     is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
     now.run.assume(implies(may_change, is_known))
-    if isinstance(m, messages.AppendEntries):  # sorting them has no model
-        terms = items_of(m.entries.terms)
-        rises = now.run.for_all(0, terms.size - 2, lambda i: terms.read(i) <= terms.read(i + 1))
-        now.run.assume(rises)
+    if isinstance(m, messages.AppendEntries):
+        m.entries.first_index = NUMBER.any("any first index")
+        m.entries.commands = ListOf(BYTES).any("any commands")
     return Arrival(m, is_from_a_peer=False)
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, cast
 
 from ionian.conformance.raft.refinement.mapping import ROLES
 from ionian.impl.raft import Config, Entries, MemoryStorage, Raft, Role, Snapshot
@@ -25,9 +25,18 @@ from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, numbe
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.byte_strings import ByteStrings
 from ionian.proofs.code.raft.invariant import BUILT, INVARIANT, write_has_ended
 from ionian.proofs.code.raft.scope import OPTIONS
-from ionian.proofs.code.raft.world import Log, Watched, World, durable_raft, entry, new_state
+from ionian.proofs.code.raft.world import (
+    Log,
+    Snapshots,
+    Watched,
+    World,
+    durable_raft,
+    entry,
+    new_state,
+)
 from ionian.spec.language import ir
 
 OF_A_NODE = ("commit_within_log", "logs_end_in_reached_terms")
@@ -156,11 +165,12 @@ class PreState:
 
     def __init__(self, nodes: int, leads: bool) -> None:
         config = self._any_cluster(nodes)
+        now.run.define(config.election_ticks > config.heartbeat_ticks)
         self.templates = constant("node", lambda: Templates.of(config, self.peers))
         self.objects = Objects(self.voters)
         self.reader = Reader()
         self.reader.pre_state = self
-        self._state_after = now.run.function("state after", bytes, "snapshots")
+        self._snapshots = self._any_snapshots()
         self._log = any_log("log", 0, number("last_index"))
         storage = self._any_storage()
         self.first_node = self._any_node(leads)
@@ -170,9 +180,8 @@ class PreState:
             now.run.new("watched.context", bytes),
             number("watched.index"),
         )
-        self.world = World(
-            self.first_node, storage, self.spec, number("applied"), self._state_after, watched
-        )
+        applied = number("applied")
+        self.world = World(self.first_node, storage, self.spec, applied, self._snapshots, watched)
         self._share_with_the_spec()
         self.objects.spell(self.first_node, "w.node")
         self.objects.spell(self.first_log, "w.node.log")
@@ -183,11 +192,16 @@ class PreState:
     def _any_cluster(self, nodes: int) -> Config:
         """Choose the ids, and all that depends only on them."""
         self.voters = any_ids("node", nodes, lowest=1)
+        if now.is_symbolic:
+            now.path.summaries = ByteStrings()
         self.me, *self.peers = ids = one_and_the_others(self.voters)
         self.fields = fields.Fields(self.voters, self.peers)
         self.spec = new_state(durable_raft(proof_of_the_spec), self.voters, ids)
         config: Config = Record(Config, **OPTIONS).any("config", id=self.me, voters=self.voters)
         return config
+
+    def _any_snapshots(self) -> Snapshots:
+        return Snapshots(now.run.function("state after", bytes, "snapshots"))
 
     def claim_invariant(self) -> None:
         """Claim the invariant of the world as it is now."""
@@ -219,7 +233,8 @@ class PreState:
     def any_snapshot(self, name: str) -> Snapshot:
         """Any snapshot that a state machine has taken."""
         index = number(f"{name}.last_index", 1)
-        return fields.SNAPSHOT.any(name, last_index=index, data=self._state_after(index))  # type: ignore[no-any-return]  # a Snapshot
+        data = self._snapshots.any_data(f"{name}.data", index)
+        return cast("Snapshot", fields.SNAPSHOT.any(name, last_index=index, data=data))
 
     def _any_storage(self) -> MemoryStorage:
         """Each log of the spec is the one before it up to some index, and then anything."""

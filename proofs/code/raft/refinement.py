@@ -7,7 +7,7 @@ pass a wrong one, because the spec's own actions take the steps, and each guard 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any, TypeVar, cast
 
 from ionian.conformance.raft.refinement.translation import spec_message
 from ionian.impl.raft import Ready, Role, TermsExhausted, messages, removal
@@ -26,7 +26,6 @@ from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
 from ionian.proofs.code.raft.ownership import Ownership
 from ionian.proofs.code.raft.pre_state import PreState
-from ionian.proofs.code.raft.scope import RESERVED
 from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
 from ionian.spec import raft
 
@@ -226,13 +225,12 @@ class Refinement:
             sentence = "A reply confirms only the round of its request, in that request's term."
             now.run.claim(Claim(sentence, "confirm no earlier term"), echo)
         elif isinstance(m, messages.ReadReply):
-            # No obligation receives such a reply.
-            now.run.claim(
-                "No first voter is told that it was removed.", not m.context.startswith(RESERVED)
-            )
+            is_a_notice = m.context == removal.ANSWER
+            now.run.claim("No first voter is told that it was removed.", not_(is_a_notice))
             reads.answer(w, m.receiver, m.context, m.read_index)
         elif isinstance(m, messages.ReadRequest) and m.context != removal.QUESTION:
             now.run.claim("A node asks for a read when it arrives.", same(m.context, self.context))
+            now.run.claim("No read has the context of a notice.", m.context != removal.ANSWER)
         elif isinstance(m, messages.Proposal):
             self._proposal(m)
         found = spec_message(m, SymbolicNames(lambda: w.mine.log))
@@ -255,7 +253,7 @@ class Refinement:
         w, window = self.w, wanted.entries
         if isinstance(m, messages.InstallSnapshot):
             w.spec.take("send_snapshot", w.me, window.last)
-            is_right = m.snapshot.data == w.state_after(window.last)
+            is_right = w.snapshots.fit(m.snapshot.data, window.last)
             now.run.claim("A snapshot has the state after its last entry.", is_right)
         else:
             w.spec.take("choose_next_index", w.me, m.receiver, m.prev_log_index + 1)
@@ -278,12 +276,17 @@ class Refinement:
     # --- What the state machine gets. `membership/` replaces these methods.
 
     def for_the_machine(self, data: bytes) -> bytes:
-        """The state machine's part of a command, or of a snapshot's data."""
+        """The state machine's part of a command."""
         return data
 
-    def state_after(self, index: int) -> bytes:
-        """The state machine's state after an applied entry."""
-        return self.w.state_after(index)
+    def snapshot_data(self, index: int) -> bytes:
+        """Let the node make the data of a snapshot after an applied entry."""
+        state = self.w.snapshots.state_after(index)
+        return cast("bytes", self.call(self.w.node.snapshot_data, index, state))
+
+    def may_refuse_to_compact(self, index: int) -> bool:
+        """Whether the storage may take these data for those of a caller that loses the members."""
+        return False
 
     def check_members(self, work: Ready) -> None:
         """Claim that a Ready names the right members."""

@@ -36,7 +36,6 @@ OPTIONS: Table = {
     "max_drift": SHARE,
 }
 """Each obligation holds for all of these values."""
-RESERVED = b"\xff\xff"
 
 
 def is_covered(config: Config) -> bool:
@@ -51,6 +50,7 @@ def _has_usual_values(config: Config) -> bool:
     return all_of(
         *[all_of(n > 0, n < LIMIT, not_(holds_item(voters[:i], n))) for i, n in enumerate(voters)],
         *[shape.fits(getattr(config, name)) for name, shape in OPTIONS.items()],
+        config.election_ticks > config.heartbeat_ticks,
     )
 
 
@@ -73,7 +73,7 @@ _OF_CHANGES = {
 SCOPE = Scope(
     "ionian.impl.raft",
     __file__,
-    covers="safety for any id, option, log and snapshot; torn writes; ReadIndex",
+    covers="safety for any log, snapshot and bytes; torn writes; ReadIndex",
     proved={
         **_OF_CHANGES,
         "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS)),
@@ -103,12 +103,12 @@ SCOPE = Scope(
     },
     assumptions=(
         Limit(
-            "the caller meets requirements 1 to 7, 10 and 11, on a storage like MemoryStorage",
+            "requirements 1 to 7, 10 and 11 of the contract; a storage like MemoryStorage",
             "[The caller's contract](../../impl/raft/__init__.py) lists the requirements. "
             "`StorageContract` tests a storage.",
         ),
         Limit(
-            "the caller sets no field of a node, and calls no method of State",
+            "the caller sets no field of a node, and calls no method of State (13)",
             "Only the modules of the core may call the methods of `State`.",
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
@@ -116,33 +116,26 @@ SCOPE = Scope(
             Excluded(functions="*:*.quorum="),
         ),
         Limit(
-            "all nodes have the same initial voters, and distinct ids from 1 to 2^63 - 1",
+            "the same initial voters at all nodes, and distinct ids below 2^63 (13)",
             "Each node may list the voters in a different order.",
         ),
         Limit(
-            "if the members may change, only this cluster's nodes send",
-            "With `dynamic_members`, or after a change, a node answers every valid id. "
-            "The sender need not be a member.",
+            "only this cluster's nodes send, if the members may change (5)",
+            "With `dynamic_members`, or with members in its log or its snapshot, a node answers "
+            "every valid id. The sender need not be a member.",
         ),
         Limit(
             "encoded members are read as they were written (tested)",
             "The proof does not model strings. The test covers each configuration of three ids, "
             "and some larger ones.",
         ),
-        Limit(
-            "the entries in a non-member's message are well-formed",
-            "The entries follow `prev_log_index`, have sorted terms, and one command each.",
-        ),
-        Limit(
-            f"no command, state or context begins with the bytes {RESERVED.hex(' ')}",
-            "These bytes mark a configuration.",
-        ),
         *OF_THE_ENGINE,
     ),
     exclusions=(
         Limit(
-            "leases",
-            "`lease_ticks` is 0. Leases are proved for `durable-raft`, and tested in the code.",
+            "leases and clocks",
+            "`lease_ticks` is 0, and the node has no `clock`. Leases are proved for "
+            "`durable-raft`, and tested in the code.",
             "Raft(clock)",
             Excluded(
                 off={"lease_ticks": 0, "read_lease": None, "clock": None},
@@ -188,7 +181,11 @@ SCOPE = Scope(
         THE_IMPORT,
     ),
 )
-CHANGES = Limit("membership changes", "No node joins or leaves.", " ".join(_OF_CHANGES.values()))
+CHANGES = Limit(
+    "membership changes, and bytes that encode members",
+    "No node joins or leaves, and no command or state begins like a configuration.",
+    " ".join(_OF_CHANGES.values()),
+)
 FIXED_MEMBERS = replace(
     SCOPE,
     proved={kind: parts for kind, parts in SCOPE.proved.items() if kind not in _OF_CHANGES},

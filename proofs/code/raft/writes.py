@@ -104,7 +104,7 @@ def _hands_out_committed_entries(w: World, refinement: Refinement, work: Ready) 
     if snapshot is not None:
         now.run.claim("A snapshot never replaces a later state.", w.applied <= snapshot.last_index)
         w.applied = snapshot.last_index
-        is_whole = snapshot.state == refinement.for_the_machine(w.state_after(w.applied))
+        is_whole = snapshot.state == w.snapshots.state_after(w.applied)
         now.run.claim("The state machine gets the state of the snapshot.", is_whole)
     if committed is not None:
         refinement.lists.share(committed.terms, committed.commands)
@@ -191,8 +191,11 @@ def compact(w: World, refinement: Refinement) -> None:
     index = number("compacted")
     is_new = all_of(w.storage._first <= index, w.stored_snapshot_index <= index)
     now.run.assume(all_of(w.is_idle, is_new, index <= w.applied))
-    data = refinement.call(w.node.snapshot_data, index, refinement.state_after(index))
-    made = call(w.storage.compact, index, data)
+    data, may_refuse = refinement.snapshot_data(index), refinement.may_refuse_to_compact(index)
+    made = call(w.storage.compact, index, data, may_raise=(StorageError,))
+    if isinstance(made, Refused):
+        now.run.claim("The storage accepts the data that the node has made.", may_refuse)
+        return
     now.run.claim("`compact` returns the stored snapshot.", same(made, w.storage._snapshot))
     w.spec.take("write_log", w.me, w.mine.ready_log.last, index)
     _claim_storage_is_the_disk(w)

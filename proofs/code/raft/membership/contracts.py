@@ -29,13 +29,18 @@ from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft.membership import quorums as formulas
 from ionian.proofs.code.raft.membership import summaries
 from ionian.proofs.code.raft.membership.encoding import ROLE, Flags, Groups, is_marked
-from ionian.proofs.code.raft.scope import RESERVED
 
 _BOTH = "a joint configuration needs both majorities"
 _QUORUM = Claim("A quorum is a majority of the voters, and one of the old voters.", _BOTH)
 _REACHED = Claim("`reached_by_quorum` is the highest number that a quorum has reached.", _BOTH)
 _LONG = 5_000_000
-_STRINGS = (b"", b"x", b"1;", b"\n", b"\xff\xfe", b"x" + MARK + b"1;;;;")
+_MALFORMED = (b"", b"\0", b";;;;", b"1", b"1;;;", b"0;;;;", b"1,;;;;", b"1;x;;;", b"\xff")
+_STRINGS = (
+    *(b"", b"x", b"1;", b"\n", b"\xff\xfe", b"\xff" * 8, MARK[:-1], b"x" + MARK + b"1;;;;"),
+    *[MARK + rest for rest in _MALFORMED],
+    *removal.CONTEXTS,
+)
+"""They hold no configuration, and lie on both sides of those that do."""
 
 
 def _any_groups(nodes: int) -> tuple[tuple[int, ...], Groups]:
@@ -183,17 +188,16 @@ def _after_a_change(first: int, voters: Sequence[int], learners: Sequence[int]) 
 
 
 def _test_encoding() -> None:
-    is_apart = all(each.startswith(RESERVED) for each in (MARK, *removal.CONTEXTS))
-    now.run.claim("The mark sorts after all commands.", is_apart)
-    for data in (*_STRINGS, *removal.CONTEXTS):
+    for data in _STRINGS:
         now.run.claim("Other bytes hold no members.", result(_read, data) == (None, data, False))
     subsets = [each for size in range(4) for each in combinations((20, 1, LIMIT - 1), size)]
     large = [[tuple(range(size, 0, -1))] * 4 for size in (*range(4, 40), 5000)]
+    rests = (*_STRINGS, MARK + b"7;;;;")
     for number, groups in enumerate([*product(subsets[1:], subsets, subsets, subsets), *large]):
-        given, rest = Members(*groups), _STRINGS[number % len(_STRINGS)]
+        given, rest = Members(*groups), rests[number % len(rests)]
         rest = rest if number else bytes(_LONG)
         data = result(given.encode) + rest
-        if data <= MARK or result(_read, data) != (given, rest, True):
+        if not data.startswith(MARK) or result(_read, data) != (given, rest, True):
             now.run.show("members", given.__repr__)
             now.run.claim("Encoded members are read as they were written.", False)
 

@@ -1,9 +1,10 @@
 """Byte strings that begin with a configuration.
 
-A symbolic string is only its rank among all strings. Those from some rank on are *marked*, because
-a configuration sorts after every command. Functions of the rank give the configuration a number,
-and say what follows it. Functions of that number say which watched ids each group has, and count
-its unseen ones. So two strings agree if their numbers are equal. In a replay,
+A symbolic string is only its rank (`../byte_strings.py`). Any of those that begin with the mark may
+be *marked*: they hold a configuration. Others lie before, between and after them. Functions of the
+rank give the configuration a number, and say what follows it, which may be marked again. Functions
+of that number say which watched ids each group has, and count its unseen ones. So two strings agree
+if their numbers are equal. In a replay,
 `impl/raft/members.py` reads the real bytes.
 """
 
@@ -33,10 +34,13 @@ from ionian.model_check.symbolic.values.terms import (
     ite,
     not_,
 )
+from ionian.proofs.code.raft.byte_strings import has_the_mark
 
 ROLE = "node"
 """The name of the cluster's ids among the inputs."""
-_FIRST_MARKED = terms.variable(Int, "the first marked rank")
+USUAL_MARK = 3
+"""A replay prefers this rank for the mark, and the next ones for configurations."""
+_MATCHES = z3.Function("matches", z3.IntSort(), z3.BoolSort())
 _HEAD = terms.declared("number of the members")
 _REST = terms.declared("rank after the members")
 
@@ -92,11 +96,11 @@ def _agree(a: Any, b: Any) -> Any:
 
 
 def _is_marked(rank: Any) -> Any:
-    return z3.And(rank > 0, rank >= terms.lift(_FIRST_MARKED))
+    return z3.And(rank > 0, has_the_mark(rank), _MATCHES(rank))
 
 
 def _rest(rank: Any) -> Any:
-    return z3.If(_is_marked(rank), z3.If(_is_marked(_REST(rank)), 0, _REST(rank)), rank)
+    return z3.If(_is_marked(rank), _REST(rank), rank)
 
 
 def is_marked(data: bytes) -> bool:
@@ -107,7 +111,7 @@ def is_marked(data: bytes) -> bool:
 
 
 def rest_of(data: bytes) -> bytes:
-    """A string without its configuration. No second one follows the first."""
+    """A string without its first configuration."""
     if now.is_symbolic:
         return terms.make(Bytes, _rest, data)
     return without_members(data)
@@ -156,13 +160,17 @@ class Encoding:
 
     def _wishes(self, _: object) -> list[bool]:
         """In a replay, equal groups have equal numbers, and equal strings have equal ranks."""
-        wishes, marked = [_FIRST_MARKED == 3], cast("Sequence[bytes]", range(3, SMALL + 1))
+        marked = cast("Sequence[bytes]", range(USUAL_MARK + 1, SMALL + 2))
+        others = cast("Sequence[bytes]", range(SMALL + 2, 2 * SMALL + 2))
+        wishes = [*map(is_marked, marked), *[not_(is_marked(rank)) for rank in others]]
         for a, b in combinations(marked, 2):
             are_alike = are_equal(self.groups(a), self.groups(b))
             wishes.append(implies(are_alike, self.agree(a, b), rest_of(a) != rest_of(b)))
         for rank in marked:
             wishes += map(implies, self.groups(rank).nodes, map(is_valid, self.ids))
-        return wishes + [rest_of(rank) >= b"" for rank in marked]
+        rests = [(rank, terms.make(Int, _rest, rank)) for rank in range(USUAL_MARK + 1, SMALL + 2)]
+        wishes += [all_of(rest >= 0, rest < rank) for rank, rest in rests]
+        return wishes + [rest < USUAL_MARK for _, rest in rests]
 
     def groups(self, held: bytes | Members) -> Groups:
         """Of a marked string, or of `Members`. For any other string, the result means nothing."""
@@ -204,7 +212,7 @@ class Encoding:
         return made
 
     def encoded(self, members: bytes, rest: bytes = b"") -> bytes:
-        """A symbolic string with the members of another one. The rest must not be marked."""
+        """A symbolic string with the members of another one."""
         made = now.run.new("encoded", bytes)
         now.run.define(all_of(is_marked(made), self.agree(made, members), rest_of(made) == rest))
         return made
@@ -217,6 +225,8 @@ class Encoding:
             tuple(sorted(compress(map(value, self.ids), map(value, group.flags))))
             for group in self._groups_at(rank)
         ]
-        rest: bytes = value(terms.make(Bytes, _rest, rank))
+        rest = terms.make(Bytes, _rest, rank)
+        is_endless = value(is_marked(rest)) and value(terms.make(Int, _rest, rank)) >= rank
+        after: bytes = b"" if is_endless else value(rest)
         with running(None):
-            return Members(*groups).encode() + rest
+            return Members(*groups).encode() + after

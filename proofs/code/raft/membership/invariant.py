@@ -9,11 +9,12 @@ from collections.abc import Callable
 from itertools import combinations
 from typing import Any
 
-from ionian.impl.raft import Role
+from ionian.impl.raft import Role, Snapshot
 from ionian.model_check.symbolic.proving.obligations import Invariant, Statement
 from ionian.model_check.symbolic.values.choices import (
     Case,
     identical,
+    if_present,
     is_none,
     resolve,
     same,
@@ -40,10 +41,13 @@ def _rows_of(w: World) -> Rows:
 
 
 def _is_in_force(w: World, row: int, index: int) -> bool:
-    """Whether a row has the last change up to an index. Row 0 has the first members."""
+    """Whether a row has the last change up to an index.
+
+    Without a change, it has the first members. It is then row 0, or that of a snapshot with them.
+    """
     spec = spec_of(w)
     has_them = spec.encoding.agree(_rows_of(w).read(row), spec.members_at(index))
-    return all_of(row <= index, has_them, is_marked(spec.last_change(index)) == (row > 0))
+    return all_of(row <= index, has_them, implies(is_marked(spec.last_change(index)), row > 0))
 
 
 def _was_seen(w: World, index: int) -> bool:
@@ -66,8 +70,10 @@ def configurations_span_the_log(w: World) -> bool:
 @clause()
 def stored_configuration_is_known(w: World) -> bool:
     """The node knows the configuration at its stored snapshot."""
-    index = w.stored_snapshot_index
-    return _is_in_force(w, _rows_of(w).in_force(index), index)
+    index, rows, spec = w.stored_snapshot_index, _rows_of(w), spec_of(w)
+    begins_with_the_first = spec.encoding.agree(rows.read(rows.first), spec.encoding.first)
+    may_go_back = any_of(is_marked(spec.last_change(index)), begins_with_the_first)
+    return all_of(_is_in_force(w, rows.in_force(index), index), may_go_back)
 
 
 @clause()
@@ -94,6 +100,18 @@ def configurations_are_the_logs(w: World) -> bool | Fact:
         return implies(_was_seen(w, index), alike(rows.at(index), command_at(log, index)))
 
     return now.run.for_all(1, log.last, is_known)
+
+
+@clause()
+def latest_snapshot_has_its_members(w: World) -> Facts:
+    """If the latest snapshot replaces a configuration, its data begin with the members."""
+    rows = _rows_of(w)
+
+    def has_them(snapshot: Snapshot) -> bool:
+        return any_of(is_marked(snapshot.data), rows.in_force(snapshot.last_index) == rows.first)
+
+    yield if_present(w.node.log.snapshot, has_them)
+    yield implies(w.awaits_no_snapshot, if_present(w.storage._snapshot, has_them))
 
 
 @clause()

@@ -118,7 +118,7 @@ def out_of_turn(w: World, refinement: MembershipRefinement) -> None:
     elif which == "snapshot_data":
         index = number("asked index", 1)
         now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
-        refinement.call(node.snapshot_data, index, refinement.state_after(index))
+        refinement.snapshot_data(index)
     else:
         _questions(w, refinement)
 
@@ -191,7 +191,6 @@ _ALSO_FOR = {"config": (1, 2), "quorums": (DEFAULT_IDS,)}
 
 Only a fixed number of ids can show that the code misses no quorum.
 """
-_OF_CHANGES = [f"{SCOPE.package}.{name}" for name in ("membership", "members", "removal")]
 SUFFIX = ", with changes"
 """Distinguishes an obligation for a given number of ids from that for fixed members."""
 
@@ -215,7 +214,7 @@ def proof_target(nodes: int) -> ProofTarget:
 
 
 def whole() -> ProofTarget:
-    """The proof for any number of ids. Fixed sizes provide counterexamples and a fallback."""
+    """The proof for any number of ids. Fixed sizes provide counterexamples."""
 
     def bodies(kind: str) -> dict[str, Body]:
         return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
@@ -232,5 +231,5 @@ def whole() -> ProofTarget:
         instances = [x for x in known.values() if x.name.removesuffix(SUFFIX) == general.name]
         return replace(general, instances=instances, also_for=_ALSO_FOR.get(general.name, ()))
 
-    found = replace(found, has_changes=True, may_fall_back=_OF_CHANGES)
+    found = replace(found, has_changes=True)
     return replace(found, obligations=[*map(with_instances, found.obligations)])

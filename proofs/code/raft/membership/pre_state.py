@@ -33,11 +33,16 @@ from ionian.proofs.code.raft.membership.configurations_summary import (
 )
 from ionian.proofs.code.raft.membership.encoding import is_marked, is_valid
 from ionian.proofs.code.raft.membership.invariant import OF_MEMBERS, ends_of, uses_the_latest
-from ionian.proofs.code.raft.membership.state import StateWithMembers, command_at, define_snapshot
+from ionian.proofs.code.raft.membership.state import (
+    SnapshotsWithMembers,
+    StateWithMembers,
+    command_at,
+    define_snapshot,
+)
 from ionian.proofs.code.raft.membership.summaries import any_encoding, decoded, summaries
 from ionian.proofs.code.raft.pre_state import PreState, proof_of_the_spec
 from ionian.proofs.code.raft.scope import OPTIONS
-from ionian.proofs.code.raft.world import Log, World, durable_raft
+from ionian.proofs.code.raft.world import Log, Snapshots, World, durable_raft
 
 NODE: Table = {"changing": FLAG, "removed_index": NUMBER, "removed_term": NUMBER}
 """These fields vary only if the members do."""
@@ -50,6 +55,7 @@ class _Start:
     rows: Rows
     log: Log
     ends: Mapping[Any, int]
+    received: object
 
     def stays_up_to(self, end: int, rows: Rows, log: Log) -> bool | Fact:
         """Whether a prefix of the rows and of the commands is unchanged."""
@@ -87,6 +93,10 @@ class MembershipPreState(PreState):
         given = {"id": self.me, "voters": decoded(first).voters, "dynamic_members": is_dynamic}
         return cast("Config", Record(Config, **OPTIONS).any("config", **given))
 
+    def _any_snapshots(self) -> Snapshots:
+        change_by = now.run.function("change by", bytes, "snapshots")
+        return SnapshotsWithMembers(super()._any_snapshots().state_after, self.encoding, change_by)
+
     def _any_node(self, leads: bool) -> Raft:
         rows = Rows.any("configurations")
         if now.is_symbolic:
@@ -108,7 +118,8 @@ class MembershipPreState(PreState):
         with now.path.for_few_claims() if now.is_symbolic else nullcontext():
             OF_MEMBERS.assume(w)
         if now.is_symbolic:
-            self._start = _Start(rows_in(w.node.log.configurations), w.mine.log, ends_of(w))
+            log = w.node.log
+            self._start = _Start(rows_in(log.configurations), w.mine.log, ends_of(w), log.snapshot)
         for end in ends_of(w).values():
             define_snapshot(w, end)
         now.run.show("members", lambda: describe(w.node.log.configurations))
@@ -154,7 +165,12 @@ class MembershipPreState(PreState):
         w, start, ends = self.world, self._start, ends_of(self.world)
         rows = checked_rows(w.node.log.configurations)
         unmoved = {}
-        if start and rows.first is start.rows.first:
+        # A new snapshot without members deletes even the rows of earlier snapshots.
+        if (
+            start
+            and rows.first is start.rows.first
+            and _is_among(w.node.log.snapshot, start.received)
+        ):
             same_ends = [(clause, end) for clause, end in ends.items() if end is start.ends[clause]]
             unmoved = {c: start.stays_up_to(end, rows, w.mine.log) for c, end in same_ends}
         for clause, end in ends.items():
@@ -165,6 +181,11 @@ class MembershipPreState(PreState):
                 now.run.claim(claim, unmoved[clause])
             else:
                 OF_MEMBERS.claim(w, only=[clause])
+
+
+def _is_among(snapshot: object, earlier: object) -> bool:
+    known = [None, *[case for _, case in cases_of(earlier)]]
+    return all(any(case is each for each in known) for _, case in cases_of(snapshot))
 
 
 class _Any(OneOf):

@@ -2,19 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from ionian.impl.raft import Ready, Role, messages, removal
 from ionian.impl.raft.messages import Message
-from ionian.model_check.symbolic.proving.obligations import Refused
-from ionian.model_check.symbolic.values.choices import one_of, resolve, same
+from ionian.model_check.symbolic.values.choices import mapped, resolve, scalar
 from ionian.model_check.symbolic.values.clusters import same_flags
 from ionian.model_check.symbolic.values.lists import holds_item, length
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 from ionian.proofs.code.raft import reads
-from ionian.proofs.code.raft.incoming_messages import Arrival, reserved_contexts
 from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
 from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
 from ionian.proofs.code.raft.membership.quorums import flags_of
@@ -33,19 +30,10 @@ class MembershipRefinement(Refinement):
     pre_state: MembershipPreState
     goal: Goal | None = None
     """If this call may append a configuration: the voters and learners that it must lead to."""
-    _snapshot: bytes | None = None
 
     def __init__(self, pre_state: MembershipPreState) -> None:
         super().__init__(pre_state)
         self._notice = self.w.node.removed_index, self.w.node.removed_term
-
-    def before(self, arrival: Arrival) -> None:
-        """The reply to a read may also be one about a removal."""
-        m = arrival.message
-        if type(m) is messages.ReadReply:
-            context = resolve(one_of("reserved context", m.context, *reserved_contexts()))
-            object.__setattr__(m, "context", context)
-        super().before(arrival)
 
     def approach(self) -> None:
         """A leader also forgets the nodes that are not its followers."""
@@ -108,26 +96,18 @@ class MembershipRefinement(Refinement):
         """The state machine gets no configuration."""
         return rest_of(data)
 
-    def state_after(self, index: int) -> bytes:
-        """The state after an entry. The next call must make the snapshot's data from it."""
+    def snapshot_data(self, index: int) -> bytes:
+        """The data must have the members, and then the state."""
         define_snapshot(self.w, index)
-        self._snapshot = self.w.state_after(index)
-        return rest_of(self._snapshot)
+        data = super().snapshot_data(index)
+        sentence = "A snapshot has the members and the state after its last entry."
+        now.run.claim(sentence, self.w.snapshots.fit(data, index))
+        return data
 
-    def call(
-        self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
-    ) -> T | Refused:
-        """Two strings with the same members and the same rest are equal."""
-        found: Any = super().call(method, *given, may_raise=may_raise)
-        wanted, self._snapshot = self._snapshot, None
-        if wanted is not None:
-            begins = self.pre_state.encoding.begin_alike(found, wanted)
-            is_right = all_of(begins, rest_of(found) == rest_of(wanted))
-            now.run.claim(
-                "A snapshot has the members and the state after its last entry.", is_right
-            )
-            now.run.assume(implies(is_right, same(found, wanted)))
-        return found  # type: ignore[no-any-return]  # what the base class has returned
+    def may_refuse_to_compact(self, index: int) -> bool:
+        """Only if the stored snapshot has members although they have never changed."""
+        stored = mapped(self.w.storage._snapshot, lambda snapshot: is_marked(snapshot.data))
+        return all_of(scalar(stored, False), not_(is_marked(spec_of(self.w).last_change(index))))
 
     def check_members(self, work: Ready) -> None:
         """If the committed entries hold configurations, the Ready names the last."""

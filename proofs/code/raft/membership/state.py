@@ -7,6 +7,8 @@ All logs with this entry are equal up to it. So each node can read the configura
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from dataclasses import dataclass
 from typing import Any, cast
 
 from ionian.model_check.symbolic.paths.last_index import last_where
@@ -15,9 +17,18 @@ from ionian.model_check.symbolic.spec.values import Group, Members, Universe, eq
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero, unseen_in
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, implies, ite
-from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
-from ionian.proofs.code.raft.world import Log, World, term_at
+from ionian.model_check.symbolic.values.terms import (
+    Bytes,
+    all_of,
+    any_of,
+    flag,
+    implies,
+    ite,
+    variable,
+)
+from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked, rest_of
+from ionian.proofs.code.raft.membership.summaries import decoded
+from ionian.proofs.code.raft.world import Log, Snapshots, World, term_at
 from ionian.spec.raft_family import members
 
 Configuration: Any = members.Configuration
@@ -82,8 +93,41 @@ def spec_of(w: World) -> StateWithMembers:
     return cast("StateWithMembers", w.spec)
 
 
+@dataclass(frozen=True)
+class SnapshotsWithMembers(Snapshots):
+    """After a change, the data begin with the members. Before it, they may begin with the first.
+
+    A node writes these if the state itself looks like a configuration.
+    """
+
+    encoding: Encoding
+    change_by: Callable[[int], bytes]
+    """The last configuration up to a committed index; not marked if there is none."""
+
+    def any_data(self, name: str, index: int) -> bytes:
+        """Any data of a snapshot that ends at an index."""
+        change, state = self.change_by(index), self.state_after(index)
+        has_members = any_of(is_marked(change), is_marked(state), flag(f"members in {name}"))
+        if not now.is_symbolic:
+            return (
+                decoded(self.encoding.in_force(change)).encode() + state if has_members else state
+            )
+        data = variable(Bytes, name)
+        now.run.define(all_of(is_marked(data) == has_members, self.fit(data, index)))
+        return data
+
+    def fit(self, data: bytes, index: int) -> bool:
+        """Whether a snapshot that ends at an index may have these data."""
+        change, in_force = self.change_by(index), self.encoding.in_force
+        return all_of(
+            rest_of(data) == self.state_after(index),
+            implies(is_marked(change), is_marked(data)),
+            self.encoding.agree(in_force(data), in_force(change)),
+        )
+
+
 def define_snapshot(w: World, index: int) -> None:
-    """Say what `state_after` means at a committed index: the members there, and then the state."""
-    spec = spec_of(w)
-    has_them = spec.encoding.begin_alike(w.state_after(index), spec.last_change(index))
+    """Say what `change_by` means at a committed index."""
+    spec, snapshots = spec_of(w), cast("SnapshotsWithMembers", w.snapshots)
+    has_them = spec.encoding.begin_alike(snapshots.change_by(index), spec.last_change(index))
     now.run.assume(implies(all_of(index > 0, index <= w.mine.commit_index), has_them))

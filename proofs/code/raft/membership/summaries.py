@@ -6,15 +6,14 @@ Each object is the rank of a string with its groups, so lists and joins can hold
 from __future__ import annotations
 
 import inspect
-import operator
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
-from types import BuiltinMethodType, FunctionType
+from types import FunctionType
 from typing import Any, cast
 
-from ionian.impl.raft import members, removal
-from ionian.impl.raft.members import MARK, Members
+from ionian.impl.raft import members
+from ionian.impl.raft.members import Members
 from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.shapes.ids import any_cluster
@@ -26,11 +25,12 @@ from ionian.model_check.symbolic.values.per_node_containers import PerNodeContai
 from ionian.model_check.symbolic.values.rows import as_set
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.summaries import Summaries
 from ionian.model_check.symbolic.values.tables import elements_of
-from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies, ite, not_
+from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies
+from ionian.proofs.code.raft.byte_strings import ByteStrings, is_the_pattern
 from ionian.proofs.code.raft.membership.encoding import (
     ROLE,
+    USUAL_MARK,
     Encoding,
     Flags,
     Groups,
@@ -260,12 +260,13 @@ class _Match(terms.Opaque):
         return True
 
 
-class OfMembers(Summaries):
+class OfMembers(ByteStrings):
     """The summaries of a path on which the members may change."""
 
     orders_bytes = True
 
     def __init__(self, encoding: Encoding) -> None:
+        super().__init__(USUAL_MARK)
         self.encoding = encoding
         self.functions: dict[int, Callable[..., Any]] = {
             id(Members): _members,
@@ -276,31 +277,23 @@ class OfMembers(Summaries):
         }
 
     def instead_of(self, function: object) -> Callable[..., Any] | None:
-        """A method of a pattern is created again for each use, so it has no lasting id."""
-        if isinstance(function, BuiltinMethodType) and function == members._ENCODED.match:
+        """The pattern matches the marked strings."""
+        if is_the_pattern(function):
             return lambda data, /: _Match() if is_marked(_string(data)) else None
         real = Members if function is AnyMembers else function  # for `dataclasses.replace`
         summary = self.functions.get(id(real))
         return None if summary is None else partial(call_as, real, summary)
 
-    def compare(self, relation: Callable[..., Any], data: bytes, constant: bytes) -> bool:
-        """Only marked strings sort after the mark. The contexts of a removal are never symbolic."""
-        if constant == MARK:
-            return cast("bool", ite(is_marked(data), relation(1, 0), relation(0, 1)))
-        if constant in removal.CONTEXTS and relation in (operator.eq, operator.ne):
-            return relation is operator.ne
-        return super().compare(relation, data, constant)
-
     def concatenate(self, left: bytes, right: bytes) -> bytes:
         """The data of a snapshot."""
         right = _string(right)
-        fits = all_of(is_marked(left), rest_of(left) == b"", not_(is_marked(right)))
+        fits = all_of(is_marked(left), rest_of(left) == b"")
         _demand(fits, "a configuration and a state")
         return self.encoding.encoded(left, right)
 
     def plain(self, rank: int, value: Callable[[Any], Any]) -> bytes | None:
-        """A real configuration."""
-        return self.encoding.plain(rank, value)
+        """A real configuration, if the rank is marked."""
+        return self.encoding.plain(rank, value) or super().plain(rank, value)
 
 
 def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
@@ -308,7 +301,6 @@ def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
     encoding = Encoding(any_cluster(ROLE, nodes, lowest))
     if now.is_symbolic:
         now.path.summaries = OfMembers(encoding)
-        now.path.search.reserved = b""
         now.run.approximate()  # the length of a configuration has no model
     return encoding
 
