@@ -13,6 +13,7 @@ import subprocess
 import sys
 import tempfile
 from dataclasses import asdict, dataclass, field, fields, replace
+from functools import cache
 from pathlib import Path
 
 from ionian.model_check.checking.refine import mapping_to
@@ -69,6 +70,7 @@ class Entry(Found):
     symmetry: bool = False
     refines: str = ""
     unfair: list[str] = field(default_factory=list)
+    max_depth: int | None = None
 
     @property
     def name(self) -> str:
@@ -79,6 +81,7 @@ class Entry(Found):
         words += ["up to symmetry"] if self.symmetry else []
         words += [f"unfair {self.unfair[0]}"] if self.unfair else []
         words += [f"refines {self.refines.rpartition('/')[2]}"] if self.refines else []
+        words += [f"within {self.max_depth} steps"] if self.max_depth else []
         return " ".join(filter(None, words))
 
     def protocol(self) -> Protocol:
@@ -113,6 +116,26 @@ def entries() -> list[Entry]:
     return [Entry(**e) for e in json.loads(MANIFEST.read_text(encoding="utf-8"))["runs"]]
 
 
+@cache
+def _level_of_the_first_step() -> int:
+    """What `TLCGet("level")` is in a constraint. Releases of TLC differ by one."""
+    module = (
+        "---- MODULE Count ----\nEXTENDS Naturals, TLC\nVARIABLE x\n"
+        'Init == x = 0\nNext == x\' = x + 1\nBound == TLCGet("level") <= 2\n====\n'
+    )
+    files = {"Count.tla": module, "Count.cfg": "INIT Init\nNEXT Next\nCONSTRAINT Bound\n"}
+    _, output = _tlc("Count", files, ["-deadlock"])
+    return 4 - int(re.findall(r"(\d+) distinct states found", output)[-1])
+
+
+def _within(steps: int, module: str, configuration: str) -> tuple[str, str]:
+    """Bound the depth by TLC's level, which is exact with one worker."""
+    body, end = re.split(r"^(?====+$)", module, flags=re.MULTILINE)
+    bound = f'WithinDepth == Checker!TLCGet("level") < {_level_of_the_first_step() + steps}'
+    module = f"{body}Checker == INSTANCE TLC\n{bound}\n{end}"
+    return module, f"{configuration}CONSTRAINT WithinDepth\n"
+
+
 def _run(
     protocol: Protocol,
     properties: bool,
@@ -120,8 +143,11 @@ def _run(
     constraints: list[str],
     mapping: ir.Refinement | None,
     unfair: list[str],
+    max_depth: int | None,
 ) -> tuple[int, str]:
     module, configuration = export(protocol, symmetry, mapping)
+    if max_depth is not None:
+        module, configuration = _within(max_depth, module, configuration)
     for name in unfair:
         module, count = re.subn(rf"    /\\ [^\n]*[WS]F_vars\([^\n]*\b{name}\b[^\n]*\n", "", module)
         assert count == 1, name
@@ -137,27 +163,21 @@ def _run(
             + "\n"
         )
     name = protocol.ir.name
+    files = {f"{name}.tla": module, f"{name}.cfg": configuration}
+    if mapping is not None:
+        abstract, _ = abstraction(protocol, mapping.name)
+        files[f"{abstract.ir.name}.tla"] = abstract_module(abstract)
+    # `-deadlock` turns the check for deadlocks off.
+    return _tlc(name, files, [] if properties else ["-deadlock"])
+
+
+def _tlc(name: str, files: dict[str, str], options: list[str]) -> tuple[int, str]:
+    """TLC's exit status and output for the module `name` among some files."""
     with tempfile.TemporaryDirectory() as folder:
-        Path(folder, f"{name}.tla").write_text(module, encoding="utf-8")
-        Path(folder, f"{name}.cfg").write_text(configuration, encoding="utf-8")
-        if mapping is not None:
-            abstract, _ = abstraction(protocol, mapping.name)
-            Path(folder, f"{abstract.ir.name}.tla").write_text(
-                abstract_module(abstract), encoding="utf-8"
-            )
-        command = [
-            "java",
-            "-XX:+UseParallelGC",
-            "-cp",
-            os.environ[JAR],
-            "tlc2.TLC",
-            "-workers",
-            "1",
-            "-noGenerateSpecTE",
-        ]
-        # `-deadlock` turns the check for deadlocks off.
-        command += [] if properties else ["-deadlock"]
-        command += ["-metadir", f"{folder}/states", "-config", f"{name}.cfg", name]
+        for file, text in files.items():
+            Path(folder, file).write_text(text, encoding="utf-8")
+        command = ["java", "-XX:+UseParallelGC", "-cp", os.environ[JAR], "tlc2.TLC", *options]
+        command += ["-workers", "1", "-metadir", f"{folder}/states", "-config", f"{name}.cfg", name]
         done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
     return done.returncode, done.stdout
 
@@ -169,11 +189,13 @@ def check_with_tlc(
     counted: bool = True,
     mapping: ir.Refinement | None = None,
     unfair: list[str] | None = None,
+    max_depth: int | None = None,
 ) -> Found:
     """TLC's verdict, the property violated and after how many steps; where `counted`, the distinct
     states of the whole space and its depth in steps.
     """
-    status, output = _run(protocol, True, symmetry, constraints or [], mapping, unfair or [])
+    asked = symmetry, constraints or [], mapping, unfair or [], max_depth
+    status, output = _run(protocol, True, *asked)
     found = Found("holds")
     if status in _VIOLATED:
         refused = re.findall(_NO_STEP, output)
@@ -196,7 +218,7 @@ def check_with_tlc(
         if not counted:
             return found
         # TLC stops at a violation: the space is counted by a run that checks nothing.
-        status, output = _run(protocol, False, symmetry, constraints or [], mapping, unfair or [])
+        status, output = _run(protocol, False, *asked)
     if status != 0:
         raise AssertionError(f"TLC ended with status {status}:\n{output[-4000:]}")
     if not counted:
@@ -221,6 +243,7 @@ def ask(entry: Entry) -> Found:
         entry.distinct_states is not None,
         mapping,
         entry.unfair,
+        entry.max_depth,
     )
 
 

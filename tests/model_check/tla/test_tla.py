@@ -35,7 +35,12 @@ SMALL = 3_000
 """Distinct states up to which the interpreter is done with an entry before the compiler is."""
 QUICK = 500
 """Distinct states up to which it takes seconds."""
-SLOW = {"etcd-raft": 0, "deployed-raft": 100, "proofs/raft/proof.py:RaftProof": 0}
+SLOW = {
+    "etcd-raft": 0,
+    "deployed-raft": 100,
+    "durable-raft": 0,
+    "proofs/raft/proof.py:RaftProof": 0,
+}
 """The same where a state has many steps."""
 
 
@@ -113,6 +118,7 @@ def agrees_on_properties(entry: Entry, engine: str) -> None:
         symmetry=entry.symmetry,
         constraints=entry.constraints,
         unfair=tuple(entry.unfair),
+        max_depth=entry.max_depth,
     )
     result = search()
     assert result.verdict == entry.verdict
@@ -186,7 +192,7 @@ def test_the_larger_ones_are_those_of_tlc(entry):
 
 
 def rules_in_force(protocol):
-    """TLC has not seen any-raft and durable-raft, nor the parts that a switch turns on."""
+    """TLC has not removed the rules of any-raft and durable-raft, nor those behind a switch."""
     if not protocol.ir.switches:
         return {rule for rule, _ in protocol.ir.rules}
     return {node.rule for node in ir.walk_all(protocol.ir.actions) if getattr(node, "rule", "")}
