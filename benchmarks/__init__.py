@@ -2,7 +2,8 @@
 
 With `--write`, these programs replace their sections of docs/reference/performance.md:
 
-- `__main__.py`, `explorers.py`: exploring with Ionian, Spin and TLC.
+- `__main__.py`, `explorers.py`: exploring with Ionian and Spin.
+- `against_tlc.py`: whole checks with Ionian and TLC.
 - `commands.py`: checks and proofs, from start to exit.
 - `code_proofs.py`: `prove impl`, whole and after a change.
 - `implementation.py`, with `cores.py`, `compiled.py` and `histories.py`: the cores in `impl/`, and

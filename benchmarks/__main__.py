@@ -1,7 +1,6 @@
-"""`python -m benchmarks [--quick | --write]`: compare the speed of Ionian, Spin and TLC.
+"""`python -m benchmarks [--quick | --write]`: compare the speed of Ionian and Spin.
 
-The peers take part if they are found: `spin` and `gcc` on the `PATH`, TLC through
-`TLA2TOOLS_JAR=/path/to/tla2tools.jar` with `java`. All explorers must find the same number of
+Spin takes part if `spin` and `gcc` are on the `PATH`. Both explorers must find the same number of
 distinct states and the same depth.
 
 - Ionian times exploring, with compiled code in the cache, all properties and witnesses checked, and
@@ -9,8 +8,6 @@ distinct states and the same depth.
 - Spin runs `paxos.pml`: state packed into bytes, guards and updates in C, agreement and validity
   evaluated only where a step can break them. The times are its own, in hundredths of a second,
   after code generation and `gcc -O3`.
-- TLC runs what `ionian export tla` writes, with two workers and one ballot less. The times include
-  Java's start, because TLC gives whole seconds.
 """
 
 from __future__ import annotations
@@ -50,16 +47,10 @@ def _row(run: Exploration) -> Row:
 
 def measure(quick: bool) -> tuple[str, bool]:
     """The section of the page, and whether an explorer failed."""
-    smaller, space = map(paxos, (1, 2) if quick else (3, 4))
+    space = paxos(2 if quick else 4)
     found, runs = Figures(), list[Exploration]()
-
-    def beside_tlc() -> None:
-        runs.extend(explorers.explore(smaller) + explorers.tlc(smaller, properties=True))
-        runs.extend(explorers.tlc(smaller, properties=False))
-
     found.attempt("Ionian", lambda: runs.extend(explorers.explore(space)))
     found.attempt("Spin", lambda: runs.extend(explorers.spin(space)), explorers.spin_missing())
-    found.attempt("TLC", beside_tlc, explorers.tlc_missing())
     explorers.agree(runs)
     versions = {"llvmlite": metadata.version("llvmlite")} | explorers.versions()
     return found.page(_PAGE, versions, rows=table(_HEADER, map(_row, runs))), found.failed

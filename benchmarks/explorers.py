@@ -1,25 +1,19 @@
-"""Measures how fast Ionian, Spin and TLC explore the same states.
+"""Measures how fast Ionian and Spin explore the same states.
 
-The peers take part if they are installed: Spin on `paxos.pml`, TLC on the output of
-`ionian export tla`.
+Spin takes part if it is installed, and runs `paxos.pml`.
 """
 
 from __future__ import annotations
 
-import os
 import re
 import shutil
-import subprocess
-import sys
 import tempfile
-import time
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
 
-from benchmarks.page import ROOT, BenchmarkError, call, ionian
+from benchmarks.page import BenchmarkError, call, ionian
 
-JAR = "TLA2TOOLS_JAR"
 MODEL = Path(__file__).with_name("paxos.pml")
 SPIN_SEARCHES = {"breadth-first": ("-DBFS",), "depth-first": ()}
 PEER_SECONDS = 150
@@ -90,16 +84,6 @@ def spin_missing() -> str:
     return f"Spin: no {' and no '.join(missing)} on the PATH" if missing else ""
 
 
-def tlc_missing() -> str:
-    """Why TLC cannot run; empty if it can."""
-    jar = os.environ.get(JAR)
-    if not jar:
-        return f"TLC: {JAR} is not set to the path of tla2tools.jar"
-    if not Path(jar).is_file():
-        return f"TLC: {JAR} is {jar}, which is not a file"
-    return "" if shutil.which("java") else "TLC: no java on the PATH"
-
-
 def spin(space: Space) -> list[Exploration]:
     """Explore Paxos with Spin's own exact searches, on one core.
 
@@ -139,65 +123,6 @@ def spin(space: Space) -> list[Exploration]:
     return found
 
 
-def tlc(space: Space, properties: bool) -> list[Exploration]:
-    """Explore with TLC and two workers.
-
-    The times are from start to exit, including Java's start, because TLC only reports whole
-    seconds.
-    """
-    with tempfile.TemporaryDirectory() as folder:
-        call(
-            [
-                sys.executable,
-                "-m",
-                "ionian",
-                "export",
-                "tla",
-                space.spec,
-                *space.scope,
-                "-o",
-                folder,
-            ],
-            PYTHONPATH=str(ROOT),
-        )
-        (configuration,) = Path(folder).glob("*.cfg")
-        if not properties:
-            lines = configuration.read_text(encoding="utf-8").splitlines(keepends=True)
-            configuration.write_text(
-                "".join(line for line in lines if not line.startswith(("INVARIANT", "PROPERTY"))),
-                encoding="utf-8",
-            )
-        command = [
-            "java",
-            "-XX:+UseParallelGC",
-            "-cp",
-            str(Path(os.environ[JAR]).resolve()),
-            "tlc2.TLC",
-            "-workers",
-            "2",
-            "-noGenerateSpecTE",
-        ]
-        began = time.perf_counter()
-        output = call(
-            [*command, "-config", configuration.name, configuration.stem],
-            folder=folder,
-            limit=PEER_SECONDS,
-        )
-        seconds = time.perf_counter() - began
-    states = int(_read(r"([\d,]+) distinct states found, 0 states left", output).replace(",", ""))
-    depth = int(_read(r"depth of the complete state graph search is (\d+)", output)) - 1
-    return [
-        Exploration(
-            f"TLC, {'all properties' if properties else 'no property'}",
-            space,
-            2,
-            states,
-            depth,
-            seconds,
-        )
-    ]
-
-
 def agree(found: list[Exploration]) -> None:
     """Raise BenchmarkError if the explorers did not explore the same states."""
     for name in {e.space.name for e in found}:
@@ -214,16 +139,6 @@ def versions() -> dict[str, str]:
     found = {}
     if not spin_missing():
         found["Spin"] = call(["spin", "-V"]).split(" -- ")[0].strip().removeprefix("Spin Version ")
-    if not tlc_missing():
-        done = subprocess.run(
-            ["java", "-cp", os.environ[JAR], "tlc2.TLC"],
-            capture_output=True,
-            text=True,
-            check=False,
-        )
-        found["TLC"] = next(
-            (line for line in done.stdout.splitlines() if "Version" in line), "unknown"
-        )
     return found
 
 

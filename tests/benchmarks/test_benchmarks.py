@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from benchmarks import __main__ as benchmark
-from benchmarks import commands, explorers
+from benchmarks import against_tlc, commands, explorers
 from benchmarks.explorers import Exploration
 from benchmarks.page import BenchmarkError, publish
 
@@ -41,12 +41,30 @@ def test_spin_explores_the_same_space(space):
 
 
 @pytest.mark.skipif(
-    bool(explorers.tlc_missing()),
+    bool(against_tlc.tlc_missing()),
     reason="needs java, and TLA2TOOLS_JAR set to the path of tla2tools.jar",
 )
 def test_tlc_explores_the_same_space():
-    (found,) = explorers.tlc(QUICK[1], properties=True)
-    assert (found.states, found.depth) == COUNTS[2]
+    page, _ = against_tlc.measure(quick=True)
+    assert f"| {COUNTS[2][0]:,} | Ionian |" in page
+    assert "| TLC |" in page
+
+
+def test_tlc_and_ionian_must_count_the_same_states():
+    ours = against_tlc.Check("Ionian", 73, against_tlc.Cost(1.0, 2.0, 3_000_000))
+    theirs = replace(ours, tool="TLC")
+    assert against_tlc.rows_of(QUICK[0], ours, theirs)[1][2:] == ("TLC", "1.0", "2.0", "3 MB")
+    with pytest.raises(BenchmarkError, match="Ionian counts 73 states, and TLC 72"):
+        against_tlc.rows_of(QUICK[0], ours, replace(theirs, states=72))
+
+
+def test_without_tlc_its_section_stays(tmp_path, monkeypatch, capsys):
+    monkeypatch.delenv(against_tlc.JAR, raising=False)
+    page = tmp_path / "page.md"
+    page.write_text("## Beside TLC\n\nkept\n")
+    assert publish(page, against_tlc.measure, ["--write"]) == 2
+    assert "TLA2TOOLS_JAR is not set to the path of tla2tools.jar" in capsys.readouterr().err
+    assert "kept" in page.read_text()
 
 
 def test_explorers_that_disagree_give_no_table():
@@ -83,11 +101,9 @@ def test_a_quick_run_replaces_no_page(tmp_path, capsys):
 
 def test_missing_peers_are_said_to_be_missing(monkeypatch, capsys):
     monkeypatch.setenv("PATH", "/nonexistent")
-    monkeypatch.delenv(explorers.JAR, raising=False)
     ours = Exploration("Ionian", QUICK[1], 1, *COUNTS[2], 0.1, 40_000_000)
     monkeypatch.setattr(explorers, "explore", lambda space: [ours])
     assert publish(benchmark.PERFORMANCE, benchmark.measure, ["--quick"]) == 0
     page = capsys.readouterr().out
     assert "- Spin: no spin and no gcc on the PATH" in page
-    assert "- TLC: TLA2TOOLS_JAR is not set to the path of tla2tools.jar" in page
     assert "| Ionian | 1 | 2 | 39,000 | 40 MB |" in page
