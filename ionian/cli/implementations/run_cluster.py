@@ -5,6 +5,7 @@ The command checks that the histories of their clients are linearizable.
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -342,6 +343,8 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
             ]
     if context.params["leases"] is not None:
         again.append("--leases" if context.params["leases"] else "--no-leases")
+    if done[-1].status == 1 and context.params["full"]:
+        return ""
     if done[-1].status == 1:
         return f"{' '.join(again)} --seed {last} --full (the run again, with all faults)"
     if done[-1].status:
@@ -350,7 +353,8 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
             "rest)"
         )
     if trace_file is not None:
-        return f"ionian trace validate {trace_file} (checks its nodes)"
+        return f"ionian trace validate {shlex.quote(str(trace_file))} (checks its nodes)"
     if history_file is not None:
-        return f"ionian linearize {history_file} --model {context.params['model']} --format ionian"
+        file, model = shlex.quote(str(history_file)), context.params["model"]
+        return f"ionian linearize {file} --model {model} --format ionian"
     return f"{' '.join(again)} --seed {last + 1} --runs {_MORE * len(done)}"

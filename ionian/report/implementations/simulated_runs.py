@@ -164,7 +164,10 @@ def print_runs(out: Console, done: Sequence[Run], full: bool, next_command: str)
         put(out, _operations(done), 0)
         print_caveats_of_runs(out, [run.caveats for run in done])
     beyond = f"{NOT_COVERED}: {', '.join(uncovered(last.caveats))}; " if last else ""
-    out.print(f"{beyond}next: {next_command}", soft_wrap=True)
+    if next_command:
+        out.print(f"{beyond}next: {next_command}", soft_wrap=True)
+    elif beyond:
+        out.print(beyond.removesuffix("; "), soft_wrap=True)
 
 
 def _operations(runs: Sequence[Run]) -> str:
