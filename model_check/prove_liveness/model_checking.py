@@ -1,7 +1,8 @@
 """Tests theorems in one scope, without their proofs: all fair runs, or a sample if it is large.
 
-The search for fair loops is that of `../liveness`. But here fairness and the forbidden steps
-depend on the state and on the theorem's parameters, so CPython does the work.
+Like `../liveness`, it looks for fair loops in strongly connected components. But it has a search of
+its own, in CPython, because here fairness and the forbidden steps depend on the state and on the
+theorem's parameters.
 """
 
 from __future__ import annotations

@@ -12,6 +12,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.explorer.levels import LEVELS
+from tests.docs.pages import text_of
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = (ROOT / "docs" / "how-to" / "explore-in-the-browser.md").read_text(encoding="utf-8")
@@ -29,6 +30,15 @@ def test_the_pages_have_the_buttons_that_it_names() -> None:
     ]
     assert len(named) >= 5
     assert [text for text in named if text not in PAGES] == []
+
+
+def test_the_drawing_works(load_spec) -> None:
+    (function,) = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+    module = load_spec(f"{text_of('lock_service.py')}\n\n{function}")
+    lock = module.LockService()
+    (start,) = lock.initial_states()
+    after = lock.step(start, lock.enabled(start)[0])
+    assert module.draw(lock.frame(after)) == "Open tickets: ■"
 
 
 def test_the_levels_are_counted() -> None:

@@ -23,8 +23,8 @@ COMMANDS = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=
 
 @pytest.mark.parametrize(
     ("history", "command", "shown", "status"),
-    [(h, *c, s) for h, c, s in zip(HISTORIES, COMMANDS, (1, 0), strict=True)],
-    ids=[1, 2],
+    [(h, *c, s) for h, c, s in zip(HISTORIES, COMMANDS, (1, 1, 0), strict=True)],
+    ids=[1, 2, 3],
 )
 def test_an_example(
     history: str,

@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 from ionian.model_check.shared.process.cache_folder import cache_root
+from tests.ionian.explorer import test_shown_commands
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
@@ -70,6 +71,7 @@ COMMANDS = {
     "ionian prove raft": Command(long=True),
     "ionian prove paxos": Command(long=True),
     "ionian check raft --nodes 3 --terms 2": Command(),
+    'ionian break raft --rule "vote once per term"': Command(),
     "ionian check paxos --acceptors 5 --ballots 2": Command(),
     "ionian refine impl raft --nodes 3 --seeds 1": Command(),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(),
@@ -169,7 +171,14 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    assert set(SHOWN) <= set(COMMANDS)
+    served = {f"ionian {command}" for command in test_shown_commands.COMMANDS}
+    assert set(SHOWN) <= {*COMMANDS, *served}
+
+
+def test_the_python_is_from_the_example_that_it_names() -> None:
+    (lines,) = (text.splitlines() for language, text in BLOCKS if language == "python")
+    example = (ROOT / "examples" / "three_counters.py").read_text(encoding="utf-8")
+    assert set(lines) <= set(map(str.strip, example.splitlines()))
 
 
 @pytest.mark.slow

@@ -10,9 +10,12 @@ import ionian
 import ionian.objects
 import ionian.spec.language
 from ionian.generate import commands as reference
+from ionian.model_check import histories
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.model_check.tla import export
+from ionian.model_check.traces.validate import check_trace
 from ionian.spec.abstract.consensus import Consensus
-from tests.docs.pages import DOCS
+from tests.docs.pages import DOCS, text_of
 from tests.released.surface import JSON_COMMANDS, json_of
 
 CLI = reference.PAGE.read_text(encoding="utf-8")
@@ -67,6 +70,18 @@ def test_the_arguments_and_the_result_of_check():
     assert {name for names, _ in table(API, "field of `Result`") for name in names} <= set(
         dir(result)
     )
+
+
+def test_the_paired_options_and_keywords_exist():
+    functions = {**vars(histories), "check_trace": check_trace, "export": export}
+    commands = dict(reference.commands())
+    for (command,), options, (call, *_), _ in table(API, "command"):
+        assert set(options) <= {name for option in commands[command].params for name in option.opts}
+        name, *keywords = re.findall(r"\w+", call)
+        known = set(inspect.signature(functions.get(name) or getattr(ionian, name)).parameters)
+        if name == "Replica":  # it takes `**options`
+            known |= set(re.findall(r"`(\w+)", text_of("reference/replica.md")))
+        assert set(keywords) <= known, call
 
 
 def test_the_other_names_can_be_imported():

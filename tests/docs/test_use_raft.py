@@ -110,11 +110,7 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
 
 
 def count_on_after_a_kill(tmp_path, option=""):
-    (program,) = re.findall(
-        r"```python\n(import asyncio.*?)```",
-        (ROOT / "README.md").read_text(encoding="utf-8"),
-        flags=re.DOTALL,
-    )
+    program = (ROOT / "examples/three_counters.py").read_text(encoding="utf-8")
     program = program.replace("id=n, ", f"id=n, {option}")
     options = {
         "cwd": tmp_path,

@@ -1,0 +1,46 @@
+"""A replicated counter. Run `python three_counters.py N` in three terminals, with N from 1 to 3.
+
+Counting begins once two of them run. Kill any one, and the others keep counting.
+"""
+
+import asyncio
+import contextlib
+import sys
+
+from ionian import Replica
+
+
+class Counter:
+    """The object that each node keeps a copy of."""
+
+    value = 0
+
+    def apply(self, amount: int) -> int:
+        """Execute a command. Every node does so, in the same order."""
+        self.value += amount
+        return self.value
+
+    def snapshot(self) -> int:
+        """The state, which replaces the old part of the log."""
+        return self.value
+
+    def restore(self, value: int) -> None:
+        """Continue from a snapshot."""
+        self.value = value
+
+
+async def main(n: int) -> None:
+    """Add 1 every second, and print the total of all nodes."""
+    members = {1: "127.0.0.1:7001", 2: "127.0.0.1:7002", 3: "127.0.0.1:7003"}
+    # The long timeout leaves time to start the other terminals.
+    replica = Replica(Counter(), id=n, members=members, folder=f"data/{n}", timeout=300)
+    async with replica:
+        while True:
+            await replica.submit(1)  # on a majority's disks; applied once
+            print(await replica.read(lambda counter: counter.value))  # linearizable
+            await asyncio.sleep(1)
+
+
+if __name__ == "__main__":
+    with contextlib.suppress(KeyboardInterrupt):
+        asyncio.run(main(int(sys.argv[1])))
