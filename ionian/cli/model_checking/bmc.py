@@ -61,8 +61,10 @@ def bmc(
 ) -> int:
     """Run bounded model checking with Z3.
 
-    Use it where `check` finds too many states. Z3 tries 0 steps, then 1, 2, ... up to --max-depth,
-    so the first violation has the fewest steps. Longer behaviours are not checked.
+    Try `check --max-depth` first, which is usually faster. Use this command if that runs out of
+    memory within a few steps, as with nine nodes; docs/explanation/check-or-bmc.md compares them.
+    Z3 tries 0 steps, then 1, 2, ... up to --max-depth, so the first violation has the fewest steps.
+    Longer behaviours are not checked.
 
     Exit status: 0 holds, 1 violated, 2 usage or spec error, 3 stopped early.
     """
