@@ -165,7 +165,7 @@ class Campaign(BaseResult):
 
     def _gaps(self) -> Iterator[Caveat]:
         system = self.system
-        if sizes := [str(nodes) for nodes in sorted({*MIX}) if nodes not in self.sizes]:
+        if sizes := [str(nodes) for nodes in range(1, max(MIX) + 1) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
         if system.make_node:  # its spec has steps for the habits of many other Rafts
             yield from not_covered("skipped", "snapshots", "membership changes")

@@ -31,8 +31,11 @@ class _Adapter(RunAdapter):
             reads_by_quorum=True,
         )
 
-    def _has_room(self) -> bool:
+    def has_room(self) -> bool:
         return bool(min(self.config.max_open_slots, self.config.max_batch_bytes) >= _ROOM)
+
+    def may_overload(self) -> bool:
+        return bool(self.config.max_open_slots < _ROOM)
 
 
 class MultiPaxosCluster(cluster.ScriptedCluster):

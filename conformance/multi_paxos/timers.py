@@ -9,6 +9,8 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 - With CheckQuorum, a leader that hears no quorum for two timeouts steps down.
 - Otherwise only a higher ballot deposes a leader. It never steps down within a timeout of its
   election, or of answers from a quorum.
+- With CheckQuorum, a node that leads, or has heard its leader within a timeout, promises to no
+  other candidate. `Config.check_quorum` has the exception.
 """
 
 from __future__ import annotations
@@ -16,14 +18,14 @@ from __future__ import annotations
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.elections import TimerBounds
 from ionian.impl.host import events
-from ionian.impl.multi_paxos import Config, Node, Role, messages
+from ionian.impl.multi_paxos import Ballot, Config, Node, Role, messages
 from ionian.impl.multi_paxos.contact import ROLL_CALL
 
 MUST_NOT = "Only a ballot that no promise forbids, or a new role, delays an election."
 MUST = "A follower that has voted for its leader waits for an election timeout."
 CHECK_QUORUM = "With check_quorum, a leader steps down if it hears no quorum."
 STAYS = "A leader stays until it learns of a higher ballot, or check_quorum finds no quorum."
-
+STICKS = "With check_quorum, a node that leads or hears a leader ignores other candidates."
 
 _OF_LEADERS = (messages.Accept, messages.Commit, messages.LeaseRequest)
 
@@ -35,9 +37,11 @@ class ElectionTimer(TimerBounds):
         super().__init__(config, node, shown)
         self._role, self._promised = node.role, node.max_bal
         self._last_ready = 0
+        self._candidates = _Candidates(config, node)
 
     def observe(self, event: events.Event) -> None:
         """Follow an event. Raises WrongEvent if the timer breaks a rule."""
+        self._candidates.observe(event, self._role, self._promised)
         if type(event) is events.Tick:
             self._now += 1
         elif type(event) is events.Deliver:
@@ -88,3 +92,47 @@ class ElectionTimer(TimerBounds):
         if waited < least:
             wrong = f"{self._name} starts an election after {waited} of {least} election_ticks"
             raise WrongEvent(wrong, MUST)
+
+
+class _Candidates:
+    """Which candidates one incarnation of a node must ignore."""
+
+    def __init__(self, config: Config, node: Node) -> None:
+        self._config, self._node = config, node
+        self._leader: int | None = None
+        """The leader that the node has followed since its last election."""
+        self._silent_for = 0
+        """The ticks since it has heard that leader, or since that election."""
+        self._has_ticked = False
+        """Whether there has been a tick since that election."""
+        self._has_waited = False
+        """Whether another node has ever ended a wait of this follower."""
+        self._asked: set[Ballot] = set()
+
+    def observe(self, event: events.Event, role: Role, promised: Ballot | None) -> None:
+        """Follow an event, before which the node had this role and promise. Raises WrongEvent."""
+        node, m = self._node, getattr(event, "message", None)
+        has_promised = type(m) is messages.Prepare and node.max_bal != promised
+        follows = isinstance(m, _OF_LEADERS) and node.leader == m.sender
+        follows = follows and (promised is None or m.ballot >= promised)
+        if type(m) is messages.Prepare:
+            if has_promised and self._must_ignore(m, role):
+                state = "leads" if role is Role.LEADER else f"hears its leader n{self._leader}"
+                wrong = f"n{self._config.id} {state}, but promises to candidate n{m.sender}"
+                raise WrongEvent(wrong, STICKS)
+            self._asked.add(m.ballot)
+        if type(event) is events.Tick:
+            self._silent_for += 1
+            self._has_ticked = node.role is not Role.CANDIDATE
+        if (has_promised or follows) and role is Role.FOLLOWER and self._silent_for:
+            self._has_waited = True
+        if has_promised or node.role not in (role, Role.LEADER):
+            self._leader, self._silent_for, self._has_ticked = None, 0, False
+        if follows:
+            self._leader, self._silent_for = node.leader, 0
+
+    def _must_ignore(self, m: messages.Prepare, role: Role) -> bool:
+        config = self._config
+        follows = self._leader not in (None, m.sender) and self._silent_for < config.election_ticks
+        has_clock = self._has_ticked or (self._has_waited and m.ballot not in self._asked)
+        return config.check_quorum and has_clock and (follows or role is Role.LEADER)

@@ -11,11 +11,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from random import Random
 
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunAdapter, leader_of, leadership
 from ionian.conformance.oracles.permanent_faults import World
+from ionian.conformance.oracles.steady_load.clients import KINDS, SteadyLoad
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee
 from ionian.impl.liveness_oracle.membership_changes import Operator
 from ionian.impl.liveness_oracle.oracle import LivenessOracle, Stuck
@@ -27,6 +29,7 @@ __all__ = [
     "World",
     "bare_majority",
     "demand_liveness",
+    "draw_load",
     "draw_permanent_faults",
     "draw_world",
     "leader_of",
@@ -91,6 +94,25 @@ def bare_majority(random: Random, cluster: DrivenCluster) -> World:
     return World(down=tuple(sorted(ids[: (len(ids) - 1) // 2])), in_flight_lost=True, brief=True)
 
 
+def draw_load(random: Random, cluster: AdaptableCluster) -> World:
+    """A random world without losses, in which all members keep submitting requests."""
+    promise = cluster.subject().promise
+    commands, reads, transfers, changes, compactions = KINDS
+    requests = random.choice([[commands, reads]] * 4 + [[commands], [reads]])
+    requests += [transfers] if promise.transfers and random.random() < 0.5 else []
+    requests += [changes] if promise.changes else []
+    requests += [compactions] if promise.transfers and random.random() < 0.5 else []
+    world = World(requests=tuple(requests))
+    return random.choice(
+        [
+            *[world] * 3,
+            replace(world, delay=2),
+            replace(world, slow_disk=random.choice([leader_of(cluster) or 1, *cluster.ids])),
+            replace(world, down=bare_majority(random, cluster).down),
+        ]
+    )
+
+
 # --- Demands
 
 
@@ -109,7 +131,7 @@ class Clients:
     """The clients and the operator of a cluster."""
 
     def __init__(self, cluster: AdaptableCluster, seed: int = 0) -> None:
-        self._cluster = cluster
+        self._cluster, self._seed = cluster, seed
         self._adapter = cluster.subject()
         self._oracle = LivenessOracle(self._adapter)
         self._random = Random(f"operator of {seed}")
@@ -117,6 +139,9 @@ class Clients:
 
     async def use_all(self, world: World) -> None:
         """Use the cluster in a world, and in those that follow it."""
+        if world.requests:
+            await self._use_steadily(world)
+            return
         await self._use(world)
         if self._adapter.promise.changes:
             await self._change_members(world)
@@ -146,6 +171,17 @@ class Clients:
             await oracle.demand_service()
             self._compare()
 
+    async def _use_steadily(self, world: World) -> None:
+        """Let the cluster become stable, and then put it under load."""
+        adapter, oracle = self._adapter, self._oracle
+        await self._use(World(down=world.down, brief=True))
+        leads = await oracle.demand_leader()
+        if not adapter.members(leads.node).is_settled:  # a new voter is down
+            await self._impose(Outage())
+            await oracle.demand_commands()
+            leads = await oracle.demand_leader()
+        SteadyLoad(adapter, leads, world, self._seed).run()
+
     async def _impose(self, outage: Outage) -> None:
         await self._oracle.impose(outage)
         if self._adapter.promise.changes:
@@ -162,12 +198,27 @@ class Clients:
         await operator.demand_notice_of_removal()
         self._adapter.enter(World())
         await self._impose(Outage())
-        await oracle.demand_at_each_member()
+        await self._use_each_member()
         if len(oracle.served()) < len(self._adapter.nodes):
             await oracle.demand_lasting_leader()
             await operator.demand_notice_of_removal()
         await oracle.impose(Outage(frozenset(self._spare_nodes())))
         await oracle.demand_commands()
+
+    async def _use_each_member(self) -> None:
+        """Read at all members at once, and then write. That takes few events.
+
+        Only if one of these requests is late does the oracle send them one by one.
+        """
+        s, oracle = self._adapter, self._oracle
+        for make in (s.read, *([partial(s.commands, 1)] if s.promise.forwards else [])):
+            requests = {n: make() for n in oracle.served()}
+            for n, request in requests.items():
+                request.ask(n)
+            await oracle.tick()
+            if not all(request.has_ended(n) for n, request in requests.items()):
+                await oracle.demand_at_each_member()
+                return
 
     def _spare_nodes(self) -> tuple[int, ...]:
         """As many nodes as a quorum can do without: the leader, and those without faults."""

@@ -47,7 +47,7 @@ class RunAdapter:
         """What the protocol and its options promise."""
         return LivenessGuarantee(10, self.cluster.patience, bears_cuts=False)
 
-    def _has_room(self) -> bool:
+    def has_room(self) -> bool:
         """Whether the limits of the Config leave room for a request beside steady writes."""
         return False
 
@@ -58,7 +58,7 @@ class RunAdapter:
 
     def enter(self, world: World) -> None:
         """Apply the delays and the load of a world. The oracle imposes its outage."""
-        self.world = replace(world, busy=world.busy and self._has_room())
+        self.world = replace(world, busy=world.busy and self.has_room())
         lateness = bool(world.slow_clock) + bool(world.slow_disk or world.bad_link)
         is_timely = not lateness and not self.world.busy and self.margin > 0
         is_punctual = lateness <= self.margin
@@ -152,6 +152,36 @@ class RunAdapter:
         self.cluster.requests += 1
         return b"%s %d after the run" % (kind, self.cluster.requests)
 
+    # --- What `steady_load/` needs besides
+
+    def may_overload(self) -> bool:
+        """Whether a limit of the Config is so small that a leader may refuse steady writes."""
+        return True
+
+    def term_at(self, n: int) -> object:
+        """The term or the ballot of a node."""
+        return _term_of(self.cluster.hosts[n].node)
+
+    def is_ahead(self, n: int, leader: int) -> bool:
+        """Whether a node has a later term or ballot than the leader."""
+        hosts = self.cluster.hosts
+        return bool(_term_of(hosts[n].node) > _term_of(hosts[leader].node))
+
+    def log_length(self, n: int) -> int:
+        """The number of entries that a new member may have to fetch from a node."""
+        return len(self.applied(n))
+
+    def lease_wait(self) -> float:
+        """The most ticks for which a new leader waits for old leases, after a transfer."""
+        return 0
+
+    def compact(self, n: int) -> None:
+        """Logs are kept whole."""
+
+    def missed_snapshots(self) -> int:
+        """How often a storage has not had its snapshot at hand."""
+        return 0
+
     # --- Time
 
     async def tick(self) -> None:
@@ -224,11 +254,11 @@ class RunAdapter:
 def leadership(cluster: DrivenCluster) -> Leadership | None:
     """The latest term or ballot that has a leader, and this leader."""
     leaders = [(n, host.node) for n, host in cluster.hosts.items() if cluster.role(n) == "leader"]
-    found = [
-        Leadership(node.current_term if hasattr(node, "current_term") else node.max_bal, n)
-        for n, node in leaders
-    ]
-    return max(found, default=None)
+    return max((Leadership(_term_of(node), n) for n, node in leaders), default=None)
+
+
+def _term_of(node: Any) -> Any:
+    return node.current_term if hasattr(node, "current_term") else node.max_bal
 
 
 def leader_of(cluster: DrivenCluster) -> int | None:

@@ -7,7 +7,7 @@ from dataclasses import dataclass, fields, replace
 
 from ionian.impl.liveness_oracle.guarantee import Link, Outage
 from ionian.impl.liveness_oracle.oracle import describe_cuts, names_with_verb
-from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.shared.words.wording import counted, listed
 
 
 @dataclass(frozen=True, repr=False)
@@ -40,6 +40,10 @@ class World:
     """Other clients never stop writing, as far as the limits of the Config leave room for that."""
     lasting: bool = False
     """All operations are demanded, but no other nodes fail afterwards."""
+    requests: tuple[str, ...] = ()
+    """All members keep submitting these kinds of requests, and retry none (`steady_load/`)."""
+    delay: int = 1
+    """Under that load, a message takes at most this many ticks."""
 
     @property
     def outage(self) -> Outage:
@@ -65,6 +69,9 @@ class World:
         found += [f"n{self.slow_disk} has a slow disk"] if self.slow_disk else []
         found += [f"n{self.slow_clock} has a slow clock"] if self.slow_clock else []
         found += ["other clients keep writing"] if self.busy else []
+        if self.requests:
+            found.append(f"they keep asking for {listed(self.requests)}")
+            found.append(f"a message takes up to {counted(self.delay, 'tick')}")
         return listed(found)
 
     def renamed(self, names: Mapping[int, int | None]) -> World:
@@ -92,3 +99,5 @@ class World:
         yield from (replace(self, **{name: getattr(World(), name)}) for name in self._faults())
         for link in self.cuts:
             yield replace(self, cuts=tuple(other for other in self.cuts if other != link))
+        for kind in self.requests:
+            yield replace(self, requests=tuple(other for other in self.requests if other != kind))

@@ -16,6 +16,8 @@ NO_MESSAGE = "no such message"
 """A placeholder for a message that the spec has not sent."""
 NOT_SENT = "did not send it"
 """A placeholder for a message that only the spec has sent."""
+_SHOWN = 2
+"""The number of differences in the message of the exception."""
 
 
 @dataclass(frozen=True)
@@ -119,7 +121,9 @@ class RefinementViolation(Exception):
     false_helpers: list[Refusal] = field(default_factory=list)
 
     def __str__(self) -> str:
-        return f"event {self.number}, {self.event}: {self.note or 'no step of the spec matches it'}"
+        why = self.note or (self.reason and self.reason.why) or "no step of the spec matches it"
+        differences = [*dict.fromkeys(map(str, self.differences))][:_SHOWN]
+        return "\n".join([f"event {self.number}, {self.event}: {why}", *differences])
 
     def to_json(self) -> dict[str, object]:
         """The violation as text."""

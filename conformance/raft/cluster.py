@@ -69,6 +69,8 @@ class RaftCluster(cluster.ScriptedCluster):
             self.checker.sampler.moments = ()  # the invariant reads the fields of a plain storage
         self._unreported: set[tuple[int, int]] = set()
         """The links on which a snapshot was sent since the last report."""
+        self.missed_snapshots = 0
+        """How often a lax storage has not had its snapshot at hand."""
         self._config = next(iter(self.hosts.values())).config
         self._clocks = Clocks(self.hosts, self._config.max_drift)
 
@@ -84,6 +86,7 @@ class RaftCluster(cluster.ScriptedCluster):
             host = self.hosts[event.host]
             if isinstance(host, LaxRaftCaller) and host.shown.has_lacked:
                 host.shown.has_lacked = False
+                self.missed_snapshots += 1
                 self.checker(auxiliary_events.NoSnapshot(event.host))
         self.checker(event)
 
@@ -330,6 +333,7 @@ class RaftAdapter(RunAdapter):
         self._compacts = compacts
         self._quorums = ChangingQuorums(self.config.voters)
         self._looked_at = -1
+        self._missed_before = cluster.missed_snapshots
 
     def _promise(self) -> LivenessGuarantee:
         config = self.config
@@ -342,10 +346,32 @@ class RaftAdapter(RunAdapter):
             changes=config.dynamic_members,
         )
 
-    def _has_room(self) -> bool:
+    def has_room(self) -> bool:
+        """Whether the windows and the batches are large enough for steady writes."""
         config = self.config
         least_bytes = min(config.max_batch_bytes, config.max_uncommitted_bytes)
         return config.max_inflight >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
+
+    def may_overload(self) -> bool:
+        """Whether steady writes can reach `max_uncommitted_bytes`."""
+        return self.config.max_uncommitted_bytes < _ROOM * _COMMAND_BYTES
+
+    def log_length(self, n: int) -> int:
+        """The last index of a node."""
+        return self.cluster.hosts[n].disk.storage.last_index()
+
+    def lease_wait(self) -> float:
+        """The wait of a new leader, on the slowest clock."""
+        drift = self.config.max_drift
+        return self.config.lease_ticks * (1 + drift) / (1 - drift) ** 2
+
+    def compact(self, n: int) -> None:
+        """A node replaces what it has applied by a snapshot."""
+        self.cluster.compact(n)
+
+    def missed_snapshots(self) -> int:
+        """How often a storage has not had its snapshot at hand, since the liveness check began."""
+        return self.cluster.missed_snapshots - self._missed_before
 
     def is_quorum(self, nodes: frozenset[int]) -> bool:
         """Whether nodes are a quorum of the committed configuration, and of their later ones."""

@@ -11,6 +11,7 @@ from typing import Any
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.diverging_logs import DivergingLogs
 from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
+from ionian.conformance.raft.actions.overlaps import overlap
 from ionian.conformance.raft.actions.situations import (
     SITUATIONS,
     snapshot_under_way,
@@ -285,5 +286,7 @@ RUNS = Runs(
     undefended_runs=1,
     diverge_logs=lambda cluster, random: DivergingLogs(cluster, random).play(),
     interruption=interrupt_changes,
+    overlap=overlap,
+    loaded_runs=2.5,
 )
 """How `impl/raft` is run."""

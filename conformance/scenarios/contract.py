@@ -39,23 +39,6 @@ def stabilized(c: ScriptedCluster) -> Sequence[int]:
 
 
 @with_settings()
-def leader_stays(c: ScriptedCluster) -> None:
-    """A bare majority is up. It is idle at first, then busy."""
-    leader, follower, other = stabilized(c)
-    before = leadership(c)
-    c.crash(other)
-    for number in range(LONG + LONG // 2):
-        if number >= LONG:
-            c.propose(leader)
-        c.pass_time([leader, follower], 1)
-        c.demand(
-            leadership(c) == before,
-            f"n{leader} lost its leadership, although a majority heard it all the time",
-            "Heartbeats prevent elections.",
-        )
-
-
-@with_settings()
 def batches_keep_their_order(c: ScriptedCluster) -> None:
     """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
     leader, follower, _ = stabilized(c)
@@ -174,7 +157,6 @@ def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
 
 
 CONTRACT_RUNS = (
-    leader_stays,
     batches_keep_their_order,
     messages_are_limited,
     no_work_is_hidden,

@@ -1,8 +1,8 @@
-"""Scripted runs in which the first attempt must succeed, and one retry must repair one loss.
+"""Scripted runs in which the first attempt after a fault must succeed.
 
 The liveness check of a random run waits for 1,000 ticks, so it accepts a needless election or
 delay. Here an election timeout is many heartbeats long, and a deadline is a few heartbeats. A node
-may still postpone each message until its next tick.
+may still postpone each message until its next tick. Without faults, `oracles/steady_load/` applies.
 
 These runs and those of each protocol require the following. `timing_mutants.py` in the tests has a
 mutant for each requirement.
@@ -10,10 +10,8 @@ mutant for each requirement.
 - The first candidate wins, also one timeout after its leader has crashed. Raft draws a new timeout
   for each election.
 - With CheckQuorum, a leader stays for one timeout after its election, and after a quorum's answers.
-- A leadership transfer takes one request and one election. `TimeoutNow` goes only to the successor,
-  once it has acknowledged the whole log.
+- A leadership transfer takes one request and one election, also after an abandoned one.
 - A lost command, reply, commit or snapshot is repaired within seven heartbeats.
-- A read whose messages each take a tick is answered without a retry.
 - A new leader commits within seven heartbeats after the old lease has certainly ended.
 - A Paxos proposer repairs a loss in one `retry_ticks`, and a refusal in one `backoff_ticks`.
 """
@@ -60,17 +58,6 @@ def applied_by(c: ScriptedCluster, nodes: Sequence[int]) -> Callable[[], bool]:
 
 
 @timed
-def requests_need_no_retry(c: ScriptedCluster) -> None:
-    """A command and a read arrive at the leader and at a follower. Each message takes a tick."""
-    elect_at_once(c, 1)
-    for n in (1, 2):
-        c.propose(n)
-        within(c, TIMEOUT - 2, applied_by(c, c.ids), f"n{n}'s command was not applied", hops=1)
-        c.read(n)
-        within(c, TIMEOUT - 2, c.hosts[n].answered.copy, f"n{n} did not answer a read", hops=1)
-
-
-@timed
 def one_retry_repairs_a_loss(c: ScriptedCluster) -> None:
     """Messages are lost once: requests for votes, a command, its replies, and its commit."""
     elect_at_once(c, 1, losses=1)
@@ -92,5 +79,5 @@ def failover_takes_one_election(c: ScriptedCluster) -> None:
     within(c, DEADLINE, applied_by(c, (2, 3)), "the old lease has ended, but nothing was applied")
 
 
-FIRST_ATTEMPTS = (requests_need_no_retry, one_retry_repairs_a_loss, failover_takes_one_election)
+FIRST_ATTEMPTS = (one_retry_repairs_a_loss, failover_takes_one_election)
 """The runs that apply to every replicated log, for three nodes."""

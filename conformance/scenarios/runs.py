@@ -116,12 +116,14 @@ class Runs:
         brief_runs: The number of runs of a seed that focus on single events.
         diverge_logs: Implements the action `diverge_logs`.
         interruption: Implements the action `interrupt_changes`.
+        overlap: Implements the action `overlap`.
         optional_checks: The checks that need an optional attribute, each with its caveat.
         clock_bound: The setting that says how wrong the clocks of leases may be.
         featured_runs: The number of runs of a seed that mix all small actions.
         outage_runs: The number of runs of a seed whose faults never end.
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
         undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
+        loaded_runs: The mean number of runs of a seed that end under a steady, concurrent load.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -150,6 +152,8 @@ class Runs:
     has_lax_callers: bool = False
     full_seeds: int = 1
     undefended_runs: int = 0
+    loaded_runs: float = 0
+    overlap: Callable[[Any, Random], None] | None = None
 
     @property
     def name(self) -> str:
@@ -229,6 +233,8 @@ class Runs:
         if interrupt := self.interruption:
             kind = ActionKind(lambda p: interrupt(p.c, p.random), 0, "reconfigure", fewest_nodes=2)
             table["interrupt_changes"] = kind
+        if overlap := self.overlap:
+            table["overlap"] = ActionKind(lambda p: overlap(p.c, p.random), 0.2, fewest_nodes=2)
         return table
 
     def focuses(self, nodes: int) -> list[Focus]:
@@ -250,10 +256,24 @@ class Runs:
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             return drawn | SHORT_TIMEOUTS | {"spares": random.randrange(nodes)}
 
+        def with_some_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            timers = {"election_ticks": 5, "heartbeat_ticks": 1}
+            return (
+                random.choice([{}, drawn]) | timers | {"spares": random.randrange(nodes // 2 + 1)}
+            )
+
         def roomy(random: Random, _: dict[str, Any]) -> dict[str, Any]:
             # Only the default limits leave room for steady writes.
             return SHORT_TIMEOUTS | ({"spares": 1} if self.interruption else {})
 
+        def patient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+            # Messages take ticks, and half of the runs have the default limits.
+            timers = {"election_ticks": 20, "heartbeat_ticks": random.choice([1, 1, 2])}
+            return random.choice([{}, drawn]) | timers
+
+        loaded = partial(
+            Focus, others=(0, 0, 3, 8), endings=(LivenessCheck.STEADY_LOAD,), settings=patient
+        )
         brief = (LivenessCheck.BARE_MAJORITY, LivenessCheck.ALL_NODES)
         mostly_brief = (LivenessCheck.FULL, *brief * self.full_ends)
         faulty = (LivenessCheck.BARE_MAJORITY, LivenessCheck.OUTAGE, LivenessCheck.NONE)
@@ -280,6 +300,8 @@ class Runs:
             cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.2 if mixed else 0, endings=steady, settings=roomy, boost=8),
+            loaded("propose", self.loaded_runs, features=0.6, boost=2),
+            short("overlap", 3, (3,), features=0.3, settings=with_some_spares, boost=2),
             cold("diverge_logs", 25 if nodes >= 5 else 2, boost=3),  # it rarely works with fewer
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]

@@ -45,5 +45,5 @@ def test_the_report_shows_every_caveat(tmp_path, capsys):
     caveats = json.loads(file.read_text())["caveats"]
     assert all(caveat["what"] in shown for caveat in caveats)
     beyond = [name for c in caveats if c["what"] == "not covered" for name in c["names"]]
-    assert "2, 3, 4, 5, 7 nodes" in beyond
+    assert "2, 3, 4, 5, 6, 7 nodes" in beyond
     assert f"not covered: {'; '.join(beyond)} next:" in shown

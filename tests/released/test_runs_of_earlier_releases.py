@@ -46,3 +46,14 @@ def test_each_former_kind_makes_a_run(kind):
     outcome = getattr(RAFT, kind)(0, 0, 3)
     assert outcome.failure is None
     assert outcome.steps > 5
+
+
+def test_a_printed_test_still_finds_its_scripted_run():
+    from ionian.conformance.raft import RaftCluster
+    from ionian.conformance.raft.scripted_runs.contract import removed_node_campaigns
+    from ionian.conformance.scenarios.first_attempt import requests_need_no_retry
+
+    removed_node_campaigns(c := RaftCluster(3, spares=0, pre_vote=False, check_quorum=False))
+    assert (c.role(1), c.role(3)) == ("leader", "candidate")
+    requests_need_no_retry(c := RaftCluster(3, election_ticks=16, heartbeat_ticks=1))
+    assert all(host.answered for host in c.hosts.values())

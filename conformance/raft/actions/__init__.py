@@ -3,4 +3,5 @@
 - `situations.py`: scripted sequences with reads, leadership transfers and snapshots.
 - `diverging_logs.py`: successive leaders overwrite each other's entries.
 - `interrupted_changes.py`: a node crashes during a membership change.
+- `overlaps.py`: a transfer, a membership change, a snapshot or a read begins during another.
 """

@@ -195,7 +195,7 @@ class Checker(RefinementChecker):
         self._queue(t, event)
 
     def _refusal(self, t: TrackedNode, event: auxiliary_events.Refusal) -> None:
-        self._monitors[event.host].options.refuses(event, t.view, view_of(_node(t.state.host)))
+        self._monitors[event.host].refuses(event, view_of(_node(t.state.host)))
 
     def _no_snapshot(self, _: TrackedNode, event: auxiliary_events.NoSnapshot) -> None:
         self._monitors[event.host].flow.lacks_snapshot()

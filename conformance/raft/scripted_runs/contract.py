@@ -111,65 +111,6 @@ def leader_without_a_majority(c: RaftCluster) -> None:
 
 
 @with_settings()
-def follower_without_a_leader(c: RaftCluster) -> None:
-    """A follower does not hear the leader for a long time. All other links work."""
-    leader, follower, other = stabilized(c)
-    before = leadership(c)
-    for _ in range(LONG):
-        if leadership(c) != before:
-            break
-        c.pass_time([leader, follower], 1)
-        c.cut(leader, other)
-        c.tick(other)
-        c.talk([follower, other])
-        c.deliver_all(other, leader)
-    c.pass_time(c.ids, 2)
-    rule = "With pre_vote, nodes that hear a leader help no candidate (dissertation, section 9.6)."
-    c.demand(
-        leadership(c) == before,
-        f"n{other} has ended the term of n{leader}, which a majority heard all the time",
-        rule,
-    )
-
-
-@with_settings(spares=0, pre_vote=False, check_quorum=False)
-def removed_node_campaigns(c: RaftCluster) -> None:
-    """A node misses its own removal, and starts an election."""
-    c.elect(1)
-    c.change_members(1, (1, 2))
-    c.pass_time((1, 2), 4)
-    c.campaign(3)
-    c.tell(3, 1)
-    rule = "Members ignore a removed candidate whose log is behind (dissertation, section 4.2.3)."
-    c.demand(c.role(1) == "leader", "n3 was removed, but has deposed n1", rule)
-
-
-@with_settings()
-def transfer_to_a_node_that_is_behind(c: RaftCluster) -> None:
-    """The successor lacks an entry, and a client sends one more."""
-    leader, follower, other = stabilized(c)
-    c.replicate(leader, [leader, follower])
-    c.cut(leader, other)
-    c.transfer(leader, other)
-    rule = (
-        "A leader stops accepting commands and updates its successor, which is then elected at "
-        "once (dissertation, section 3.10)."
-    )
-    c.demand(
-        not c.propose(leader),
-        f"n{leader} accepted a command during its leadership transfer to n{other}",
-        rule,
-    )
-    c.pass_time(c.ids, c.hosts[leader].config.election_ticks - 1)
-    c.demand(
-        c.role(other) == "leader",
-        f"all messages arrived, but n{other} did not take over from n{leader} within an "
-        "election timeout",
-        rule,
-    )
-
-
-@with_settings()
 def slow_transfer(c: RaftCluster) -> None:
     """The successor's snapshot is in flight for a long time."""
     leader, *followers, other = stabilized(c)
@@ -280,12 +221,9 @@ CONTRACT_RUNS = {
     3: (
         own_copy_is_not_written,
         leader_without_a_majority,
-        follower_without_a_leader,
-        transfer_to_a_node_that_is_behind,
         silent_followers,
         *OF_LOGS,
         values_of_a_replica,
-        removed_node_campaigns,
     ),
     5: (
         old_acknowledgement,

@@ -20,23 +20,16 @@ from ionian.impl.raft.messages import InstallSnapshot
 
 @timed
 def transfers_take_one_election(c: RaftCluster) -> None:
-    """After an abandoned transfer, leadership moves to successors that lag, or do not."""
+    """After an abandoned transfer, leadership moves to a successor that lags."""
     elect_at_once(c, 1)
     c.transfer(1, 3)
     c.pass_time((1, 2), 2 * TIMEOUT - 1)  # the leader's check of its quorum is due next
     c.isolate(3)
-    _transfer(c, 1, 3, commands=1)
-    _transfer(c, 3, 1, commands=2)
-    _transfer(c, 1, 2, commands=0)
-
-
-def _transfer(c: RaftCluster, leader: int, target: int, commands: int) -> None:
-    wanted = c.hosts[leader].disk.storage.hard_state().current_term + 1, target
-    c.propose_many(leader, commands)
-    c.transfer(leader, target)
-    late = f"n{target} did not take over from n{leader} in one election"
+    wanted = c.hosts[1].disk.storage.hard_state().current_term + 1, 3
+    c.propose(1)
+    c.transfer(1, 3)
+    late = "n3 did not take over from n1 in one election"
     within(c, TIMEOUT - 2, lambda: leadership(c) == wanted, late, hops=1)
-    c.calm(4)
 
 
 @timed

@@ -13,7 +13,12 @@ from enum import Enum
 from random import Random
 from typing import Any, NamedTuple
 
-from ionian.conformance.oracles.liveness import World, bare_majority, draw_permanent_faults
+from ionian.conformance.oracles.liveness import (
+    World,
+    bare_majority,
+    draw_load,
+    draw_permanent_faults,
+)
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.random_runs.actions import Action, ActionKind
 from ionian.conformance.scenarios.random_runs.swarm import varied
@@ -25,7 +30,7 @@ _TOURNAMENT = 16
 
 
 class LivenessCheck(Enum):
-    """The liveness check at the end of a run. The last three cost more than most runs.
+    """The liveness check at the end of a run. The last four cost more than most runs.
 
     Where members can change, the checks with faults also demand a membership change.
     """
@@ -37,6 +42,7 @@ class LivenessCheck(Enum):
     FULL_OUTAGE = "all operations, under permanent faults"
     STEADY_WRITES = "all operations, under permanent faults and steady writes"
     FULL = "all operations, under changing faults"
+    STEADY_LOAD = "concurrent requests at all members, without losses and without retries"
 
     @property
     def is_outage(self) -> bool:
@@ -53,6 +59,8 @@ class LivenessCheck(Enum):
             return True
         if self is LivenessCheck.FULL:
             return cluster.recover()
+        if self is LivenessCheck.STEADY_LOAD:
+            return cluster.recover(draw_load(random, cluster))
         if self is LivenessCheck.ALL_NODES:
             world = World()
         elif self is LivenessCheck.BARE_MAJORITY:
@@ -166,7 +174,8 @@ def draw_focused(
         return draw_action(random, kind, start.nodes)._replace(hops=0)
 
     ending = random.choice(focus.endings)
-    actions = [] if ending.is_outage else [without_hops("lower_limits")]
+    is_busy = ending.is_outage or ending is LivenessCheck.STEADY_LOAD
+    actions = [] if is_busy else [without_hops("lower_limits")]
     if random.random() < focus.stabilized:
         actions.append(without_hops("stabilize"))
     repeats, others = random.choice(focus.repeats), random.choice(focus.others)

@@ -100,7 +100,7 @@ class _Command(GroupedCommand):
     type=click.IntRange(min=1),
     default=None,
     metavar="N",
-    help="Number of nodes. Default: a mix from 1 to 7.",
+    help="Number of nodes. Default: a mix of 1 to 5, and 7.",
 )
 @click.option(
     "--workers",

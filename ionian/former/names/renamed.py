@@ -56,16 +56,28 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "look=view_of Server=NodeState",
         "former.checkers": "cells",
     },
+    "conformance.raft.refinement.rules.flow_control": {
+        "conformance.raft.refinement.rules.transfers": "SUCCESSOR"
+    },
     "conformance.raft.refinement.rules.members": {
         "impl.liveness_oracle.guarantee": "is_quorum=decides",
         "": "stands_in=may_campaign_in",
     },
     "conformance.raft.refinement.rules.monitor": {"": "Watch=NodeMonitor"},
+    "conformance.raft.refinement.rules.options": {
+        "conformance.raft.refinement.rules.candidates": "STICKS"
+    },
     "conformance.raft.refinement.rules.replies": {"": "Answers=Replies"},
     "conformance.raft.refinement.rules.timers": {"conformance.oracles.elections": "RESTARTS"},
     "conformance.raft.refinement.steps": {"": "Guide=RaftSearch Happening=NodeEvent"},
     "conformance.raft.scenarios": {"": "stand=campaign tell=RaftCluster.tell"},
-    "conformance.raft.scripted_runs.contract": {"": "DUTIES=CONTRACT_RUNS"},
+    "conformance.raft.scripted_runs.contract": {
+        "": "DUTIES=CONTRACT_RUNS",
+        "former.scripted_runs": (
+            "follower_without_a_leader=lone_candidate removed_node_campaigns=lone_candidate "
+            "transfer_to_a_node_that_is_behind=under_load"
+        ),
+    },
     "conformance.refactor_check.coverage.probes": {"": "Sightings=ProbeHits"},
     "conformance.refactor_check.differential.behaviour": {"": "HASTE=SHRINK_SPEEDUP"},
     "conformance.refactor_check.differential.outputs": {"": "Contrast=OutputDiff"},
@@ -83,7 +95,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "conformance.scenarios.replay": "*",
         "": "Cluster=ScriptedCluster",
     },
+    "conformance.scenarios.first_attempt": {
+        "former.scripted_runs": "requests_need_no_retry=under_load"
+    },
     "conformance.scenarios.contract": {
+        "former.scripted_runs": "leader_stays=under_load",
         "": "DUTIES=CONTRACT_RUNS settled=stabilized",
         "conformance.scenarios.cluster": "demand=ScriptedCluster.demand",
     },

@@ -242,7 +242,7 @@ def test_an_implementation_that_conforms(capsys, tmp_path):
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
     assert lines[3].startswith("  least covered situations: ")
-    assert "not covered: 1, 2, 4, 5, 7 nodes; " in "\n".join(lines)
+    assert "not covered: 1, 2, 4, 5, 6, 7 nodes; " in "\n".join(lines)
     assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
     assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (
         "conforms",

@@ -16,6 +16,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
+from tests.conformance.mutants import load_mutants as load
 from tests.conformance.mutants import rare_mutants as rare
 from tests.conformance.mutants import recovery_mutants as recovery
 from tests.conformance.mutants import reported_mutants as reported
@@ -137,6 +138,7 @@ def with_rare_ones() -> list[Replacement]:
     groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
     groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
     groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS, OLD_EXCHANGES]
+    groups += [load.UNANSWERED, load.OVERLAPS, load.SUPPORTED_CANDIDATES]
     return [mutant for group in groups for mutant in group]
 
 

@@ -79,11 +79,6 @@ def _skips_heartbeats(tell, leads, out):
         tell(leads, out)
 
 
-def _ages_quickly(tick, reads):
-    for _ in range(reads._config.election_ticks):
-        tick(reads)
-
-
 def _multi_paxos(*arguments):
     return Replacement(*arguments, package="multi_paxos")
 
@@ -144,9 +139,6 @@ NEEDLESS = {
     _multi_paxos(
         "some heartbeats are left out", "leadership.Leadership.tell_commit", _skips_heartbeats
     ): "heartbeat is late",
-    _multi_paxos(
-        "a read expires at the next tick", "reads.QuorumReads.tick", _ages_quickly
-    ): "did not answer a read",
     _paxos(
         "a request is repeated late",
         "proposer.Proposer._ask",

@@ -5,7 +5,16 @@ from itertools import count
 import pytest
 
 from ionian.impl.host import CommandLog, events
-from ionian.impl.raft import Members, MemoryStorage, Role, StorageError
+from ionian.impl.raft import (
+    Config,
+    Entries,
+    HardState,
+    Members,
+    MemoryStorage,
+    Raft,
+    Role,
+    StorageError,
+)
 from tests.impl.host.hosts import Hosts
 
 
@@ -76,3 +85,12 @@ def test_a_tick_within_the_write_of_a_snapshot_keeps_the_configurations(monkeypa
     c.elect(3)
     assert c.commits(3)
     assert c[1].members == c[3].members == Members((1, 2, 3, 4, 5), learners=(6,))
+
+
+def test_a_state_that_looks_like_a_configuration_does_not_block_later_compactions():
+    storage = MemoryStorage()
+    storage.set_hard_state(HardState(1))
+    storage.append(Entries(1, [1, 1], [b"a", b"b"]))
+    node = Raft(Config(1, (1, 2, 3)), storage, lambda _: 0)
+    for index, state in ((1, Members((7,)).encode()), (2, b"plain")):
+        assert storage.compact(index, node.snapshot_data(index, state)).state == state

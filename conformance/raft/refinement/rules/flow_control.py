@@ -7,12 +7,11 @@ from collections.abc import Iterable
 
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.impl.raft import Config, Entries, Ready
-from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, TimeoutNow
+from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
 from ionian.model_check.shared.words.wording import counted
 
 HEARTBEATS = "A leader sends to every member at least every heartbeat_ticks."
 WINDOW = "At most max_inflight batches wait for a follower's answer; repetitions do not count."
-SUCCESSOR = "TimeoutNow goes to the successor, once that has the whole log (dissertation, 3.10)."
 BATCHES = "Only a single command may exceed max_batch_bytes."
 
 
@@ -43,17 +42,10 @@ class Flow:
         self._last_sent: dict[int, int] = {}
         self._members: set[int] = set()
         """Those who have been members since heartbeats were last checked."""
-        self._acknowledged: defaultdict[int, int] = defaultdict(int)
+        self.acknowledged: defaultdict[int, int] = defaultdict(int)
+        """The last entry that each follower has acknowledged in this term."""
         self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
         """For each follower: the last index of each batch that waits for its answer."""
-        self.successors: set[int] = set()
-        """The nodes to which the leader may transfer leadership in this term."""
-        self._caught_up: set[int] = set()
-        """The successors that have had its whole log since its last Ready."""
-
-    def compare_successors(self, last_index: int) -> None:
-        """The leader has an opportunity to send TimeoutNow."""
-        self._caught_up.update(n for n in self.successors if self._acknowledged[n] >= last_index)
 
     def tick(self) -> None:
         """The leader's clock has ticked."""
@@ -75,7 +67,7 @@ class Flow:
         if m.term != self._term:
             return
         if m.success:
-            self._acknowledged[m.sender] = max(self._acknowledged[m.sender], m.match_index)
+            self.acknowledged[m.sender] = max(self.acknowledged[m.sender], m.match_index)
         else:
             self._unanswered[m.sender].clear()
 
@@ -89,18 +81,6 @@ class Flow:
                 self._last_sent[m.receiver] = self._now
                 if m.entries.terms:
                     self._count(m.receiver, m.entries)
-            elif type(m) is TimeoutNow and m.term == self._term:
-                self._check_successor(m.receiver)
-        self._caught_up.clear()
-
-    def _check_successor(self, n: int) -> None:
-        if n not in self._caught_up:
-            lack = (
-                "has not acknowledged its whole log"
-                if n in self.successors
-                else "is not the target of a transfer"
-            )
-            raise WrongEvent(f"n{self._config.id} sent TimeoutNow to n{n}, which {lack}", SUCCESSOR)
 
     def check_heartbeats(self, members: Iterable[int]) -> None:
         """Call this when the leader has handed out all that it has to send."""
@@ -113,7 +93,7 @@ class Flow:
                 raise WrongEvent(f"{wrong}; heartbeat_ticks is {most}", HEARTBEATS)
 
     def _count(self, follower: int, entries: Entries) -> None:
-        acknowledged, most = self._acknowledged[follower], self._config.max_inflight
+        acknowledged, most = self.acknowledged[follower], self._config.max_inflight
         earlier = [last for last in self._unanswered[follower] if last < entries.first_index]
         waiting = [last for last in (*earlier, entries.last_index) if last > acknowledged]
         self._unanswered[follower] = waiting

@@ -6,24 +6,26 @@ from collections.abc import Mapping
 from math import inf
 
 from ionian.conformance.oracles.elections import RESTARTS
+from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View
+from ionian.conformance.raft.refinement.rules.candidates import Candidates
 from ionian.conformance.raft.refinement.rules.flow_control import Flow, check_sizes
 from ionian.conformance.raft.refinement.rules.leases import Lease
 from ionian.conformance.raft.refinement.rules.members import Changes
 from ionian.conformance.raft.refinement.rules.options import Options
 from ionian.conformance.raft.refinement.rules.peer_state import KINDS, READ_FROM, Belief, Beliefs
 from ionian.conformance.raft.refinement.rules.reads import Acknowledgements, Reads
-from ionian.conformance.raft.refinement.rules.replies import OwnReads, Replies
+from ionian.conformance.raft.refinement.rules.replies import Replies
 from ionian.conformance.raft.refinement.rules.timers import ElectionTimer
+from ionian.conformance.raft.refinement.rules.transfers import Transfers
 from ionian.impl.host import RaftHost, events
-from ionian.impl.raft import Entries, Raft, Ready, removal
+from ionian.impl.raft import Entries, LeadershipMoves, Raft, Ready, removal
 from ionian.impl.raft.messages import (
     AppendReply,
     Message,
     Proposal,
     ReadReply,
     ReadRequest,
-    RequestVote,
     TimeoutNow,
 )
 from ionian.model_check.shared.given_steps.run import Run
@@ -63,6 +65,7 @@ class NodeMonitor:
         self._lease = Lease(host.config)
         self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
         self.options = Options(host, node)
+        self._candidates = Candidates(host.config)
         self._answers = Replies(host.id)
         self._begin_term(view)
         rules.reads.waiting[host.id].clear()
@@ -77,6 +80,7 @@ class NodeMonitor:
             self._answers.receive(message)
         if type(event) not in _WRITES:
             self._follow_options(event, message, before, appended)
+            self._candidates.observe(event, before, view, self._change.members)
         if self._config.dynamic_members:
             self._follow_members(event, before, appended)
         if self._config.lease_ticks and event.now is not None:
@@ -101,24 +105,29 @@ class NodeMonitor:
         """Check a Ready, after `observe` has seen its event."""
         self._answers.hands_out(ready)
         self.options.hands_out(ready)
+        self._candidates.hands_out(ready)
         check_sizes(self._config, ready)
         if self._config.dynamic_members:
             for m in ready.messages + ready.messages_after_write:
                 if type(m) is ReadReply and m.context == removal.ANSWER:
                     self._rules.changes.check_removal(m, self._view.commit_index)
         if self._view.role is Role.LEADER:
-            self._own_reads.hands_out(ready)
+            sent, term = ready.messages + ready.messages_after_write, self._view.current_term
+            asked = [m.receiver for m in sent if type(m) is TimeoutNow and m.term == term]
+            self._transfers.hands_out(asked)
             self.flow.hands_out(ready)
             self.flow.check_heartbeats(self._change.members.nodes)
+
+    def refuses(self, refusal: Refusal, after: View) -> None:
+        """Check a call that the node has refused."""
+        self.options.refuses(refusal, self._view, after)
+        if isinstance(refusal.error, LeadershipMoves) and after.role is Role.LEADER:
+            self._transfers.refuses(refusal.error.target)
 
     def _follow_options(
         self, event: events.Event, m: Message | None, before: View, appended: Entries | None
     ) -> None:
-        if type(event) is events.Tick:
-            self.options.tick()
-        elif type(m) is RequestVote:
-            self.options.meets_candidate(m, before, self._view)
-        elif type(event) in _CALLS:
+        if type(event) in _CALLS:
             self.options.accepts(event, before, self._change.members)
         elif type(event) is events.Read and event.now is not None and before.role is Role.LEADER:
             self.options.reads_by_lease(event.context, self._lease.left(event.now, before))
@@ -134,26 +143,19 @@ class NodeMonitor:
                 self._acknowledgements.note(m.sender, m.match_index)
         elif type(event) is events.Tick:
             self.flow.tick()
+            self._transfers.tick()
             if self._host.writing is None and not self._host.has_work():
                 self.flow.check_heartbeats(self._change.members.nodes)
         elif type(event) is events.Transfer:
-            self.flow.successors.add(event.target)
-        elif type(event) is events.Read and not self._config.lease_ticks:
-            self._own_reads.accepts(event.context)
-        elif type(event) is events.FinishWrite and not self._host.has_work():
-            self._own_reads.rests()
-        if (
-            event.host not in self._change.members.voters
-        ):  # a removed leader picks its own successor
-            self.flow.successors.update(self._change.members.voters)
+            self._transfers.begin(event.target)
         # An idle leader has queued no TimeoutNow.
-        if self.flow.successors and (self._host.writing is not None or self._host.has_work()):
-            self.flow.compare_successors(self._view.last_index)
+        if self._transfers.is_possible() and (self._host.writing or self._host.has_work()):
+            self._transfers.compare(self.flow.acknowledged, self._view.last_index)
 
     def _begin_term(self, before: View) -> None:
         self.flow = Flow(self._config, self._view.current_term)
         self._acknowledgements = Acknowledgements(before.last_index)
-        self._own_reads = OwnReads(self._host.id)
+        self._transfers = Transfers(self._config, self._change.members)
 
     def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
         changes = self._rules.changes
@@ -163,6 +165,7 @@ class NodeMonitor:
         if change is not self._change:
             self._change = change
             self.timer.use(change)
+            self._transfers.use(change.members)
             self.flow.changes_members(change.members.nodes)
         changes.check_used(event.host, change.members)
         if type(event) in (events.FinishWrite, events.Compact, events.Restart):

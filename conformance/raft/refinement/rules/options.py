@@ -1,7 +1,7 @@
 """What the options of `Config` promise for the calls that a node accepts, and for its elections.
 
 `flow_control.py` has the options that limit what a leader sends, `timers.py` has `election_ticks`,
-and `leases.py` has `max_drift`.
+`candidates.py` has whom a node ignores, and `leases.py` has `max_drift`.
 """
 
 from __future__ import annotations
@@ -11,14 +11,13 @@ from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View, entries_of
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Ready
-from ionian.impl.raft.messages import AppendReply, Proposal, RequestVote
+from ionian.impl.raft.messages import Proposal, RequestVote
 from ionian.spec.raft import Role
 
 FORWARDS = "With forward_proposals, a follower passes commands on. Without, it names the leader."
 UNCOMMITTED = "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone."
 WHOLE = "A batch stays whole: a leader takes all of its commands or none, also if it is forwarded."
 PRE_VOTE = "A node asks for pre-votes if pre_vote is on, and only then."
-STICKS = "With check_quorum, a voter that hears a leader ignores candidates (dissertation, 4.2.3)."
 FIXED = "Members change only with dynamic_members."
 LEASE = "A leader with a lease answers reads alone, for at least half of lease_ticks."
 ONLY_LEADERS = "Only a leader transfers leadership, to another voter, or changes the members."
@@ -38,19 +37,10 @@ class Options:
         self._node = node
         self._leader: int | None = None
         """The leader that the node has last named in a Ready."""
-        self._now = 0
-        """In ticks."""
-        self._last_ready = 0
-        self._sticks_until = 0
-        self._sticks_in_term = 0
         self._leased: list[bytes] = []
         """The reads that the next Ready must answer."""
         self._forwarded: dict[bytes, bool] = {}
         """The commands that the node took to pass them on, and whether each has ended a batch."""
-
-    def tick(self) -> None:
-        """The node's clock has ticked."""
-        self._now += 1
 
     def accepts(self, request: events.Event, before: View, members: Members) -> None:
         """The node has accepted a call."""
@@ -92,14 +82,6 @@ class Options:
         if 2 * left > self._config.lease_ticks + 1e-6:
             self._leased.append(context)
 
-    def meets_candidate(self, m: RequestVote, before: View, after: View) -> None:
-        """A request for a vote has arrived."""
-        hears = before.current_term == self._sticks_in_term and self._now < self._sticks_until
-        ends_term = after.current_term > before.current_term and not m.transfer
-        if self._config.check_quorum and hears and ends_term and before.role is Role.FOLLOWER:
-            wrong = f"{self._name} hears its leader, but takes the term of candidate n{m.sender}"
-            raise WrongEvent(wrong, STICKS)
-
     def refuses(self, refusal: Refusal, before: View, after: View) -> None:
         """The node has refused a call."""
         if after != before:
@@ -118,17 +100,12 @@ class Options:
             self._leader = ready.soft_state.leader
         config = self._config
         for m in ready.messages + ready.messages_after_write:
-            if type(m) is AppendReply and (m.success or m.prev_log_index):
-                # The node has heard the leader of this term since its last Ready.
-                self._sticks_in_term = m.term
-                self._sticks_until = self._last_ready + config.election_ticks
-            elif type(m) is RequestVote and m.pre_vote and not config.pre_vote:
+            if type(m) is RequestVote and m.pre_vote and not config.pre_vote:
                 raise WrongEvent(f"{self._name} asks for pre-votes", PRE_VOTE)
-            elif type(m) is Proposal and not config.forward_proposals:
+            if type(m) is Proposal and not config.forward_proposals:
                 raise WrongEvent(f"{self._name} passes commands on", FORWARDS)
-            elif type(m) is Proposal and not self._forwarded.get(m.commands[-1], True):
+            if type(m) is Proposal and not self._forwarded.get(m.commands[-1], True):
                 raise WrongEvent(f"{self._name} passes on only a part of a batch", WHOLE)
-        self._last_ready = self._now
         if self._leased:
             waiting = {*self._leased} - {answer.context for answer in ready.read_states}
             self._leased.clear()

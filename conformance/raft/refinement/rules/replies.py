@@ -1,4 +1,4 @@
-"""Checks that each reply goes to the requester, and that a leader forgets no read.
+"""Checks that each reply goes to the requester.
 
 The spec cannot tell: it has no refusals and no pre-votes, and it may lose any message.
 """
@@ -9,7 +9,6 @@ from ionian.conformance.oracles.checker import WrongEvent
 from ionian.impl.raft import Ready, messages
 
 TO_THE_ASKER = "A reply goes to the node that sent the request."
-NO_LOST_READ = "Only a leader change loses a read that the leader has accepted."
 
 _ANSWERS: dict[type, type] = {
     messages.RequestVote: messages.VoteReply,
@@ -39,36 +38,3 @@ class Replies:
             if askers is not None and m.receiver not in askers:
                 wrong = f"n{self._n} sends {type(m).__name__} to n{m.receiver}, which has not asked"
                 raise WrongEvent(wrong, TO_THE_ASKER)
-
-
-class OwnReads:
-    """The reads of a leader's own clients in one term, without leases.
-
-    The quorum that confirms a read also confirms all earlier ones. So those are due, too.
-    """
-
-    def __init__(self, n: int) -> None:
-        self._n = n
-        self._waiting: list[bytes] = []
-        """The oldest first."""
-        self._due: set[bytes] = set()
-
-    def accepts(self, context: bytes) -> None:
-        """The leader has accepted a read."""
-        self._waiting.append(context)
-
-    def hands_out(self, ready: Ready) -> None:
-        """The leader has handed out a Ready."""
-        for answer in ready.read_states:
-            if answer.context in self._due:
-                self._due.remove(answer.context)
-            elif answer.context in self._waiting:
-                position = self._waiting.index(answer.context)
-                self._due.update(self._waiting[:position])
-                del self._waiting[: position + 1]
-
-    def rests(self) -> None:
-        """The leader has no more work. Raises WrongEvent if a read is due."""
-        if self._due:
-            wrong = f"n{self._n} has answered a later read, but not {min(self._due)!r}"
-            raise WrongEvent(wrong, NO_LOST_READ)

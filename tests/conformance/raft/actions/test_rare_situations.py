@@ -6,11 +6,18 @@ from random import Random
 import pytest
 
 from ionian.conformance.campaign import MIX, SEEDS, Campaign
-from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement import sendable_messages
-from ionian.conformance.raft.refinement.rules import flow_control, leases, options, replies, timers
+from ionian.conformance.raft.refinement.rules import (
+    candidates,
+    flow_control,
+    leases,
+    options,
+    replies,
+    timers,
+)
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.random_runs.swarm import varied
@@ -27,7 +34,7 @@ RULES = {
     "election_ticks": [timers.MUST],
     "heartbeat_ticks": [flow_control.HEARTBEATS] * 2,
     "pre_vote": [options.PRE_VOTE, "only if a quorum would vote for it"],
-    "check_quorum": [timers.CHECK_QUORUM, options.STICKS],
+    "check_quorum": [timers.CHECK_QUORUM, candidates.STICKS],
     "max_batch_bytes": [flow_control.BATCHES, options.WHOLE, options.WHOLE],
     "max_inflight": [flow_control.WINDOW],
     "max_uncommitted_bytes": [options.UNCOMMITTED] * 3,
@@ -148,28 +155,17 @@ def keeping_answers(part):
     return Replacement("some answers", "reads.confirm_reads", confirm)
 
 
-def read_in_bursts():
-    c = RaftCluster(3)
-    c.elect(1)
-    for _ in range(2):
-        for _ in range(3):
-            c.read(1)
-        c.calm(4)
-    return c.hosts[1].answered
-
-
 @pytest.mark.parametrize("part", [slice(2), slice(1, None)], ids=["the last", "the first"])
 def test_a_leader_must_not_forget_a_read(part):
-    with keeping_answers(part).in_place(), pytest.raises(RefinementViolation) as refused:
-        read_in_bursts()
-    assert refused.value.reason.rule == replies.NO_LOST_READ
+    with keeping_answers(part).in_place(), pytest.raises(Stuck, match="has not answered it"):
+        all(RaftCluster(3, seed).recover(World(requests=("reads",))) for seed in range(5))
 
 
 def test_a_leader_may_answer_reads_in_any_order():
+    c = RaftCluster(3, 1)
     with keeping_answers(slice(None, None, -1)).in_place():
-        answered = read_in_bursts()
-    assert len(answered) == 6
-    assert answered != sorted(answered)
+        assert c.recover(World(requests=("reads",)))
+    assert sum(len(host.answered) for host in c.hosts.values()) > 10
 
 
 def test_each_option_has_a_mutant():
