@@ -71,7 +71,7 @@ class World:
         found += ["other clients keep writing"] if self.busy else []
         if self.requests:
             found.append(f"they keep asking for {listed(self.requests)}")
-            found.append(f"a message takes up to {counted(self.delay, 'tick')}")
+            found.append(f"no message takes more than {counted(self.delay, 'tick')}")
         return listed(found)
 
     def renamed(self, names: Mapping[int, int | None]) -> World:

@@ -259,7 +259,7 @@ class Runs:
         def with_some_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             timers = {"election_ticks": 5, "heartbeat_ticks": 1}
             return (
-                random.choice([{}, drawn]) | timers | {"spares": random.randrange(nodes // 2 + 1)}
+                random.choice([{}, drawn]) | timers | {"spares": random.choice([0, 0, nodes // 2])}
             )
 
         def roomy(random: Random, _: dict[str, Any]) -> dict[str, Any]:

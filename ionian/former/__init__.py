@@ -9,6 +9,7 @@ Help and the manual do not show these names. A renamed option is declared beside
 - `ledger.py`, `progress_ledger.py`: write proof hints under their former file names.
 - `json_keys.py`: former keys in the files of `--json`.
 - `runs.py`, `simulated_runs.py`: the separate kinds of run of `refine impl`.
+- `scripted_runs.py`: its scripted runs that general rules have replaced.
 - `searches.py`, `refactor_check.py`: former interfaces of the searches and of `--against`.
 - `latency.py`, `native.py`, `suggestion.py`: what three former modules held.
 """

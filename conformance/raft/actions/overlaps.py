@@ -41,18 +41,19 @@ class _Overlap:
     def play(self) -> None:
         c, random = self._cluster, self._random
         operations = [self._transfer, self._snapshot, self._read, self._change]
-        self._free_a_node()
-        c.submit(self._leader)
         # The longer an operation lasts, the more often it is the first.
-        (first,) = random.choices(operations, [2, 3, 1, 4])
+        (first,) = random.choices(operations, [2, 4, 1, 4])
         operations.remove(first)
+        if first == self._change:
+            self._free_a_node()
+        c.submit(self._leader)
         for begin in (first, *random.sample(operations, random.choice([1, 2, 2, 3]))):
             begin()
             c.talk(self._talking, random.choice([0, 0, 0, 1, 2, 4]), _SLOW)
         c.talk(self._talking, random.choice([0, ROUNDS, ROUNDS]), _SLOW)
         c.propose(self._leader)
         endings = [self._go_on, self._need_it, self._campaign, self._replace_leader]
-        random.choices(endings, [2, 4, 2, 1])[0]()
+        random.choices(endings, [2, 8 if first == self._snapshot else 3, 2, 1])[0]()
         c.report_losses()
 
     def _free_a_node(self) -> None:
@@ -60,7 +61,7 @@ class _Overlap:
         c, leader = self._cluster, self._leader
         others = c.others(leader, self._lagging)
         is_full = len(members_of(c.hosts[leader]).voters) == len(c.ids)
-        if is_full and others and self._random.random() < 0.7:
+        if is_full and others:
             c.change_members(leader, tuple(c.others(self._random.choice(others))))
             c.calm(6)
 
