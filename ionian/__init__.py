@@ -77,6 +77,13 @@ if TYPE_CHECKING:
     from ionian.report.assertions.specs import assert_holds as assert_holds
     from ionian.spec.language import *  # noqa: F403  # everything that a protocol needs
 
+    # What `__getattr__` also gives: the version, and the public names of earlier releases.
+    __version__: str
+    Rung = ThoroughScope  # noqa: F405
+    lane = column  # noqa: F405
+    progress = liveness  # noqa: F405
+    assert_progress = assert_liveness
+
 _finder.install()  # `ionian.pth` looks for this name
 
 _NOT_FOR_SPECS = ("ionian.impl.", "ionian.conformance.", "ionian.report.assertions.own_raft")
@@ -97,7 +104,7 @@ def _modules() -> dict[str, str]:
     }
 
 
-def __getattr__(name: str) -> Any:
+def _public(name: str) -> Any:
     """Import a public name when it is first used."""
     if name in IN_IONIAN:
         return getattr(importlib.import_module(IN_IONIAN[name]), name)
@@ -119,3 +126,7 @@ def __getattr__(name: str) -> Any:
         known = ", ".join(sorted({*modules, *language.__all__} - set(RENAMED[language.__name__])))
         raise AttributeError(f"ionian has no `{name}`; it has {known}")
     return getattr(language, name)
+
+
+if not TYPE_CHECKING:  # a type checker would accept any name, even a misspelt one
+    __getattr__ = _public

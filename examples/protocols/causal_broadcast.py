@@ -3,7 +3,7 @@
 Source: Birman, Schiper and Stephenson, "Lightweight causal and atomic group multicast", 1991.
 """
 
-from ionian import History, Ordered, Protocol, Scope, Sort
+from ionian import History, Map, Ordered, Protocol, Scope, Sort
 from ionian import action, invariant, leads_to, record, require
 
 
@@ -18,7 +18,7 @@ class Count(Ordered, zero=True):
 @record
 class Message:
     sender: Node
-    clock: dict[Node, Count]
+    clock: Map[Node, Count]
 
 
 @record
@@ -37,7 +37,7 @@ class CausalBroadcast(Protocol):
     default_scope = Scope(node=3, count=1)
     weakly_fair = ("deliver(n)",)
 
-    clock: dict[tuple[Node, Node], Count]  # [n, p]: how many messages of p node n has delivered
+    clock: Map[tuple[Node, Node], Count]  # [n, p]: how many messages of p node n has delivered
     sent: set[Message]  # each may arrive late, or twice
     dependencies: History[set[Dependency]]
 

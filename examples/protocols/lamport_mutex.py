@@ -4,7 +4,7 @@ Source: Lamport, "Time, clocks, and the ordering of events in a distributed syst
 """
 
 from enum import Enum, auto
-from ionian import Channels, Option, Ordered, Protocol, Scope
+from ionian import Channels, Map, Option, Ordered, Protocol, Scope
 from ionian import action, invariant, leads_to, record, require
 
 
@@ -34,9 +34,9 @@ class LamportMutex(Protocol):
     default_scope = Scope(node=2, time=6, channel_slot=3)
     weakly_fair = ("receive(n, sender)", "enter(n)", "leave(n)")
 
-    clock: dict[Node, Time]
-    requested: dict[tuple[Node, Node], Option[Time]]  # [n, p]: when p asked, as far as n knows
-    acks: dict[Node, set[Node]]
+    clock: Map[Node, Time]
+    requested: Map[tuple[Node, Node], Option[Time]]  # [n, p]: when p asked, as far as n knows
+    acks: Map[Node, set[Node]]
     inside: set[Node]
     net: Channels[tuple[Node, Node], Message]
 

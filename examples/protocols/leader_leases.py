@@ -19,6 +19,7 @@ earlier one.
 from enum import Enum, auto
 
 from ionian import (
+    Map,
     Ordered,
     Protocol,
     Scope,
@@ -86,19 +87,19 @@ class LeaderLeases(Protocol):
     )
 
     now: Time
-    term: dict[Node, Term]
-    role: dict[Node, Role]
-    choice: dict[Node, Node]
+    term: Map[Node, Term]
+    role: Map[Node, Role]
+    choice: Map[Node, Node]
     """The candidate that a node has voted for in its term, or the leader that it follows."""
-    promised: dict[Node, Time]
+    promised: Map[Node, Time]
     """Until when a node fortifies its choice. Each time in the state is in the future, or 0."""
-    support: dict[tuple[Node, Node], Time]
+    support: Map[tuple[Node, Node], Time]
     """Until when a leader has support from the store of each node that has fortified it."""
-    lease: dict[Node, Time]
+    lease: Map[Node, Time]
     """When a node's lease ends. A leader that steps down cannot take its lease back."""
     newest: Config
     previous: Config
-    config: dict[Node, Config]
+    config: Map[Node, Config]
     """The configuration in which a leader counts its support."""
 
     def init(self, leader: Node) -> None:
@@ -168,7 +169,7 @@ class LeaderLeases(Protocol):
 
     def unexpired(self, end: Time) -> Time:
         """The given time, or 0 if the clock has reached it."""
-        return end if end > self.now else 0
+        return end if end > self.now else Time(0)
 
     @action("{n} steps down")
     def step_down(self, n: Node) -> None:

@@ -5,7 +5,7 @@ its promise, so its earlier votes represent its phase 1b message. A real system 
 or more: try `--acceptors 3`.
 """
 
-from ionian import Option, Ordered, Protocol, Quorum, Scope, Sort
+from ionian import Map, Option, Ordered, Protocol, Quorum, Scope, Sort
 from ionian import action, eventually, in_force, invariant, is_quorum, may_end, require
 
 
@@ -27,9 +27,9 @@ class PaxosCommit(Protocol):
     default_scope = Scope(participant=2, acceptor=2, ballot=2)
     weakly_fair = ("promise", "take_over", "accept", "learn(p)")  # a participant need not vote
 
-    proposal: dict[tuple[Participant, Ballot], Option[bool]]  # True: prepared
-    promised: dict[tuple[Participant, Acceptor], Ballot]
-    accepted_by: dict[tuple[Participant, Ballot], set[Acceptor]]
+    proposal: Map[tuple[Participant, Ballot], Option[bool]]  # True: prepared
+    promised: Map[tuple[Participant, Acceptor], Ballot]
+    accepted_by: Map[tuple[Participant, Ballot], set[Acceptor]]
     committed: set[Participant]
     aborted: set[Participant]
 
@@ -42,8 +42,8 @@ class PaxosCommit(Protocol):
 
     @action("{p} {'is prepared' if prepared else 'aborts'}")
     def vote(self, p: Participant, prepared: bool) -> None:
-        require(self.proposal[p, 0] is None and p not in self.aborted)
-        self.proposal[p, 0] = prepared
+        require(self.proposal[p, Ballot(0)] is None and p not in self.aborted)
+        self.proposal[p, Ballot(0)] = prepared
         if not prepared:
             self.aborted.add(p)
 

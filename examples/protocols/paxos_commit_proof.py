@@ -33,7 +33,10 @@ class PaxosCommitProof(PaxosCommit):
     def only_the_participant_says_prepared(self) -> bool:
         """A leader proposes "prepared" only if the participant has."""
         return all(
-            self.says(p, 0, True) for p in Participant for b in Ballot if self.says(p, b, True)
+            self.says(p, Ballot(0), True)
+            for p in Participant
+            for b in Ballot
+            if self.says(p, b, True)
         )
 
     @lemma("commit")
@@ -47,7 +50,7 @@ class PaxosCommitProof(PaxosCommit):
         chosen "aborted".
         """
         return self.aborted == set() or any(
-            self.says(p, 0, False) or self.chosen(p, False) for p in Participant
+            self.says(p, Ballot(0), False) or self.chosen(p, False) for p in Participant
         )
 
     def says(self, p: Participant, b: Ballot, prepared: bool) -> bool:

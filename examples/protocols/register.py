@@ -6,7 +6,7 @@ is one writer, so a version identifies its value. A request and its reply are on
 
 from enum import Enum, auto
 
-from ionian import History, Ordered, Protocol, Scope, Sort
+from ionian import History, Map, Ordered, Protocol, Scope, Sort
 from ionian import action, in_force, infinitely_often, invariant, is_quorum, require
 
 
@@ -36,13 +36,13 @@ class Register(Protocol):
     default_scope = Scope(node=3, client=2, version=2)
     weakly_fair = ("exchange(c)", "end_phase(c)")
 
-    stored: dict[Node, Version]
-    phase: dict[Client, Phase]
-    version: dict[Client, Version]
-    replied: dict[Client, set[Node]]
+    stored: Map[Node, Version]
+    phase: Map[Client, Phase]
+    version: Map[Client, Version]
+    replied: Map[Client, set[Node]]
     newest_returned: History[Version]
     # `newest_returned` when the client's operation began.
-    returned_before: History[dict[Client, Version]]
+    returned_before: History[Map[Client, Version]]
 
     def init(self) -> None:
         self.stored = {n: 0 for n in Node}

@@ -5,7 +5,7 @@ Source: Chandy and Lamport, "Distributed snapshots: determining global states of
 systems", 1985.
 """
 
-from ionian import Channels, Constant, Option, Ordered, Protocol, Scope, Sort
+from ionian import Channels, Constant, Map, Option, Ordered, Protocol, Scope, Sort
 from ionian import action, in_force, invariant, leads_to, record, require
 
 
@@ -34,9 +34,9 @@ class Snapshot(Protocol):
     each: Constant
     """The money that each node has at first."""
 
-    balance: dict[Node, Amount]
-    saved: dict[Node, Option[Amount]]
-    recording: dict[Node, set[Node]]  # the senders whose markers are still to come
+    balance: Map[Node, Amount]
+    saved: Map[Node, Option[Amount]]
+    recording: Map[Node, set[Node]]  # the senders whose markers are still to come
     net: Channels[tuple[Node, Node], Message]
 
     def init(self) -> None:
@@ -49,7 +49,7 @@ class Snapshot(Protocol):
         self.recording[n] = set(Node) - {n}
         for p in Node:
             if p != n:
-                self.net.send(n, p, Message(is_marker=True, amount=0))
+                self.net.send(n, p, Message(is_marker=True, amount=Amount(0)))
 
     @action("{n} sends {amount} to {receiver}")
     def pay(self, n: Node, receiver: Node, amount: Amount) -> None:

@@ -6,6 +6,7 @@ All values are immutable, except that an action may assign to the entries of its
 - `containers.py`: maps and sequences; `sort_key` and `show` for any value.
 - `aliases.py`: `Option`, `Set`, `Volatile` and the other names for annotations.
 - `functions.py`: `require`, `first`, `quorums` and the other functions that a spec calls.
+- `static_types.py`: what type checkers need to accept plain values.
 - `context.py`: `Scope`, and the sizes, rules and quorums with which a spec is running.
 """
 

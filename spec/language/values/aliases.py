@@ -13,14 +13,20 @@ K = TypeVar("K")
 Option: TypeAlias = T | None
 """`Option[T]`: a value of T, or None."""
 
-Set = frozenset
-"""`Set[T]`: an immutable set; `self.sent |= {message}` adds to a set variable."""
+if TYPE_CHECKING:
+    from ionian.spec.language.values import static_types
 
-Quorum = frozenset
-"""A parameter of type `Quorum[Node]` ranges over the minimal quorums of the sort.
+    Set = static_types.Set
+    Quorum = static_types.Quorum
+else:
+    Set = frozenset
+    """`Set[T]`: an immutable set; `self.sent |= {message}` adds to a set variable."""
 
-`class Electing(Quorum[Node])` declares a kind of quorum.
-"""
+    Quorum = frozenset
+    """A parameter of type `Quorum[Node]` ranges over the minimal quorums of the sort.
+
+    `class Electing(Quorum[Node])` declares a kind of quorum.
+    """
 
 if TYPE_CHECKING:
     # To a type checker, `Volatile[X]` is X; an alias for a bare type variable is not allowed, hence

@@ -11,13 +11,21 @@ import functools
 import itertools
 import math
 from collections.abc import Iterator, Mapping
-from typing import Any, Generic, TypeVar, overload
+from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar, cast, overload
 
 from ionian.spec.language.errors import EmptyChannel
 from ionian.spec.language.values.context import active
 from ionian.spec.language.values.sorts import Ordered, Position, Sort, Undefined, elements
 
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+    from collections.abc import Set as AbstractSet
+
+    from ionian.spec.language.values.static_types import PlainNumber, Set
+
 T = TypeVar("T")
+N = TypeVar("N", bound=Ordered)
+I = TypeVar("I", bound=Position)  # noqa: E741  # I for index, as in Seq[Index, Entry]
 K = TypeVar("K")
 V = TypeVar("V")
 
@@ -81,6 +89,25 @@ class Map(Queues, Generic[K, V]):
         self._frozen = False
         self._hash: int | None = None
 
+    if TYPE_CHECKING:  # see `static_types.py`; the parser rewrites these methods
+
+        def __get__(self, state: object, owner: object = None) -> Self: ...
+
+        def __set__(
+            self,
+            state: object,
+            value: Map[K, V] | Mapping[K, V | PlainNumber | Collection[Any]] | None,
+        ) -> None: ...
+
+        def copy(self) -> Self:
+            """A map with the same entries."""
+
+        def get(self, key: K, default: object = None) -> V:
+            """The entry at a key. A map has every key."""
+
+        def keys(self) -> Iterator[K]:
+            """For `dict(x)` and `{**x}`."""
+
     @staticmethod
     def filled(keys: tuple[type[Sort | Ordered], ...], value: T) -> Map[Any, T]:
         """The map with one value for all keys: `Map.filled((Term, Index), x)`.
@@ -112,13 +139,34 @@ class Map(Queues, Generic[K, V]):
         """Make the map immutable, hence fit for a state."""
         self._frozen = True
 
-    def __getitem__(self, key: K) -> V:
+    # `require(x is not None)` narrows for Ionian, but not for a type checker. So None is hidden.
+    @overload
+    def __getitem__(self: Map[K, T | None], key: K | PlainNumber) -> T | Any: ...
+
+    @overload
+    def __getitem__(self, key: K | PlainNumber) -> V: ...
+
+    def __getitem__(self, key: Any) -> Any:
         try:
             return self._data[key]
         except KeyError:
             raise NoEntry(self, key) from None
 
-    def __setitem__(self, key: K, value: V) -> None:
+    @overload
+    def __setitem__(self, key: K | PlainNumber, value: V) -> None: ...
+
+    @overload
+    def __setitem__(
+        self: Map[K, N] | Map[K, N | None], key: K | PlainNumber, value: PlainNumber
+    ) -> None: ...
+
+    @overload
+    def __setitem__(self: Map[K, Set[T]], key: K | PlainNumber, value: AbstractSet[T]) -> None: ...
+
+    @overload
+    def __setitem__(self: Map[K, Seq[I, T]], key: K | PlainNumber, value: list[T]) -> None: ...
+
+    def __setitem__(self, key: Any, value: Any) -> None:
         if self._frozen:
             raise TypeError("a state is immutable: take a step to get another one")
         if key not in self._data and type(self) is Map:
@@ -183,10 +231,10 @@ class SparseMap(Map[K, V]):
         """A copy that may be assigned to."""
         return SparseMap(self._data, self.default)
 
-    def __getitem__(self, key: K) -> V:
+    def __getitem__(self, key: Any) -> Any:
         return self._data.get(key, self.default)
 
-    def __setitem__(self, key: K, value: V) -> None:
+    def __setitem__(self, key: Any, value: Any) -> None:
         super().__setitem__(key, value)
         if value == self.default:
             del self._data[key]
@@ -213,9 +261,6 @@ class SparseMap(Map[K, V]):
 
 def _key(key: object) -> str:
     return ",".join(map(show, key)) if isinstance(key, tuple) else show(key)
-
-
-I = TypeVar("I", bound=Position)  # noqa: E741  # I for index, as in Seq[Index, Entry]
 
 
 class _Positioned(Generic[I, T]):
@@ -295,16 +340,38 @@ class Seq(_Positioned[I, T]):
 
     __slots__ = ()
 
+    if TYPE_CHECKING:  # see `static_types.py`; the parser rewrites these methods
+
+        def __get__(self, state: object, owner: object = None) -> Self: ...
+
+        def __set__(
+            self, state: object, value: Seq[I, T] | Sequence[T | PlainNumber] | None
+        ) -> None: ...
+
+        def __radd__(self, other: Sequence[T | PlainNumber]) -> Self: ...
+
+        def copy(self) -> Self:
+            """A sequence with the same entries."""
+
+        def count(self, entry: T | PlainNumber) -> int:
+            """How many entries are equal to a value."""
+
+        def pop(self, at: int = -1) -> T:
+            """Take out the last entry, or with 0, the first."""
+
+        def clear(self) -> None:
+            """Take out all entries."""
+
     @classmethod
     def empty(cls, index: type[I]) -> Seq[I, T]:
         """The empty sequence with positions of the given sort."""
         return cls(index, 0, ())
 
-    def append(self, entry: T) -> Seq[I, T]:
+    def append(self, entry: T | PlainNumber) -> Seq[I, T]:
         """The sequence with one more entry."""
         if len(self.entries) >= active().sizes[self.index]:
             active().exceeded = True
-        return Seq(self.index, 0, (*self.entries, entry))
+        return Seq(self.index, 0, (*self.entries, cast("T", entry)))
 
     @property
     def head(self) -> T:
@@ -316,31 +383,31 @@ class Seq(_Positioned[I, T]):
         """All entries but the first; undefined for the empty sequence."""
         return self.part(self.index(2), self.last)
 
-    def part(self, first: I, last: I) -> Seq[I, T]:
+    def part(self, first: I | PlainNumber, last: I | PlainNumber) -> Seq[I, T]:
         """The entries first..last as a new sequence, like `SubSeq(s, first, last)` in TLA+.
 
         Undefined unless the sequence has all of them. With first = last + 1, it is empty.
         """
-        if not 1 <= first <= int(last) + 1 or last > self.last:
+        if not 1 <= int(first) <= int(last) + 1 or int(last) > self.last:
             raise Undefined(
                 f"part({first!r}, {last!r}) of {self!r} needs 1 <= {first!r} <= {last!r} + 1 and "
                 f"{last!r} <= {self.last!r}"
             )
         return Seq(self.index, 0, tuple(self.entries[int(first) - 1 : int(last)]))
 
-    def __add__(self, other: Seq[I, T]) -> Seq[I, T]:
+    def __add__(self, other: Seq[I, T] | Sequence[T | PlainNumber]) -> Seq[I, T]:
         if len(self) + len(other) > active().sizes[self.index]:
             active().exceeded = True
-        return Seq(self.index, 0, (*self.entries, *other.entries))
+        return Seq(self.index, 0, (*self.entries, *cast("Seq[I, T]", other).entries))
 
-    def window(self, after: I, last: I) -> Window[I, T]:
+    def window(self, after: I | PlainNumber, last: I | PlainNumber) -> Window[I, T]:
         """The entries at positions after+1..last; undefined unless after <= last <= self.last."""
-        if not after <= last <= self.last:
+        if not int(after) <= int(last) <= self.last:
             raise Undefined(
                 f"window({after!r}, {last!r}) of {self!r} needs {after!r} <= {last!r} <= "
                 f"{self.last!r}"
             )
-        return Window(self.index, after, self.entries[int(after) : int(last)])
+        return Window(self.index, cast("I", after), self.entries[int(after) : int(last)])
 
     def splice(self, at: I, window: Window[I, T]) -> Seq[I, T]:
         """Keep the positions before `at`; from `at` on, take the window's entries."""
@@ -355,8 +422,11 @@ class Seq(_Positioned[I, T]):
             self.entries[: int(at) - 1] + window.entries[int(at) - int(window.after) - 1 :],
         )
 
-    def extend(self, window: Window[I, T]) -> Seq[I, T]:
-        """Append those entries of the window beyond the last position."""
+    def extend(self, window: Window[I, T] | Any) -> Seq[I, T]:
+        """Append those entries of the window beyond the last position.
+
+        The parser rewrites a call with a list or a sequence.
+        """
         if window.after > self.last:
             raise Undefined(f"extending {self!r} with {window!r} would leave a gap")
         return Seq(

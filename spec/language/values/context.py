@@ -57,7 +57,7 @@ class Context:
     without: frozenset[str] = frozenset()
     quorums: Mapping[type, QuorumSystem] = field(default_factory=dict)
     constants: Mapping[str, int] = field(default_factory=dict)
-    set_class: type[frozenset[Any]] = frozenset
+    set_class: Callable[[Any], Any] = frozenset
     """The class of quorums and subsets (`set_order.py`)."""
     quorum_sizes: Mapping[type, int] = field(default_factory=dict)
     """The quorum size of each kind of quorum, and the least quorum size of its sort."""

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterator
+from collections.abc import Set as AbstractSet
 from types import CellType, FunctionType, GeneratorType
-from typing import Any, TypeVar, cast, get_args
+from typing import Any, TypeVar, cast, get_args, overload
 
 from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
+from ionian.spec.language.values.aliases import Quorum, Set
 from ionian.spec.language.values.containers import sort_key
 from ionian.spec.language.values.context import active
 from ionian.spec.language.values.sorts import Ordered, Sort, elements
@@ -27,7 +29,7 @@ def previous_in_ring(element: R) -> R:
     return type(element)((int(element) - 1) % len(type(element)))
 
 
-def require(condition: bool, *, rule: str = "") -> None:
+def require(condition: object, *, rule: str = "") -> None:
     """A guard: the action is enabled only if it holds. A named rule's guard can be removed."""
     if not condition and (not rule or in_force(rule)):
         raise ForbiddenByRule if rule else NotEnabled
@@ -88,13 +90,21 @@ def _voters(named: type) -> list[Any]:
     return elements(sort, active().sizes[sort])
 
 
-def quorums(sort: type[S]) -> list[frozenset[S]]:
+@overload
+def quorums(sort: type[frozenset[S]]) -> list[Quorum[S]]: ...
+
+
+@overload
+def quorums(sort: type[S]) -> list[Quorum[S]]: ...
+
+
+def quorums(sort: type) -> list[Any]:
     """The minimal quorums of a sort, or of a kind of quorum."""
     context, members = active(), _voters(sort)
     return [context.set_class(members[i] for i in q) for q in context.quorums[sort](len(members))]
 
 
-def subsets(sort: type[S]) -> list[frozenset[S]]:
+def subsets(sort: type[S]) -> list[Set[S]]:
     """All subsets of a sort, in the order of their bit masks."""
     members = elements(sort, active().sizes[sort])
     return [
@@ -103,14 +113,14 @@ def subsets(sort: type[S]) -> list[frozenset[S]]:
     ]
 
 
-def is_quorum(members: frozenset[S] | set[S], sort: type[S | frozenset[S]]) -> bool:
+def is_quorum(members: AbstractSet[S], sort: type[S | frozenset[S]]) -> bool:
     """Whether a set contains a quorum of the sort, or of a kind of quorum."""
     context, everyone = active(), _voters(sort)
     numbers = {number for number, element in enumerate(everyone) if element in members}
     return any(map(numbers.issuperset, context.quorums[sort](len(everyone))))
 
 
-def is_majority(members: frozenset[S] | set[S], of: frozenset[S] | set[S]) -> bool:
+def is_majority(members: AbstractSet[S], of: AbstractSet[S]) -> bool:
     """Whether more than half of `of` are members.
 
     `of` may be part of the state, such as a configuration. The empty set has no majority.

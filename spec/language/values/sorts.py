@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import Any, ClassVar, Self, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Self, TypeVar
 
 from ionian.spec.language.values.context import active
+
+if TYPE_CHECKING:
+    from ionian.spec.language.values.static_types import PlainNumber, StoredNumber
+
+MYPY = False
+"""mypy takes this name to be true."""
 
 S = TypeVar("S")
 
@@ -72,6 +78,20 @@ class Ordered(int, metaclass=_SortMeta):
     """
 
     beyond: ClassVar[int] = 0
+
+    if TYPE_CHECKING:  # see `static_types.py`
+        __getnewargs__: ClassVar[None]  # type: ignore[assignment]  # so this is no PlainNumber
+
+        if MYPY:
+            # With `__set__`, mypy would take `Self` in a record's field for the record. Without
+            # it, mypy accepts what `__get__` returns.
+            def __get__(self, state: object, owner: object = None) -> Self | StoredNumber: ...
+
+        else:
+
+            def __get__(self, state: object, owner: object = None) -> Self: ...
+
+            def __set__(self, state: object, value: Self | PlainNumber | None) -> None: ...
 
     def __init_subclass__(cls, zero: bool = False) -> None:
         cls.beyond = 1 if zero else cls.beyond

@@ -1,0 +1,97 @@
+"""Tries each form that "Your own protocol" calls refused, and each that it recommends."""
+
+import ast
+import re
+
+import pytest
+
+from ionian import SpecError
+from tests.docs.pages import section
+
+SPEC = """
+import dataclasses
+from ionian import *
+class Node(Sort): pass
+class Term(Ordered): pass
+class Index(Position): pass
+@record
+class Vote:
+    term: Term
+@record
+class Ack:
+    node: Node
+
+class P(Protocol):
+    votes: Set[Vote]
+    best: Vote
+    up: Set[Node]
+    terms: Set[Term]
+    term: Map[Node, Term]
+    leader: Map[Node, Option[Node]]
+    log: Seq[Index, Term]
+    slot: Map[Index, Option[Term]]
+    DECLARATION
+
+    def init(self) -> None:
+        self.votes, self.up, self.terms = set(), set(), set()
+        self.best, self.log = Vote(0), []
+        self.term = {n: 0 for n in Node}
+        self.leader = {n: None for n in Node}
+        self.slot = {i: None for i in Index}
+        START
+
+    @action
+    def act(self, m: Vote, n: Node, t: Term, i: Index) -> None:
+        require(m in self.votes)
+        STATEMENT
+"""
+TEXT = section("how-to/write-a-spec.md", "Your own protocol")
+TABLES = re.findall(r"^\| refused \|.*\n.*\n((?:\|.*\n)+)", TEXT, flags=re.MULTILINE)
+ROWS = [re.findall(r"`(.*?)`", row.replace("\\|", "|"))[:2] for row in "".join(TABLES).splitlines()]
+
+
+def spec_with(form):
+    declaration, start, statement = "", "", form
+    match ast.parse(form).body:
+        case [ast.AnnAssign(target=ast.Name(id=name))]:
+            declaration, start, statement = form, f"self.{name} = set()", "pass"
+        case [ast.Expr()] if not re.match(r"require|self\.\w+\.(add|append|insert|remove)", form):
+            statement = f"value = {form}"
+    text = SPEC.replace("DECLARATION", declaration).replace("START", start)
+    return text.replace("STATEMENT", statement)
+
+
+def test_each_table_is_read():
+    assert len(TABLES) == TEXT.count("| refused") > 0
+    assert len(ROWS) > 20
+
+
+@pytest.mark.parametrize(("refused", "instead"), ROWS)
+def test_a_form_is_refused_and_its_replacement_is_accepted(refused, instead, load_spec):
+    text = spec_with(refused)
+    with pytest.raises(SpecError) as caught:
+        load_spec(text)
+    assert refused in text.splitlines()[caught.value.line - 1]
+    load_spec(spec_with(instead))
+
+
+@pytest.mark.parametrize("type_", ["int", "str", "list[Term]"])
+def test_a_variable_cannot_be_infinite(type_, load_spec):
+    assert f"`{type_.partition('[')[0]}`" in TEXT
+    with pytest.raises(SpecError) as caught:
+        load_spec(spec_with(f"other: {type_}"))
+    assert "other:" in spec_with(f"other: {type_}").splitlines()[caught.value.line - 1]
+
+
+@pytest.mark.parametrize(
+    "lines",
+    [
+        "newer = [v for v in self.votes if v.term > t]; require(len(newer) > 1)",
+        "ahead = {p: self.term[p] > t for p in Node}; require(ahead[n])",
+        "count = 0\n        for p in self.up: count += 1\n        require(count > 1)",
+        "for p in Node:\n            if p == n: continue\n            self.term[p] = t",
+        "if t > 0: return\n        self.up.add(n); self.log.append(t)",
+    ],
+)
+def test_what_the_page_calls_working_is_accepted(lines, load_spec):
+    load_spec(spec_with("STATEMENT").replace("value = STATEMENT", lines))
