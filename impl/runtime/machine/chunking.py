@@ -19,9 +19,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
 from itertools import chain, islice
-from operator import length_hint
+from operator import attrgetter, length_hint
 from typing import Any, NamedTuple
 
+from ionian.impl.runtime.machine import columns
 from ionian.impl.runtime.machine.values import (
     MAX_STATE_DEPTH,
     PLAIN,
@@ -65,7 +66,7 @@ def split(value: object, codec: Codec = PLAIN) -> Iterator[bytes]:
 def _pieces(value: Any, room: int, codec: Codec) -> Iterator[_Piece]:
     kind = type(value)
     if room == 0 or _size([value], PART_BYTES, room, codec) is not _Size.LARGE:
-        yield _Piece(b"V", codec.encode(value, room))
+        yield _Piece(b"V", columns.encode(value, room, codec))
         return
     if kind in codec.declared.records:
         yield from _pieces_of_record(value, room - 1, codec)
@@ -105,7 +106,8 @@ def _runs(items: list[object], room: int, codec: Codec) -> Iterator[_Piece]:
         yield from _runs(items[len(items) // 2 :], room, codec)
         return
     try:
-        data = encode_unchecked(items) if size is _Size.NATIVE else codec.encode(items, room + 1)
+        is_native = size is _Size.NATIVE
+        data = encode_unchecked(items) if is_native else columns.encode(items, room + 1, codec)
     except OverflowError:
         data = codec.encode(items, room + 1)
     yield _Piece(b"I", data)
@@ -143,8 +145,15 @@ def _size(values: list[Any], limit: int, room: int, codec: Codec) -> _Size:
         if not kinds <= _NATIVE:
             found = _Size.SMALL
         if not kinds <= _KNOWN:
-            level = list(_known(level, codec))
-            kinds = set(map(type, level))
+            # A dataclass counts as the dict of its fields. Other values are small, or are refused.
+            for kind in kinds & codec.declared.records.keys():
+                rows = _only(frozenset({kind}), level, kinds)
+                fields = codec.declared.records[kind].fields
+                limit -= len(rows) * sum(_ITEM_BYTES + len(name) for name in fields)
+                if limit >= 0 and room > 0:
+                    levels += [(list(map(attrgetter(name), rows)), room - 1) for name in fields]
+            level = _only(_KNOWN, level, kinds)
+            kinds &= _KNOWN
         if not kinds.isdisjoint(_TEXTS):
             limit -= sum(map(len if kinds <= _TEXTS else length_hint, level))
         containers = _only(_CONTAINERS, level, kinds)
@@ -164,16 +173,6 @@ def _only(wanted: frozenset[type], level: list[Any], kinds: set[type]) -> list[A
     if kinds.isdisjoint(wanted):
         return []
     return level if kinds <= wanted else [item for item in level if type(item) in wanted]
-
-
-def _known(level: list[Any], codec: Codec) -> Iterator[object]:
-    """A dataclass counts as the dict of its fields. Other values are small, or are refused."""
-    declared = codec.declared
-    for item in level:
-        if type(item) in _KNOWN:
-            yield item
-        elif type(item) in declared.records:
-            yield declared.forms[type(item)].plain(item)
 
 
 def join(parts: Iterable[bytes], codec: Codec = PLAIN) -> Any:

@@ -29,10 +29,10 @@ MAX_STATE_DEPTH = 2 * MAX_DEPTH
 """The depth limit for snapshots. It is higher, since an object nests commands in containers."""
 SCALARS = frozenset({type(None), bool, int, float, str, bytes})
 _SCALARS_BUT_INT = SCALARS - {int}
-_CODES: dict[type, int] = {tuple: 1, set: 2, frozenset: 3}
-_TYPES = {code: kind for kind, code in _CODES.items()}
+CODES: dict[type, int] = {tuple: 1, set: 2, frozenset: 3}
+_TYPES = {code: kind for kind, code in CODES.items()}
 _LARGE_INT = 4
-_DECLARED = 5
+DECLARED = 5
 _MAP_OF_TWO = 0x82
 
 
@@ -116,11 +116,11 @@ class Codec:
             if plain.issuperset(map(type, value)) and plain.issuperset(map(type, value.values())):
                 return value
             return {prepared(k, plain, room): prepared(v, plain, room) for k, v in value.items()}
-        if kind is not list and kind not in _CODES:
-            return _Extension(_DECLARED, encode_unchecked(self._named(value, plain, room)))
+        if kind is not list and kind not in CODES:
+            return _Extension(DECLARED, encode_unchecked(self._named(value, plain, room)))
         if not plain.issuperset(map(type, value)):
             value = [prepared(item, plain, room) for item in value]
-        return value if kind is list else _Extension(_CODES[kind], encode_unchecked(value))
+        return value if kind is list else _Extension(CODES[kind], encode_unchecked(value))
 
     def _named(self, value: Any, plain: frozenset[type], room: int) -> object:
         kind = type(value)
@@ -151,7 +151,7 @@ class Codec:
     def _extended(self, code: int, data: memoryview) -> object:
         if code == _LARGE_INT:
             return int.from_bytes(data, signed=True)
-        if code != _DECLARED:
+        if code != DECLARED:
             return _TYPES[code](self.decode(data))
         try:
             if data[0] == _MAP_OF_TWO:
@@ -168,7 +168,7 @@ class Codec:
     def _extended_carefully(self, code: int, data: memoryview) -> object:
         """Decode a value, and drop the unknown fields that have their default."""
         decode = self._decode_carefully
-        if code != _DECLARED:
+        if code != DECLARED:
             return _TYPES[code](decode(data)) if code in _TYPES else self._extended(code, data)
         try:
             name, pairs = _split_record(data)
