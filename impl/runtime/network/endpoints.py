@@ -14,6 +14,8 @@ from ionian.impl.runtime.system.sockets import Accepted
 from ionian.impl.runtime.tasks import logger
 
 _QUIET_SECONDS = 10.0
+_LOOK_UP_SECONDS = 120.0
+"""A resolver waits 5 s for each dead name server, and again for each search domain."""
 _ADDRESS = re.compile(r"(?:\[([\w:.%]+)\]|([\w.-]{1,253})):(\d{1,5})", re.ASCII)
 
 
@@ -58,12 +60,15 @@ class Endpoints:
         return connection
 
     async def dial(self, address: str, timeout: float) -> Connection:
-        """Connect to an address. Raises OSError."""
+        """Connect to an address. The timeout begins after the name look-up. Raises OSError."""
         tls = None if self.certificates is None else (await self.certificates.renewed()).client
         connection = Connection()
         try:
+            host, port = self.parse(address)
+            async with asyncio.timeout(_LOOK_UP_SECONDS):
+                places = await system().sockets.look_up(host, port)
             async with asyncio.timeout(timeout):
-                await system().sockets.dial(*self.parse(address), connection, tls)
+                await system().sockets.dial(host, places, connection, tls)
         except (ValueError, ssl.SSLError) as error:
             if isinstance(error, ssl.SSLError):
                 self._note_failure(address, error)

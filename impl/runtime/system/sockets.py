@@ -8,7 +8,7 @@ import socket
 from contextlib import ExitStack, suppress
 from functools import partial
 from ssl import SSLContext
-from typing import NamedTuple, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ionian.impl.runtime.system import forks
 from ionian.impl.runtime.system.threads import ThreadWorker, last_work
@@ -59,11 +59,19 @@ class Sockets:
             on_error.pop_all()
         return servers
 
+    async def look_up(self, host: str, port: int) -> list[Place]:
+        """The addresses of a host."""
+        return await _resolve(host, port)
+
     async def dial(
-        self, host: str, port: int, protocol: asyncio.BufferedProtocol, tls: SSLContext | None
+        self,
+        host: str,
+        places: list[Place],
+        protocol: asyncio.BufferedProtocol,
+        tls: SSLContext | None,
     ) -> None:
         """Connect a protocol to the first address of the host that answers."""
-        *others, last = await _resolve(host, port)
+        *others, last = places
         for place in others:
             with suppress(OSError):
                 connected = await _connect(place)
@@ -75,21 +83,23 @@ class Sockets:
         )
 
 
-class _Place(NamedTuple):
+class Place(NamedTuple):
+    """An address, as a socket takes it."""
+
     family: int
-    address: tuple[object, ...]
+    address: tuple[Any, ...]
 
 
-async def _resolve(host: str, port: int) -> list[_Place]:
+async def _resolve(host: str, port: int) -> list[Place]:
     look_up = partial(socket.getaddrinfo, host, port, type=socket.SOCK_STREAM)
     try:
         found = look_up(flags=socket.AI_NUMERICHOST)
     except socket.gaierror:
         found = await last_work(ThreadWorker("ionian-names"), look_up)
-    return list(dict.fromkeys(_Place(family, address) for family, _, _, _, address in found))
+    return list(dict.fromkeys(Place(family, address) for family, _, _, _, address in found))
 
 
-async def _connect(place: _Place) -> socket.socket:
+async def _connect(place: Place) -> socket.socket:
     with ExitStack() as on_error:
         tcp = _prepared(on_error.enter_context(socket.socket(place.family)))
         await asyncio.get_running_loop().sock_connect(tcp, place.address)

@@ -8,7 +8,7 @@ from contextvars import Context
 from ssl import SSLContext
 from typing import Any
 
-from ionian.impl.runtime.system.sockets import Accepted, Server, Sockets
+from ionian.impl.runtime.system.sockets import Accepted, Place, Server, Sockets
 from ionian.impl.runtime.testing.virtual.loop import VirtualLoop
 
 FAST = 1e8
@@ -80,15 +80,23 @@ class VirtualSockets(Sockets):
         server = self.network.servers[host, port] = _Server(self, (host, port))
         return [server]
 
+    async def look_up(self, host: str, port: int) -> list[Place]:
+        """A host's name is its address."""
+        return [Place(0, (host, port))]
+
     async def dial(
-        self, host: str, port: int, protocol: asyncio.BufferedProtocol, tls: SSLContext | None
+        self,
+        host: str,
+        places: list[Place],
+        protocol: asyncio.BufferedProtocol,
+        tls: SSLContext | None,
     ) -> None:
         """Connect after a round trip. Across a cut, no answer comes."""
         network = self.network
         await asyncio.sleep(2 * network.delay)
         while network.is_cut(self.computer, host) or network.is_cut(host, self.computer):
             await asyncio.sleep(1)
-        server = network.servers.get((host, port))
+        server = network.servers.get(places[0].address)
         if server is None or self.is_dead:
             raise ConnectionRefusedError("connection refused")
         ours, theirs = _End(self), _End(server.sockets)

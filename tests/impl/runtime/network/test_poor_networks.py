@@ -6,6 +6,7 @@ import pytest
 
 from ionian import NotApplied, OutcomeUnknown
 from ionian.impl.runtime.network import connection
+from ionian.impl.runtime.testing.virtual.network import VirtualSockets
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.worlds import in_virtual_time
 
@@ -281,3 +282,17 @@ def prepare_a_node_that_knows_only_node_2(virtual):
     new = virtual.nodes.new()
     new.members = {node: new.members[node] for node in (2, 4)}
     virtual.nodes.members.append(new)
+
+
+@in_virtual_time
+async def test_a_slow_name_server_only_delays_a_connection(virtual, monkeypatch):
+    async def slowly(sockets, host, port, look_up=VirtualSockets.look_up):
+        await asyncio.sleep(10.1)
+        return await look_up(sockets, host, port)
+
+    await virtual.found()
+    monkeypatch.setattr(VirtualSockets, "look_up", slowly)
+    virtual.kill(3)
+    await virtual.start(3)
+    assert await virtual[3].submit("a", timeout=30) == 1
+    assert await virtual.client().submit("b", timeout=30) == 2

@@ -8,6 +8,7 @@ from ionian import DamagedFile, DiskError, NotApplied, OutcomeUnknown, ReplicaEr
 from ionian.impl.host.events import Tick
 from ionian.impl.runtime.roster import Roster
 from tests.impl.runtime.clusters import files_in, items, until, with_cluster
+from tests.impl.runtime.worlds import in_virtual_time
 
 
 async def is_refused(cluster, n, message, /, **options):
@@ -174,3 +175,15 @@ async def test_a_backup_founds_a_new_cluster(cluster):
     backup.write_bytes(backup.read_bytes()[:-21])
     with pytest.raises(DamagedFile):
         await cluster.start(5, members=None, join=False, from_backup=backup)
+
+
+@in_virtual_time
+async def test_a_new_member_that_runs_is_not_told_to_start(virtual):
+    await virtual.found()
+    virtual.nodes.members.append(virtual.nodes.new())
+    with pytest.raises(OutcomeUnknown, match="start it with join=True"):
+        await virtual[1].add_member(4, "node-4:7000", timeout=3)
+    await virtual.start(4)
+    virtual.node(4).replica._driver._deliver = lambda _: None  # as during a long transfer
+    with pytest.raises(OutcomeUnknown, match="it runs and is catching up, so repeat the call"):
+        await virtual[2].add_member(4, "node-4:7000", timeout=3)
