@@ -14,7 +14,8 @@ from msgspec.structs import replace
 
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
-LEVEL = 1
+_WITH_PINGS = 1
+LEVEL = _WITH_HASHES = 2
 _CONFIRMED, _FAILED = 1, 2
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
@@ -90,7 +91,12 @@ class Roster(Struct, frozen=True, omit_defaults=True):
 
         It disconnects at an unknown frame.
         """
-        return self.level < LEVEL
+        return self.level < _WITH_PINGS
+
+    @property
+    def compares_states(self) -> bool:
+        """Whether the node knows the frames that compare whole states."""
+        return self.level >= _WITH_HASHES
 
     def address(self, node: int) -> str:
         """Where a node is dialed; empty if that is unknown."""

@@ -152,6 +152,14 @@ def test_the_programs(tmp_path, monkeypatch):
     exec(on_free_ports("\n".join(blocks("python", OBJECTS))), names)
 
 
+@pytest.mark.slow
+def test_the_comparison_of_states(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    program = "\n".join(blocks("python", text_of("how-to/compare-replicas.md")))
+    exec(on_free_ports(program), {"__name__": "page"})
+    assert re.search(r"node 1 versus node 2\n.*-\{'report'", capsys.readouterr().out, re.DOTALL)
+
+
 @contextmanager
 def three_processes(example, most_lines, folder):
     program = on_free_ports((ROOT / "examples" / example).read_text(encoding="utf-8"))

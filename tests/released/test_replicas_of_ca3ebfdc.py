@@ -3,7 +3,12 @@
 That commit wrote the stored folders, and the archive has its runtime. Never write them again.
 """
 
+import asyncio
+import os
 import shutil
+import sys
+import tarfile
+from asyncio.subprocess import PIPE
 from dataclasses import make_dataclass
 from pathlib import Path
 
@@ -11,8 +16,8 @@ import pytest
 
 from ionian import BlockingReplica, Outdated, salvage
 from ionian.impl.runtime.disk import records
-from tests.impl.runtime.clusters import items
-from tests.impl.runtime.replica.test_changing_classes import journal_of
+from tests.impl.runtime.clusters import items, with_cluster
+from tests.impl.runtime.replica.test_changing_classes import Old, journal_of
 from tests.impl.runtime.replica.test_withdrawn_releases import SECOND, jobs
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "ca3ebfdc"
@@ -53,3 +58,82 @@ def test_a_cluster_that_a_retired_default_has_stopped_is_told_how_to_recover(tmp
     recovered = jobs("DRAFT OPEN", "OPEN")()
     salvage(recovered, folder, tmp_path / "backup")
     assert [job.status.name for job in recovered.items] == ["OPEN", "DRAFT"]
+
+
+NODE = """
+import sys
+from dataclasses import make_dataclass
+from ionian import BlockingReplica, Replica
+
+assert not hasattr(Replica, "compare_states")
+Note = make_dataclass("Note", [("text", str), ("size", int, 1)])
+
+class Journal:
+    replicated_types = [Note]
+    def __init__(self): self.items = []
+    def apply(self, note): self.items.append(note); return note
+    def snapshot(self): return self.items
+    def restore(self, items): self.items = items
+
+with BlockingReplica(Journal(), **eval(sys.argv[1])) as replica:
+    while sys.stdin.readline():
+        replica.submit(Note("of the release"))
+        replica.snapshot()
+        print(replica.status().error, flush=True)
+"""
+
+
+class Released(dict):
+    """The processes of the release, by id."""
+
+    def __init__(self, cluster):
+        self.cluster = cluster
+        with tarfile.open(STORED / "impl.tar.xz") as archive:
+            archive.extractall(cluster.folder("release"), filter="data")
+
+    async def start(self, n):
+        cluster = self.cluster
+        members = {m: cluster.addresses[m] for m in (1, 2, 3)}
+        options = cluster.options | {"id": n, "members": members, "folder": str(cluster.folder(n))}
+        environment = os.environ | {"PYTHONPATH": str(cluster.folder("release"))}
+        command = [sys.executable, "-P", "-c", NODE, repr(options)]
+        pipes = {"stdin": PIPE, "stdout": PIPE}
+        self[n] = await asyncio.create_subprocess_exec(*command, env=environment, **pipes)
+
+    async def use(self):
+        for process in self.values():
+            process.stdin.write(b"\n")
+            assert await process.stdout.readline() == b"None\n"
+
+    async def stop(self, *ids):
+        for process in [self.pop(n) for n in ids]:
+            process.kill()
+            await process.communicate()
+
+
+@pytest.mark.long
+@with_cluster
+async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, caplog):
+    released = Released(cluster)
+    try:
+        for n in (1, 2, 3):
+            await released.start(n)
+        await released.use()
+        for n in (1, 2, 3):
+            await released.stop(n)
+            await cluster.start(n, machine=journal_of(Old), on_difference="stop")
+            await cluster[n].submit(Old(text="a"))
+            await released.use()
+            while (found := await cluster[n].compare_states()).compared != tuple(cluster):
+                assert not found.differs  # a busy machine may make a member unreachable
+            assert found.skipped.keys() == released.keys()
+            await cluster[n].snapshot()
+        assert len(await cluster.agreed()) == 9
+        for n in (3, 2, 1):
+            await cluster.pop(n).close()
+            await released.start(n)
+            await released.use()
+    finally:
+        await released.stop(*released)
+    assert "differ" not in caplog.text
+    assert "closed a connection" not in caplog.text

@@ -11,6 +11,7 @@ Encoding:
 
 - `entries.py`: log entries. `log_format.py`: tracks which format the log uses.
 - `values.py`: commands, results and states. `chunking.py`: splits a large state into parts.
+- `columns.py`: encodes many dataclasses at once.
 - `declared_types.py`: the user's classes. `records.py`: dataclasses. `time_zones.py`: times.
 
 Classes that change between versions of the user's code:
@@ -22,5 +23,6 @@ Classes that change between versions of the user's code:
 Detecting divergence:
 
 - `outcomes.py`, `named_outcomes.py`: the canonical form of a result, in formats 1 and 2.
-- `digests.py`: the running digest of those forms. `fingerprints.py`: a hash of the whole state.
+- `digests.py`: the running digest of those forms. `fingerprints.py`: the state's hash in an audit.
+- `state_hash.py`: its hash for all other comparisons. `state_layout.py`: what an upgrade changes.
 """

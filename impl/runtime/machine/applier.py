@@ -14,7 +14,7 @@ from functools import partial
 from types import GeneratorType
 from typing import Any, TypeAlias
 
-from ionian.impl.runtime.machine.entries import WITH_DEFAULTS
+from ionian.impl.runtime.machine.entries import FOR_HASHES, WITH_DEFAULTS, hashes_in
 from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.long_work import PAUSE, LongWork
 from ionian.impl.runtime.machine.lookahead import Lookahead
@@ -50,6 +50,8 @@ class Applier:
         """If set, it is called after each change, with the arguments of `announce`."""
         self.after: dict[bytes, Callable[[], Steps]] = {}
         """Work that follows once, on the next entry with these bytes."""
+        self.at_hash_entry: Callable[[int, int, int], Steps] | None = None
+        """Work that follows each entry of `for_hashes`. It gets the index and those arguments."""
         self._now = system().monotonic
         self._tasks = tasks
         self._wake = wake
@@ -150,6 +152,8 @@ class Applier:
                 yield from self._announcing(steps) if is_watched else steps
                 if self.after and item in self.after:
                     yield from self.after.pop(item)()
+                if item.startswith(FOR_HASHES) and self.at_hash_entry is not None:
+                    yield from self.at_hash_entry(self.applied_index, *hashes_in(item))
                 commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * (commands or 1)

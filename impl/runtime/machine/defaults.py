@@ -170,6 +170,19 @@ class Defaults:
         recorded = self.recorded
         return {key: recorded.get(key) or baseline.get(key, own) for key, own in self.own.items()}
 
+    def first_values(self) -> dict[type, dict[str, object]]:
+        """What old values have in each field, by class, as far as this node can read it."""
+        found: dict[type, dict[str, object]] = {}
+        for kind, record in self.for_copies.declared.records.items():
+            found[kind] = {}
+            for field in record.defaults:
+                key = key_of(kind.__name__, field)
+                source = self.own if key in self.provisional else self.recorded
+                if data := source.get(key) or self.own.get(key):
+                    with suppress(Unreadable):
+                        found[kind][field] = self.for_copies.decode(data)
+        return found
+
     def wait(self) -> Generator[LongWork[Any], None, bool]:
         """Pause until all defaults are decided. Returns whether the guesses were right."""
         if not self.can_wait:

@@ -8,6 +8,7 @@ highest bit set.
 
 from __future__ import annotations
 
+from enum import IntEnum
 from hashlib import blake2b
 from zlib import crc32
 
@@ -25,6 +26,17 @@ UNSTATED = 0
 _LOWEST_ID = -(1 << 63)
 WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
 """How an entry of defaults begins: its version, an array of 7, and the first byte of its id."""
+FOR_HASHES = b"\x95\xff\x00"
+"""How an entry that asks for hashes begins: an array of 5, the id -1, and the incarnation 0."""
+_FIRST_NUMBER = 16
+
+
+class Reason(IntEnum):
+    """Why the members hash their states."""
+
+    AUTOMATIC = 0
+    REQUESTED = 1
+    MAY_PAUSE = 2
 
 
 class Head(Struct, array_like=True):
@@ -97,6 +109,17 @@ def decode_head(entry: bytes) -> Head:
 def without_effect(node: int) -> bytes:
     """A no-op entry that every node must store. No node has incarnation 0."""
     return encode_batch(Batch(node, 0, 0, 0, []), UNVERSIONED)
+
+
+def for_hashes(number: int, reason: Reason) -> bytes:
+    """An entry at which the members hash their states. Every release rejects it as out of order."""
+    return encode_batch(Batch(-1, 0, _FIRST_NUMBER + number, reason, []), UNVERSIONED)
+
+
+def hashes_in(entry: bytes) -> tuple[int, int]:
+    """The arguments of `for_hashes`."""
+    head = decode_head(entry)
+    return head.number - _FIRST_NUMBER, head.oldest
 
 
 def with_defaults(defaults: dict[str, bytes]) -> bytes:

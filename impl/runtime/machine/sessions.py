@@ -29,6 +29,7 @@ from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.named_outcomes import Baseline
+from ionian.impl.runtime.system.current import system
 
 MAX_KEPT_RESULT = 4096
 """The size in bytes of the largest result that snapshots include."""
@@ -150,6 +151,8 @@ class Sessions:
         self.failures: deque[Raised] = deque(maxlen=1024)
         """The latest exceptions."""
         self.applied_commands = 0
+        self.snapshot_seconds = 0.0
+        """How long the object's last `snapshot` took. After a `restore`, at least as long."""
         self.version_in_use = UNVERSIONED
         """The highest version of all applied commands."""
         self.version = version_of(machine)
@@ -366,8 +369,15 @@ class Sessions:
         """The parts of a snapshot for a new cluster, which has no sessions and no digest."""
         return self._parts({}, Clients())
 
-    def _parts(self, sessions: object, of_clients: Clients) -> Parts:
+    def timed_snapshot(self) -> object:
+        """What the object's `snapshot` returns."""
+        began = system().monotonic()
         snapshot = self.machine.snapshot()
+        self.snapshot_seconds = system().monotonic() - began
+        return snapshot
+
+    def _parts(self, sessions: object, of_clients: Clients) -> Parts:
+        snapshot = self.timed_snapshot()
         whole = [sessions, state_of(snapshot)]
         head = [SECOND_SNAPSHOT] if self.reading.format == SECOND else []
         if head or self.version_in_use != UNVERSIONED:
@@ -399,6 +409,7 @@ class Sessions:
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
         defaults = self.reading.defaults
         self._restored_with = defaults.first(self.reading.named_forms.baseline)
+        began = system().monotonic()
         try:
             Overrides(defaults, self._restored_with).call(self.machine.restore, state)
         except Unreadable as error:
@@ -406,6 +417,7 @@ class Sessions:
         except Exception as error:
             error.add_note(f"restore raised this for {place}")
             raise
+        self.snapshot_seconds = max(self.snapshot_seconds, system().monotonic() - began)
         self.digests = Digests(mark.origin, index, [mark.digest])
 
     def has_restored_too_early(self) -> bool:

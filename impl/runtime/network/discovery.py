@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from ionian.impl.runtime.errors import NotApplied
 from ionian.impl.runtime.network.certificates import TLS
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.network.frames import Description, Handshake
+from ionian.impl.runtime.network.frames import AskComparison, Compared, Description, Handshake
 from ionian.impl.runtime.roster import LEVEL, Roster
 
 _NON_MEMBER = Roster("", (), "", 1, 0, {}, {}, level=LEVEL)
@@ -35,9 +35,13 @@ class Visit:
     roster: Roster
     status: bytes | None
     """The node's status as JSON. None from a node of an earlier release."""
+    compared: Compared | None = None
+    """None unless a comparison was requested, and the node's release has them."""
 
 
-async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
+async def visit(
+    address: str, endpoints: Endpoints, timeout: float, request: AskComparison | None = None
+) -> Visit:
     """Ask the node at an address. Raises NotApplied if it does not answer."""
     endpoints.parse(address)
     try:
@@ -46,7 +50,12 @@ async def visit(address: str, endpoints: Endpoints, timeout: float) -> Visit:
             roster = (await connection.receive(Handshake, timeout)).roster
             if roster.is_earlier_release:
                 return Visit(roster, None)
-            return Visit(roster, (await connection.receive(Description, timeout)).status)
+            status = (await connection.receive(Description, timeout)).status
+            if request is None or not roster.compares_states:
+                return Visit(roster, status)
+            connection.send(request)
+            compared = await connection.receive(Compared, request.timeout + timeout)
+            return Visit(roster, status, compared)
     except OSError as error:
         raise NotApplied(f"{address}: {str(error) or 'no answer in time'}") from error
 

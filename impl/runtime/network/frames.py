@@ -108,6 +108,35 @@ class State(_Frame, tag=30):
     """The defaults of the undeclared classes in its results."""
 
 
+class Hashed(_Frame, tag=31):
+    """The hash of the sender's state at an entry that asks for it. Only for a roster of level 2."""
+
+    index: _Number
+    state: bytes = b""
+    problem: str = ""
+    """Why there is no hash; empty if there is one."""
+    seconds: Annotated[float, Meta(ge=0, le=1e9)] = 0.0
+    """What the attempt has cost."""
+    classes: int = 0
+    """This checksum and the next two are those of `state_layout.py`."""
+    initial_state: int = 0
+    code: int = 0
+
+
+class AskComparison(_Frame, tag=37):
+    """After a Description: the non-member asks for a comparison of the members' states."""
+
+    timeout: _Seconds
+    may_pause: bool
+
+
+class Compared(_Frame, tag=38):
+    """The answer to that: a `StateComparison` as JSON, or why there is none."""
+
+    result: bytes
+    error: str = ""
+
+
 class Ping(_Frame, tag=9):
     """Asks for a Pong. This frame and the next six are unknown to earlier releases."""
 
@@ -254,10 +283,10 @@ class _TimeoutNow(_Frame, tag=23):
 
 _Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
 _Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
-_Comparing: TypeAlias = Report | Appeal | AskState | State
+_Comparing: TypeAlias = Report | Appeal | AskState | State | Hashed
 _Operation: TypeAlias = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
 _Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
-_Connecting: TypeAlias = Handshake | Description | Ping | Pong
+_Connecting: TypeAlias = Handshake | Description | AskComparison | Compared | Ping | Pong
 _Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer
 Frame: TypeAlias = _Connecting | _Snapshots | _Operation | _Replication | _Election | _Clients
 

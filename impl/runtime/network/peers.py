@@ -12,7 +12,13 @@ from functools import partial
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.network.endpoints import Endpoints
-from ionian.impl.runtime.network.frames import Description, Frame, Handshake
+from ionian.impl.runtime.network.frames import (
+    AskComparison,
+    Compared,
+    Description,
+    Frame,
+    Handshake,
+)
 from ionian.impl.runtime.network.listener import Listener
 from ionian.impl.runtime.roster import DISPUTED, Roster
 from ionian.impl.runtime.system.current import system
@@ -40,6 +46,14 @@ class Dialing:
 
 
 @dataclass(frozen=True)
+class Visitors:
+    """What the node does for non-members."""
+
+    describe: Callable[[], bytes]
+    compare: Callable[[AskComparison], Awaitable[Compared]]
+
+
+@dataclass(frozen=True)
 class Handlers:
     """The node's callbacks. The first two may raise BadPeer."""
 
@@ -48,7 +62,7 @@ class Handlers:
     receive_snapshot: Callable[[int, Connection], Awaitable[None]]
     connected: Callable[[int], None]
     trouble: Callable[[], str]
-    describe: Callable[[], bytes]
+    visitors: Visitors
 
 
 @dataclass
@@ -133,6 +147,11 @@ class Peers:
         """Whether a peer may run an earlier release, and so must get no newer frame."""
         link = self._links.get(peer)
         return link is None or link.roster is None or link.roster.is_earlier_release
+
+    def compares_states(self, peer: int) -> bool:
+        """Whether a peer is connected, and may get the hash of a state."""
+        link = self._links.get(peer)
+        return link is not None and link.roster is not None and link.roster.compares_states
 
     def sending_long(self) -> Iterator[int]:
         """The peers from which a part of a frame has arrived since the last call."""
@@ -256,7 +275,7 @@ class Peers:
             connection.send(self._admission.handshake(peer))
             if not handshake.roster.founders:  # a non-member or a new node, which only asks
                 if not handshake.roster.is_earlier_release:
-                    connection.send(Description(self._handlers.describe()))
+                    await self._serve_visitor(connection)
                 return
             self._admission.admit(handshake)
             self._listener.trust(accepted)
@@ -271,6 +290,13 @@ class Peers:
                 self._quiet_until = now + self._dialing.patience
                 text = "node %d: closed a connection from %s: %s"
                 logger.warning(text, self._id, connection.remote, error)
+
+    async def _serve_visitor(self, connection: Connection) -> None:
+        """Most visitors close the connection after the description."""
+        visitors = self._handlers.visitors
+        connection.send(Description(visitors.describe()))
+        request = await connection.receive(AskComparison, self._dialing.patience)
+        connection.send(await visitors.compare(request))
 
     def _welcome(self, connection: Connection, handshake: Handshake) -> None:
         roster = handshake.roster

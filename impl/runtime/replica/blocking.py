@@ -9,6 +9,7 @@ from typing import Any, Generic, Self, Unpack
 from ionian.impl.runtime.errors import Stopped
 from ionian.impl.runtime.loop_thread import LoopThread
 from ionian.impl.runtime.machine.long_work import LongWork
+from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
 from ionian.impl.runtime.replica.replica import M, Replica, T
 from ionian.impl.runtime.replica.settings import AnyPath, Options
 from ionian.impl.runtime.replica.status import Status
@@ -101,6 +102,13 @@ class BlockingReplica(Generic[M]):
             return self._call(status)
         except Stopped:
             return self._replica.status()
+
+    def compare_states(
+        self, *, timeout: float | None = None, may_pause: bool = False
+    ) -> StateComparison:
+        """Have all members hash their whole states at one log index, and compare the hashes."""
+        compare = self._replica.compare_states
+        return self._call(lambda: compare(timeout=timeout, may_pause=may_pause))
 
     def wait_for_leader(self, *, timeout: float | None = None) -> int:
         """The id of the leader."""

@@ -22,17 +22,28 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.machine import chunking, class_schemas, entries, single_use, values
+from ionian.impl.runtime.machine import (
+    chunking,
+    class_schemas,
+    entries,
+    single_use,
+    state_layout,
+    values,
+)
 from ionian.impl.runtime.machine.long_work import LongWork, state_of
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
+from ionian.impl.runtime.network.peers import Visitors
 from ionian.impl.runtime.replica import settings
 from ionian.impl.runtime.replica.client_requests.reads import Kind
 from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
+from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
+from ionian.impl.runtime.replica.divergence.state_hasher import Layout
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.startup import open_log
 from ionian.impl.runtime.replica.operations import membership, submit
 from ionian.impl.runtime.replica.operations.backups import back_up, backup_path
 from ionian.impl.runtime.replica.operations.client_port import ClientPort
+from ionian.impl.runtime.replica.operations.compare_states import answer_visitor, compare_states
 from ionian.impl.runtime.replica.operations.membership import RequestedChange
 from ionian.impl.runtime.replica.settings import AnyPath, Options, Settings
 from ionian.impl.runtime.replica.status import Status, status_of
@@ -107,12 +118,14 @@ class Replica(Generic[M]):
             raise
 
     async def _open(self) -> None:
-        announced = await in_thread(self._examine)
+        layout = await in_thread(self._examine)
+        announced = await in_thread(partial(class_schemas.announce, self._codec.declared))
+        visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
             verdict = await in_thread(partial(pending_verdict, log))
-            driver = Driver(self._machine, self._settings, log, verdict, opened, self._describe)
+            driver = Driver(self._machine, self._settings, log, verdict, opened, layout, visitors)
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)
@@ -134,14 +147,17 @@ class Replica(Generic[M]):
     def _describe(self) -> bytes:
         return json.encode(self.status())
 
-    def _examine(self) -> bytes:
-        """The shapes of the object's classes."""
+    def _examine(self) -> Layout:
+        began = system().monotonic()
         try:  # a state that cannot be stored should fail now, and not after days
-            for _ in chunking.split(state_of(self._machine.snapshot()), self._codec):
+            state = state_of(self._machine.snapshot())
+            seconds = system().monotonic() - began
+            for _ in chunking.split(state, self._codec):
                 pass
         except TypeError as error:
             raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
-        return class_schemas.announce(self._codec.declared)
+        code = state_layout.of_code(self._machine, state)
+        return Layout(state_layout.of_initial_state(state), code, seconds)
 
     async def close(self) -> None:
         """Finish pending calls, transfer leadership, and release the folder and the port."""
@@ -289,6 +305,21 @@ class Replica(Generic[M]):
     def status(self) -> Status:
         """What this node knows now. This also works after it has stopped."""
         return status_of(self._started())
+
+    async def compare_states(
+        self, *, timeout: float | None = None, may_pause: bool = False
+    ) -> StateComparison:
+        """Have all members hash their whole states at one log index, and compare the hashes.
+
+        The result names the members that were not compared, such as those that are down. A state
+        that takes long to copy is compared only if no command arrives meanwhile. With `may_pause`,
+        all nodes hold their commands until they have copied it.
+
+        Raises:
+            NotApplied: No leader was reached, or this node did not finish its hash in time.
+        """
+        driver, deadline = await self._catch_up(timeout)
+        return await compare_states(driver, deadline, may_pause)
 
     async def wait_for_leader(self, *, timeout: float | None = None) -> int:
         """The id of the leader, as soon as this node is a member and reaches one."""

@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 from os import PathLike
-from typing import Any, TypeAlias, TypedDict
+from typing import Any, Literal, TypeAlias, TypedDict, get_args
 
 from ionian.impl.runtime.checks import check_number, check_seconds
 from ionian.impl.runtime.machine.sessions import version_of
@@ -20,6 +20,7 @@ from ionian.impl.runtime.network.peers import Dialing
 from ionian.impl.runtime.roster import Lease
 
 AnyPath: TypeAlias = str | PathLike[str]
+OnDifference: TypeAlias = Literal["report", "stop", "ignore"]
 
 ELECTION_TICKS = 40
 """Many short ticks make it unlikely that two nodes start an election at the same time."""
@@ -46,6 +47,7 @@ class Options(TypedDict, total=False):
     clients: str | None
     client_tls: TLS | None
     skip: Collection[str]
+    on_difference: OnDifference
 
 
 @dataclass
@@ -87,6 +89,8 @@ class Settings:
     """TLS for the client port. Its certificate authority must differ from the members'."""
     skip: Collection[str] = ()
     """The entries whose commands are not applied, as the error that they caused names them."""
+    on_difference: OnDifference = "report"
+    """What to do if the members' states differ. "stop" also stops a node outside the majority."""
     dialing: Dialing = field(init=False)
     client_endpoints: Endpoints = field(init=False)
 
@@ -110,6 +114,9 @@ class Settings:
         self._check_clients(endpoints)
         self._check_lease()
         check_skip(self.skip)
+        if self.on_difference not in get_args(OnDifference):
+            right = 'on_difference must be "report", "stop" or "ignore"'
+            raise ValueError(f"{right}; got {self.on_difference!r}")
         pause = self.election_timeout / 5
         patience = max(5 * self.election_timeout, 5)
         self.dialing = Dialing(endpoints, dict(self.members or {}), pause, patience)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ionian.impl.runtime.errors import described
+from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
 from ionian.impl.runtime.replica.node.driver import Driver
 
 
@@ -35,13 +36,17 @@ class Status:
     """The commands and reads that wait here."""
     error: str | None
     """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
-    or a difference from other nodes that no majority decides."""
+    results on which no majority agrees, or `difference`."""
     answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
     """The seconds since each other member last answered; None if it has not since this start."""
     sync_age: float = field(default=0, compare=False)
     """The seconds since the log was last synced."""
     snapshot_age: float | None = field(default=None, compare=False)
     """The seconds since the log was compacted; None if it has not been since this start."""
+    difference: StateComparison | None = None
+    """The last comparison that found different states, until those nodes agree again."""
+    compared_index: int | None = field(default=None, compare=False)
+    """Where this node's state was last compared with another; None if not since this start."""
 
 
 def status_of(driver: Driver) -> Status:
@@ -79,13 +84,15 @@ def status_of(driver: Driver) -> Status:
         answer_age={peer: None if at is None else now - at for peer, at in answered_at.items()},
         sync_age=now - driver.writer.synced_at,
         snapshot_age=None if compacted_at is None else now - compacted_at,
+        difference=driver.state_check.difference,
+        compared_index=driver.state_check.compared_index,
     )
 
 
 def _error(driver: Driver) -> str:
     if driver.ending is not None:
         return "" if driver.error is None else described(driver.error)
-    problems = [driver.comparison.problem]
+    problems = [driver.comparison.problem, str(driver.state_check.difference or "")]
     if trouble := driver.trouble():
         problems.append(f"node {driver.id}: {trouble}")
     if (failure := driver.snapshot_machine.failure) is not None:

@@ -28,6 +28,10 @@ class System:
             return time.monotonic()
         return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
+    def thread_time(self) -> float:
+        """The processor seconds of the current thread."""
+        return time.thread_time()
+
     def microseconds(self) -> int:
         """The time of day."""
         return time.time_ns() // 1000

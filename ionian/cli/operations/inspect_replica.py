@@ -13,8 +13,11 @@ from ionian.cli.shared.files import json_option, write_json
 from ionian.former.options import NewerOption
 from ionian.impl.runtime.errors import REPLACE_IT, ReplicaError
 from ionian.impl.runtime.network.certificates import TLS
-from ionian.impl.runtime.network.discovery import visit
+from ionian.impl.runtime.network.discovery import Visit, visit
 from ionian.impl.runtime.network.endpoints import Endpoints, is_address
+from ionian.impl.runtime.network.frames import AskComparison
+from ionian.impl.runtime.replica.divergence.state_comparison import ADVICE, StateComparison
+from ionian.impl.runtime.replica.divergence.state_hasher import CHANGING
 from ionian.impl.runtime.replica.offline.inspecting import Contents, inspect_folder
 from ionian.impl.runtime.replica.status import Status
 from ionian.report.shared.printing import console, put
@@ -22,6 +25,7 @@ from ionian.spec.language import IonianError
 
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _SECONDS = 5.0
+_COMPARING_SECONDS = 60.0
 _OF_SERVE = "raft"
 """Where `ionian serve` keeps its replica within its data folder."""
 
@@ -53,17 +57,43 @@ _OF_SERVE = "raft"
     help="The members' certificate authority.",
 )
 @click.option("--insecure", is_flag=True, help="Allow unencrypted connections beyond loopback.")
+@click.option("--compare", is_flag=True, help="Compare the whole states of all members.")
+@click.option(
+    "--may-pause", is_flag=True, help="With --compare: hold commands while a large state is copied."
+)
+@click.option(
+    "--max-time",
+    type=click.FloatRange(0, 1e6, min_open=True),
+    metavar="SECONDS",
+    help=f"With --compare: how long to wait for the members (default: {_COMPARING_SECONDS:g}).",
+)
 @json_option
-def inspect(*, target: str, insecure: bool, json_file: Path | None, **files: Path | None) -> int:
+def inspect(
+    *,
+    target: str,
+    insecure: bool,
+    compare: bool,
+    may_pause: bool,
+    max_time: float | None,
+    json_file: Path | None,
+    **files: Path | None,
+) -> int:
     """Show a replica's members, term, indexes and damage.
 
     FOLDER is a replica's folder, or the data folder of `ionian serve`. Every byte is checked, and
     nothing is changed or locked. ADDRESS is the HOST:PORT of a running node, as in `members`.
 
-    Exit status: 0 all is well; 1 the folder is damaged or diverged, or the node reports a problem;
-    2 usage error, or no answer.
+    Exit status: 0 all is well; 1 the folder is damaged or diverged, the node reports a problem, or
+    the states differ; 2 usage error, or no answer; 3 no two states could be compared.
     """
     path = Path(target)
+    if (may_pause or max_time) and not compare:
+        raise IonianError("--may-pause and --max-time need --compare")
+    if compare and (path.is_dir() or not is_address(target)):
+        raise IonianError(f"--compare needs a running node's HOST:PORT, not {target}")
+    if compare:
+        request = AskComparison(max_time or _COMPARING_SECONDS, may_pause)
+        return _compare(target, _visit(target, _tls(files), insecure, request), json_file)
     try:
         if path.is_dir():
             contents = inspect_folder(path / _OF_SERVE if (path / _OF_SERVE).is_dir() else path)
@@ -71,7 +101,7 @@ def inspect(*, target: str, insecure: bool, json_file: Path | None, **files: Pat
             is_well = not contents.damage and contents.diverged_at is None
             document = msgspec.to_builtins(contents)
         elif is_address(target):
-            status = _ask(target, _tls(files), insecure)
+            status = _status(target, _visit(target, _tls(files), insecure))
             lines, is_well = list(_of_node(status)), not _problem(status)
             document = msgspec.to_builtins(status)
         else:
@@ -91,9 +121,11 @@ def _tls(files: Mapping[str, Path | None]) -> TLS | None:
     return TLS(**given) if given else None
 
 
-def _ask(address: str, tls: TLS | None, insecure: bool) -> Status:
+def _visit(
+    address: str, tls: TLS | None, insecure: bool, request: AskComparison | None = None
+) -> Visit:
     try:
-        found = asyncio.run(visit(address, Endpoints(tls, insecure), _SECONDS))
+        return asyncio.run(visit(address, Endpoints(tls, insecure), _SECONDS, request))
     except ValueError as error:
         problem, has_fix, _ = str(error).partition("; pass tls=")
         options = "--cert-file, --key-file and --trusted-ca-file"
@@ -102,6 +134,30 @@ def _ask(address: str, tls: TLS | None, insecure: bool) -> Status:
     except ReplicaError as error:
         fix = "name a running node as in `members`; if it uses TLS, pass a member's --cert-file"
         raise IonianError(f"{error}; {fix}") from None
+
+
+def _compare(address: str, found: Visit, json_file: Path | None) -> int:
+    if found.compared is None:
+        earlier = f"node {found.roster.node} at {address} runs an earlier release"
+        raise IonianError(f"{earlier}, which cannot compare states; ask an upgraded member")
+    if found.compared.error:
+        raise IonianError(f"the states were not compared: {found.compared.error}")
+    try:
+        result = msgspec.json.decode(found.compared.result, type=StateComparison)
+    except msgspec.DecodeError as error:
+        raise IonianError(f"{address} has sent an invalid comparison: {error}") from None
+    write_json(json_file, msgspec.to_builtins(result) | {"differs": result.differs})
+    put(console(), str(result), 0)
+    for node, reason in result.skipped.items():
+        fix = " with --may-pause" if reason == CHANGING else ""
+        put(console(), f"not compared: node {node}, since {reason}{fix}", 0)
+    if result.differs:
+        put(console(), f"next: {ADVICE}", 0)
+        return 1
+    return 3 if result.skipped and len(result.compared) < 2 else 0
+
+
+def _status(address: str, found: Visit) -> Status:
     if found.status is None:
         earlier = f"node {found.roster.node} at {address} runs an earlier release"
         raise IonianError(f"{earlier}, which does not report its status; inspect its folder")
@@ -136,6 +192,8 @@ def _of_node(status: Status) -> Iterator[str]:
     yield from _indexes(status.snapshot_index, status.last_index)
     yield f"committed up to {status.commit_index}, applied up to {status.applied_index}"
     yield f"last sync: {_ago(status.sync_age)}; last snapshot: {_ago(status.snapshot_age)}"
+    if status.compared_index is not None:
+        yield f"state: last compared at index {status.compared_index}"
     yield f"problem: {_problem(status) or 'none'}"
 
 

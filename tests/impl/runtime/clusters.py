@@ -66,6 +66,8 @@ class Cluster(dict):
         for n in ids:
             members = {m: self.addresses[m] for m in (1, 2, 3, n)}
             usual = {"members": members, "folder": self.folder(n), "join": n > 3}
+            # On a real clock, the entries of automatic comparisons would come at any time.
+            usual["on_difference"] = "ignore"
             replica = Replica(machine(), id=n, **(usual | self.options | options))
             await replica.start()
             self[n] = replica

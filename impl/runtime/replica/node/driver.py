@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from pathlib import Path
@@ -37,13 +36,19 @@ from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.network.connection import BadPeer
-from ionian.impl.runtime.network.peers import Handlers, Peers
+from ionian.impl.runtime.network.peers import Handlers, Peers, Visitors
 from ionian.impl.runtime.replica.client_requests.commands import Commands
 from ionian.impl.runtime.replica.client_requests.lost_proposals import LostProposals
 from ionian.impl.runtime.replica.client_requests.reads import Reads
+from ionian.impl.runtime.replica.divergence import state_check
 from ionian.impl.runtime.replica.divergence.audit import Audit
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
-from ionian.impl.runtime.replica.divergence.marker_file import remove_verdict, write_verdict
+from ionian.impl.runtime.replica.divergence.marker_file import (
+    UNDECIDED,
+    remove_verdict,
+    write_verdict,
+)
+from ionian.impl.runtime.replica.divergence.state_hasher import Layout
 from ionian.impl.runtime.replica.node.inbox import Inbox
 from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.node.outbox import Outbox
@@ -68,10 +73,7 @@ _LEASE_UNITS = 1000
 
 
 class Driver:
-    """One incarnation of a node. At its end, it closes what is in `opened`.
-
-    `describe` returns the status that the node reports to non-members.
-    """
+    """One incarnation of a node. At its end, it closes what is in `opened`."""
 
     def __init__(
         self,
@@ -80,7 +82,8 @@ class Driver:
         log: Log,
         verdict: Mark | None,
         opened: ExitStack,
-        describe: Callable[[], bytes],
+        layout: Layout,
+        visitors: Visitors,
     ) -> None:
         roster = log.roster
         assert roster is not None, "the log is open"
@@ -107,7 +110,11 @@ class Driver:
         self._is_opened = asyncio.Event()
         """Set once the snapshot is restored, or needs a default that only the peers can decide."""
         self._prepare_host(roster)
-        self._prepare_network(roster, describe)
+        self._prepare_network(roster, visitors)
+        hooks = state_check.Hooks(self._propose, self.peer_health.problem, self.wake, self._turn)
+        self.state_check = state_check.StateCheck(
+            self.node, settings, layout, self.applier, self.peers, self.tasks, hooks
+        )
         self._prepare_calls(roster)
         self.writer = Writer(log, partial(self._work, written=True), self.stop)
 
@@ -142,7 +149,7 @@ class Driver:
         self.node = self.host.node
         """For reading only. Every change goes through the host."""
 
-    def _prepare_network(self, roster: Roster, describe: Callable[[], bytes]) -> None:
+    def _prepare_network(self, roster: Roster, visitors: Visitors) -> None:
         dialing = self.settings.dialing
         place = str(self.settings.folder)
         self.admission = Admission(roster, self.node, place, self._roster_changed, self._meet)
@@ -156,7 +163,7 @@ class Driver:
             deliver=self._deliver,
         )
         receive_snapshot = self._transfers.receive
-        handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, describe)
+        handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, visitors)
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
         self.peer_health = PeerHealth(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
@@ -201,6 +208,7 @@ class Driver:
         self._inbox = Inbox(
             node=node,
             comparison=self.comparison,
+            state_check=self.state_check,
             requests=self._requests,
             losses=self._lost_proposals,
             turn=self._turn,
@@ -325,6 +333,16 @@ class Driver:
             self.comparison.tick()
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
+            return
+        try:
+            self.state_check.tick(self.upgrade.is_confirmed)
+        except Diverged as error:
+            self.stop_as_diverged(error)
+
+    def stop_as_diverged(self, error: Diverged) -> None:
+        """Stop because the state differs, and note that in the folder."""
+        self.comparison.verdict = Mark(UNDECIDED, self.applier.applied_index, 0)
+        self.stop(error)
 
     def _handle_at_its_time(self, event: events.Event) -> list[Message]:
         event.now = self._uptime() * _LEASE_UNITS

@@ -10,6 +10,7 @@ from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.network.connection import BadPeer
 from ionian.impl.runtime.replica.client_requests.lost_proposals import LostProposals
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
+from ionian.impl.runtime.replica.divergence.state_check import StateCheck
 from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.snapshots.staggering import Turn, Turns
 
@@ -20,6 +21,7 @@ class Inbox:
 
     node: Raft
     comparison: Comparison
+    state_check: StateCheck
     requests: Requests
     losses: LostProposals
     turn: Turn
@@ -33,6 +35,8 @@ class Inbox:
             self.comparison.receive(peer, frame)
         elif isinstance(frame, frames.AskState | frames.State):
             self.comparison.audit.receive(peer, frame)
+        elif isinstance(frame, frames.Hashed):
+            self.state_check.receive(peer, frame)
         elif isinstance(frame, frames.Change | frames.TransferLeadership):
             self.requests.receive(frame)
         elif isinstance(frame, frames.Inquiry):

@@ -104,12 +104,18 @@ class Readers:
         return not self._earlier
 
     def records(self) -> Encoded:
-        """The defaults that the log can record now: those of the fields that all members have."""
+        """The defaults that the log can record now: those of the fields that all members have.
+
+        A member that starts has not yet announced its defaults, so the others wait for it. But
+        nodes that start together must not wait for each other.
+        """
         self.look()
-        classes = [
-            member.binding if member.started_at is None or self._problem(n) else member.unconfirmed
-            for n, member in self._unlike.items()
-        ]
+        roster = self._admission.roster
+        is_starting = roster.readers[roster.node].since <= roster.life
+        classes = []
+        for node, member in self._unlike.items():
+            starts_too = is_starting and member.started_at is not None and not self._problem(node)
+            classes += [member.unconfirmed] if starts_too else [member.binding, member.unconfirmed]
         return self._chooser(classes).to_record()
 
     def lacked(self) -> list[str]:
@@ -142,8 +148,8 @@ class Readers:
             if reader is None or not reader.shapes:
                 self._earlier.append(node)
             elif node != roster.node:
-                self._announced.append(class_schemas.announced_defaults(reader.defaults))
                 member = self._member(node, reader)
+                self._announced.append(class_schemas.announced_defaults(reader.defaults))
                 if member.binding or member.unconfirmed:
                     self._unlike[node] = member
 

@@ -26,17 +26,23 @@ class Turn:
     def __init__(self, ask: Callable[[AskTurn], bool]) -> None:
         self.stage: Literal["waits", "takes", "done"] = "done"
         self._ask = ask
+        self._users: set[object] = set()
+        """The parts of the node that need the turn. A slow comparison of states shares it."""
 
-    def take(self) -> bool:
+    def take(self, user: object = None) -> bool:
         """Whether the snapshot may begin. If not, the leader is asked."""
+        self._users.add(user)
         if self.stage == "done":
             self.stage = "waits"
             self.beat()
         return self.stage == "takes"
 
-    def give_back(self) -> None:
+    def give_back(self, user: object = None) -> None:
         """The snapshot has ended, or is not needed any more."""
-        if self.stage != "done":
+        if self.stage == "done":
+            return
+        self._users.discard(user)
+        if not self._users:
             self.stage = "done"
             self._ask(AskTurn("done"))
 

@@ -79,6 +79,10 @@ class VirtualProcess(System):
         """The time on the computer's own clock."""
         return self.world.loop.now * self.computer.clock_rate
 
+    def thread_time(self) -> float:
+        """Work takes no processor time here."""
+        return 0
+
     def microseconds(self) -> int:
         """The time of day."""
         return int(self.world.loop.now * 1e6)

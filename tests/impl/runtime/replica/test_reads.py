@@ -95,7 +95,7 @@ def test_threads_wait_too(tmp_path):
 @pytest.mark.parametrize(("lease", "seconds"), [(None, 0.1), (Lease(0.8, 0.05), 0)])
 @in_virtual_time
 async def test_a_lease_saves_the_round_trip_even_between_writes(virtual, lease, seconds):
-    await virtual.found(lease=lease)
+    await virtual.found(lease=lease, on_difference="ignore")
     virtual.network.delay = 0.05
     for n in range(5):
         await virtual[1].submit(n)

@@ -2,12 +2,13 @@
 
 import asyncio
 import json
+from functools import partial
 
 import pytest
 import trustme
 
 from ionian.cli.main import run
-from tests.impl.runtime.clusters import files_in, until, with_cluster
+from tests.impl.runtime.clusters import PATIENCE, files_in, until, with_cluster
 from tests.impl.runtime.network.test_network import certified
 
 
@@ -106,3 +107,22 @@ async def test_bad_input(cluster, capsys):
         status, text = await inspect(capsys, *words)
         assert (status, message in text) == (2, True), text
     assert not list(cluster.root.iterdir())
+
+
+@with_cluster
+async def test_a_comparison_of_the_states(cluster, capsys):
+    await cluster.start(1, 2, election_timeout=1)
+    await cluster[1].submit("a")
+    await until(lambda: all(node.status().unreachable.keys() == {3} for node in cluster.values()))
+    compare = partial(inspect, capsys, cluster.addresses[1], "--compare", "--max-time", PATIENCE)
+    status, text = await compare("--may-pause")
+    assert (status, "nodes 1 and 2 have the same state" in text) == (0, True)
+    assert "not compared: node 3, since it is unreachable" in text
+    await cluster[2].read(lambda journal: journal.items.append("stray"))
+    status, text = await compare("--may-pause", "--json", cluster.root / "found.json")
+    assert (status, "node 1 versus node 2" in text) == (1, True)
+    assert json.loads((cluster.root / "found.json").read_text())["groups"] == [[1], [2]]
+    await cluster[2].read(lambda journal: journal.items.append(object()))
+    assert (await compare())[0] == 3
+    for words in ((cluster.folder(1), "--compare"), (cluster.addresses[1], "--may-pause")):
+        assert (await inspect(capsys, *words))[0] == 2

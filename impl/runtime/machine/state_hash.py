@@ -1,0 +1,175 @@
+"""A hash of the object's whole state, most of which is computed while commands continue.
+
+All nodes need the object at the same index, so they must need it only briefly. The first step
+merely collects references to the immutable values, a whole column at a time, which takes no Python
+call for each value. The second step hashes these, and does not touch the object.
+
+Each value has a *form*: the encoding of an immutable value, or the hash of a container's forms. The
+order within sets and dicts does not count, and a tuple equals a list, since a correct `restore` may
+change these. A field that has its recorded default does not count, so a class may gain one.
+
+Nodes of different releases compare these hashes, so they must never change.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from enum import Enum, Flag
+from functools import cache
+from hashlib import blake2b
+from itertools import chain, islice
+from operator import add, attrgetter
+from typing import Any, TypeAlias
+
+from ionian.impl.runtime.machine.declared_types import bits_of
+from ionian.impl.runtime.machine.values import MAX_STATE_DEPTH, SCALARS, Codec
+
+_RUN = 1024
+"""The number of values between two calls of `pace`."""
+_LONG = 1 << 16
+_SIZE = 16
+
+_Forms: TypeAlias = Iterator[bytes]
+
+
+class StateHash:
+    """`pace` is called often in both steps. It may sleep, or raise an exception to give up.
+
+    `defaults` has the values that do not count, by class and field.
+    """
+
+    def __init__(
+        self, codec: Codec, defaults: Mapping[type, Mapping[str, object]], pace: Callable[[], None]
+    ) -> None:
+        self._pace = pace
+        self._codec = codec
+        self._member = cache(self._of_member)
+        self._omitted: dict[type, dict[str, bytes]] = {}
+        """The forms of the defaults."""
+        self._open = dict(defaults)
+        for kind in sorted(defaults, key=attrgetter("__name__")):
+            self._omitted_in(kind)
+
+    def collect(self, state: object) -> Callable[[], bytes]:
+        """The first step. Returns the second. Both raise an error if no snapshot could be taken."""
+        forms = self._forms([state], MAX_STATE_DEPTH + 1)
+        return lambda: _digest(next(forms))
+
+    def at_once(self, state: object) -> bytes:
+        """Both steps, for a state that nothing changes."""
+        return self.collect(state)()
+
+    def _omitted_in(self, kind: type) -> dict[str, bytes]:
+        if defaults := self._open.pop(kind, None):  # one may contain a value of its own class
+            forms = self._forms(list(defaults.values()), MAX_STATE_DEPTH)
+            self._omitted[kind] = dict(zip(defaults, forms, strict=True))
+        return self._omitted.get(kind, {})
+
+    def _forms(self, values: list[Any], room: int) -> _Forms:
+        """Collect now, and hash when the result is read. No method called here may be lazy."""
+        if values and room == 0:
+            raise ValueError("the state contains itself, or is nested too deeply")
+        starts = range(0, len(values), _RUN)
+        return chain.from_iterable([self._run(values[at : at + _RUN], room) for at in starts])
+
+    def _run(self, values: list[Any], room: int) -> _Forms:
+        self._pace()
+        distinct = set(map(type, values))
+        if distinct <= SCALARS:
+            return self._scalars(values)
+        if len(distinct) == 1:
+            return self._of_kind(distinct.pop(), values, room - 1)
+        by_kind = {
+            kind: self._of_kind(kind, [value for value in values if type(value) is kind], room - 1)
+            for kind in distinct
+        }
+        return (next(by_kind[kind]) for kind in list(map(type, values)))
+
+    def _of_kind(self, kind: type, values: list[Any], room: int) -> _Forms:
+        if kind in SCALARS:
+            return self._scalars(values)
+        if record := self._codec.declared.records.get(kind):
+            names = sorted(record.fields)
+            columns = [self._forms(list(map(attrgetter(name), values)), room) for name in names]
+            return self._records(kind, names, columns, len(values), self._omitted_in(kind))
+        if kind not in (dict, list, tuple, set, frozenset):
+            return self._others(values)
+        sizes = list(map(len, values))
+        items = self._forms(list(chain.from_iterable(values)), room)
+        if kind is dict:
+            mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
+            return _unordered(b"D", map(add, items, mapped), sizes)
+        return _ordered(items, sizes) if kind in (list, tuple) else _unordered(b"S", items, sizes)
+
+    # --- The second step
+
+    def _scalars(self, values: list[Any]) -> _Forms:
+        self._pace()
+        encode = self._codec.encode
+        for value in values:
+            kind = type(value)
+            if (kind is bytes or kind is str) and len(value) > _LONG:
+                yield self._of_long(value)
+            elif kind is float and math.isnan(value):  # its bits differ between processors
+                yield b"\xc1N"
+            else:
+                yield encode(value)
+
+    def _of_long(self, text: str | bytes) -> bytes:
+        hashed = blake2b(digest_size=_SIZE)
+        for start in range(0, len(text), _LONG):
+            self._pace()
+            hashed.update(self._codec.encode(text[start : start + _LONG]))
+        return b"\xc1T" + hashed.digest()
+
+    def _others(self, values: list[Any]) -> _Forms:
+        self._pace()
+        for value in values:
+            if isinstance(value, Enum):
+                yield self._member(type(value), value)
+            else:
+                yield self._codec.encode(value)
+
+    def _of_member(self, kind: type, member: Enum) -> bytes:
+        if isinstance(member, Flag) and kind in self._codec.declared.forms:
+            bits = bits_of(member)
+            return b"\xc1F" + self._codec.encode([kind.__name__, sorted(bits.names), bits.rest])
+        return self._codec.encode(member)
+
+    def _records(
+        self,
+        kind: type,
+        names: list[str],
+        columns: list[_Forms],
+        count: int,
+        omitted: dict[str, bytes],
+    ) -> _Forms:
+        encode = self._codec.encode
+        fields = [(encode(n), omitted.get(n), c) for n, c in zip(names, columns, strict=True)]
+        head = encode(kind.__name__)
+        for _ in range(count):
+            parts = [head]
+            for name, default, column in fields:
+                if (form := next(column)) != default:
+                    parts += name, form
+            yield b"\xc1R" + _digest(b"".join(parts))
+
+
+def _ordered(forms: _Forms, sizes: Iterable[int]) -> _Forms:
+    for size in sizes:
+        hashed = blake2b(digest_size=_SIZE)
+        for form in islice(forms, size):
+            hashed.update(form)
+        yield b"\xc1L" + hashed.digest()
+
+
+def _unordered(tag: bytes, forms: _Forms, sizes: Iterable[int]) -> _Forms:
+    """A sum needs no sorting, which would hold the GIL for long."""
+    for size in sizes:
+        total = sum(map(int.from_bytes, map(_digest, islice(forms, size))))
+        yield b"\xc1" + tag + (total % (1 << 8 * _SIZE)).to_bytes(_SIZE)
+
+
+def _digest(data: bytes) -> bytes:
+    return blake2b(data, digest_size=_SIZE).digest()

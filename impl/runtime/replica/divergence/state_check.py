@@ -1,0 +1,237 @@
+"""Compares the members' whole states: on request, after a start, and while the state changes.
+
+The digests of `comparison.py` cover only results. This check finds whatever else has made two
+states differ, without knowing the cause. A node proposes an entry without commands. Each member
+hashes its state there, and tells all others, so each draws the same conclusion. A member that is
+behind just answers later, and one with an earlier release ignores the entry.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import dataclass, field, replace
+
+from ionian.impl.raft import Raft
+from ionian.impl.runtime.errors import REPLACE_IT, Diverged
+from ionian.impl.runtime.machine import entries
+from ionian.impl.runtime.machine.applier import Applier, Steps
+from ionian.impl.runtime.machine.entries import Reason
+from ionian.impl.runtime.network.frames import Hashed
+from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.divergence.state_comparison import (
+    ADVICE,
+    StateComparison,
+    compare,
+    conflict,
+)
+from ionian.impl.runtime.replica.divergence.state_hasher import BUSY, Hasher, Layout, SharedTurn
+from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
+from ionian.impl.runtime.system.current import system
+from ionian.impl.runtime.tasks import Tasks, logger
+
+_MIN_INTERVAL = 10
+"""The least time between two automatic comparisons, in election timeouts."""
+_COST_FACTOR = 200
+"""That time is also at least so many times what a hash has cost."""
+_MIN_PAUSE = 0.05
+"""Seconds for which any node may hold its object. A busy machine may need them for nothing."""
+_KEPT_ROUNDS = 16
+_LATE = "it has not answered in time"
+
+
+@dataclass
+class Round:
+    """The comparison at one entry."""
+
+    index: int
+    heard_at: float
+    answers: dict[int, Hashed] = field(default_factory=dict)
+    number: int | None = None
+    """The number in the entry, once this node has applied it."""
+    changes: object = None
+    """`Hasher.changes` at the entry."""
+    has_news: bool = False
+
+
+@dataclass(frozen=True)
+class Hooks:
+    """What the check needs from the rest of the node."""
+
+    propose: Callable[[bytes], bool]
+    """Returns False if it cannot propose now."""
+    problem: Callable[[int], str]
+    """Why a member does not answer; empty if it does."""
+    wake: Callable[[], None]
+    turn: SharedTurn
+
+
+class StateCheck:
+    """One node's part. `tick` raises Diverged if the node must stop."""
+
+    def __init__(
+        self,
+        node: Raft,
+        settings: Settings,
+        layout: Layout,
+        applier: Applier,
+        peers: Peers,
+        tasks: Tasks,
+        hooks: Hooks,
+    ) -> None:
+        self.difference: StateComparison | None = None
+        """The last difference, until its nodes agree again."""
+        self.compared_index: int | None = None
+        """Where this node's state was last compared with another."""
+        self.rounds: dict[int, Round] = {}
+        self._node = node
+        self._policy = settings.on_difference
+        self._timeout = settings.election_timeout
+        self._peers = peers
+        self._hooks = hooks
+        self._now = system().monotonic
+        self._stored_at_start = node.log.last_index
+        max_pause = max(self._timeout * HEARTBEAT_TICKS / ELECTION_TICKS, _MIN_PAUSE)
+        self.hasher = Hasher(applier, tasks, hooks.turn, layout, max_pause, self._tell)
+        self._compared: object = None
+        """`Hasher.changes` at the last comparison that needs no repetition."""
+        self._began_at: float | None = None
+        """When the last comparison since the start began."""
+        self._ready_at = math.inf
+        self._costs: dict[int, float] = {}
+        self._concluded = 0
+        applier.at_hash_entry = self._at_entry
+
+    def propose(self, number: int, reason: Reason) -> bool:
+        """Ask all members for a hash. Returns False if that is not possible now."""
+        return self._hooks.propose(entries.for_hashes(number, reason))
+
+    def receive(self, node: int, answer: Hashed) -> None:
+        """Handle the answer of any member."""
+        self._costs[node] = answer.seconds
+        each = self._round(answer.index)
+        each.answers[node] = answer
+        each.heard_at = self._now()
+        each.has_news = True
+
+    def result(self, each: Round) -> StateComparison:
+        """What the answers so far show."""
+        members = self._node.members.nodes
+        answers = {node: answer for node, answer in each.answers.items() if node in members}
+        silent = {node: self._obstacle(node) or _LATE for node in members if node not in answers}
+        return compare(each.index, answers, silent)
+
+    def is_complete(self, each: Round) -> bool:
+        """Whether every member that can answer has done so, and another attempt would not help."""
+        return {_LATE, BUSY}.isdisjoint(self.result(each).skipped.values())
+
+    def cost(self) -> float:
+        """The seconds that the last hash has cost the slowest member."""
+        return max((self._costs.get(node, 0) for node in self._node.members.nodes), default=0)
+
+    def tick(self, is_caught_up: bool) -> None:
+        """Draw conclusions, and begin a comparison if one is due."""
+        now = self._now()
+        if self.hasher.tick():
+            self._hooks.wake()
+        for each in sorted((r for r in self.rounds.values() if r.has_news), key=lambda r: r.index):
+            if self.is_complete(each) or now > each.heard_at + self._timeout:
+                self.conclude(each)
+        if self.difference is not None:
+            self._forget_removed(self.difference)
+        if is_caught_up:
+            self._ready_at = min(self._ready_at, now)
+            is_due = self._policy != "ignore" and self._is_due(now)
+            if is_due and self.propose(0, Reason.AUTOMATIC):
+                self._began_at = now
+
+    def conclude(self, each: Round) -> None:
+        """Report what a round has found so far. Raises Diverged."""
+        each.has_news = False
+        found = self.result(each)
+        own = each.answers.get(self._node.id)
+        if len(found.compared) < 2 or each.index < self._concluded or self._policy == "ignore":
+            return
+        self._concluded = each.index
+        if own is not None and not own.problem:
+            self.compared_index = each.index
+        earlier = self.difference
+        if found.differs:
+            self.difference = found
+            if earlier is None or earlier.groups != found.groups:
+                logger.error("node %d: %s; %s", self._node.id, found, ADVICE)
+            if self._policy == "stop" and self._is_outvoted(each, found):
+                fix = f"start it again with the right code. If it still differs, {REPLACE_IT}"
+                raise Diverged(f"node {self._node.id} differs from the majority: {found}; {fix}")
+        elif earlier is not None and set(earlier.compared) <= set(found.compared):
+            self.difference = None
+            logger.warning("node %d: the difference is gone: %s", self._node.id, found)
+
+    def _is_outvoted(self, each: Round, found: StateComparison) -> bool:
+        own = self._node.id
+        return own in found.compared and any(
+            self._node.voters.is_quorum(group)
+            and any(conflict(each.answers[own], each.answers[node]) for node in group)
+            for group in found.groups
+        )
+
+    def _forget_removed(self, difference: StateComparison) -> None:
+        members = self._node.members.nodes
+        groups = [tuple(node for node in group if node in members) for group in difference.groups]
+        rest = replace(difference, groups=tuple(filter(None, groups)))
+        self.difference = rest if rest.differs else None
+
+    def _is_due(self, now: float) -> bool:
+        members = self._node.members.nodes
+        if self._compared == self.hasher.changes() or self.hasher.is_busy:
+            return False
+        if self._node.id not in members:
+            return False
+        if self._began_at is None:
+            due = self._ready_at + self._timeout / 2
+        else:
+            due = self._began_at + max(_MIN_INTERVAL * self._timeout, _COST_FACTOR * self.cost())
+        # The members are due one after the other, so usually only the first one proposes.
+        if now < due + sorted(members).index(self._node.id) * self._timeout / 4:
+            return False
+        has_partner = any(not self._obstacle(n) for n in members if n != self._node.id)
+        return has_partner and not self._is_current()
+
+    def _is_current(self) -> bool:
+        """Whether the present state has been compared, as far as the members allow."""
+        changes = self.hasher.changes()
+        for each in self.rounds.values():
+            if each.changes == changes and self.is_complete(each) and len(each.answers) > 1:
+                self._compared = changes
+        return self._compared == changes
+
+    def _obstacle(self, node: int) -> str:
+        if node == self._node.id:
+            return ""
+        if problem := self._hooks.problem(node):
+            return f"it is unreachable: {problem}"
+        return "" if self._peers.compares_states(node) else "it runs an earlier release of Ionian"
+
+    def _round(self, index: int) -> Round:
+        each = self.rounds.setdefault(index, Round(index, self._now()))
+        if len(self.rounds) > _KEPT_ROUNDS:
+            del self.rounds[min(self.rounds)]
+        return each
+
+    def _at_entry(self, index: int, number: int, reason: int) -> Steps:
+        if index <= self._stored_at_start:  # nobody waits for this answer any more
+            return
+        each = self._round(index)
+        each.number, each.changes = number, self.hasher.changes()
+        if self._ready_at < math.inf:  # else the entry may be from before this start
+            self._began_at = self._now()
+        if reason == Reason.AUTOMATIC and self._policy == "ignore":
+            self._tell(Hashed(index, problem='it has on_difference="ignore"'))
+        else:
+            yield from self.hasher.at_entry(index, reason == Reason.MAY_PAUSE)
+
+    def _tell(self, answer: Hashed) -> None:
+        self.receive(self._node.id, answer)
+        for peer in self._node.members.nodes:
+            if peer != self._node.id and self._peers.compares_states(peer):
+                self._peers.send(peer, answer)

@@ -1,0 +1,155 @@
+"""The column-wise encoder and hash, compared with plain recursion on generated states."""
+
+import enum
+import math
+from copy import deepcopy
+from dataclasses import dataclass, field, make_dataclass
+from decimal import Decimal
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from ionian.impl.runtime.machine import chunking, columns, state_hash
+from ionian.impl.runtime.machine.state_hash import StateHash
+from ionian.impl.runtime.machine.values import MAX_STATE_DEPTH, Codec
+
+Level = enum.Enum("Level", "LOW HIGH")
+Rights = enum.Flag("Rights", "READ WRITE")
+
+
+@dataclass
+class Row:
+    value: object
+    level: object = Level.LOW
+    tags: object = field(default_factory=list)
+    size: object = 1
+
+
+@dataclass(frozen=True, slots=True)
+class Key:
+    number: int = 0
+
+
+Wide = make_dataclass("Wide", [(f"field_{n}", int, 0) for n in range(15)])
+TYPES = [Row, Key, Wide, Level, Rights, Decimal]
+ATOMS = st.sampled_from(
+    [None, True, 0, 1, 1.0, 2**70, "", "%b", b"%", *Level, Rights(3), Decimal(1), Key(), Key(1)]
+)
+STATES = st.recursive(
+    ATOMS | st.builds(Wide, st.integers(0, 1)),
+    lambda inner: (
+        st.lists(inner, max_size=4)
+        | st.tuples(inner, inner)
+        | st.sets(ATOMS, max_size=3)
+        | st.dictionaries(ATOMS, inner, max_size=3)
+        | st.lists(st.builds(Row, inner) | st.builds(Row, ATOMS, inner, inner, ATOMS), max_size=3)
+    ),
+    max_leaves=12,
+)
+
+
+@settings(max_examples=60, deadline=None, derandomize=True)
+@given(st.lists(STATES, max_size=3), st.booleans())
+def test_columns_give_the_bytes_of_the_codec(values, is_changing):
+    codec = Codec(TYPES)
+    if is_changing:
+        codec.declared.records[Row].first_defaults = {"size": 0}
+        codec.declared.records[Row].provisional = frozenset({"level"})
+    many = values * 8
+    assert columns.encode(many, MAX_STATE_DEPTH, codec) == codec.encode(many, MAX_STATE_DEPTH)
+
+
+def test_ordinary_rows_do_not_take_the_slow_path(monkeypatch):
+    codec = Codec(TYPES)
+    rows = {n: Row(Key(n), tags=[(n,)]) for n in range(40_000)}
+    monkeypatch.setattr(type(codec.declared.records[Row]), "take_defaults", None)
+    parts = list(chunking.split(rows, codec))
+    assert len(parts) > 3
+    assert chunking.join(parts, codec) == rows
+
+
+@pytest.mark.parametrize("lacks_one", [False, True])
+def test_an_attribute_that_is_no_field_is_refused(lacks_one):
+    rows = [Row(n) for n in range(10)]
+    rows[5].extra = 1
+    if lacks_one:
+        del rows[5].size
+    with pytest.raises(TypeError, match=r"Row\.extra, which is not a field"):
+        list(chunking.split(rows, Codec(TYPES)))
+
+
+def collected(state, types=TYPES, defaults=None):
+    return StateHash(Codec(types), defaults or {}, lambda: None).collect(state)
+
+
+def canonical(value):
+    kind = type(value)
+    if kind in (list, tuple):
+        return "list", tuple(map(canonical, value))
+    if kind is set:
+        return "set", frozenset(map(canonical, value))
+    if kind is dict:
+        return "dict", frozenset(map(canonical, value.items()))
+    return (kind, canonical(vars(value))) if kind is Row else repr(value)
+
+
+def rearranged(value):
+    """An equal state, in another order."""
+    kind = type(value)
+    if kind is dict:
+        return {key: rearranged(value[key]) for key in reversed(value)}
+    if kind is Row:
+        return Row(*map(rearranged, vars(value).values()))
+    if kind is set:
+        return frozenset(reversed([*value]))
+    return tuple(map(rearranged, value)) if kind in (list, tuple) else value
+
+
+@settings(max_examples=60, deadline=None, derandomize=True)
+@given(st.lists(STATES, min_size=2, max_size=6))
+def test_hashes_are_equal_exactly_for_equal_states(states):
+    hashes = [collected(state)() for state in states]
+    forms = list(map(canonical, states))
+    assert len(set(hashes)) == len(set(forms)) == len(set(zip(hashes, forms, strict=True)))
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(state_hash, "_RUN", 2)
+        assert [collected(rearranged(state))() for state in states] == hashes
+
+
+def test_the_hash_is_of_the_state_when_it_was_collected():
+    state = {"rows": [Row([1], tags={2}), {"a": [3]}, 4], "text": "x" * 100_000}
+    wanted = collected(deepcopy(state))()
+    finish = collected(state)
+    row, inner, _ = state["rows"]
+    row.size = 5
+    for container in (row.value, row.tags, inner["a"], inner, state["rows"], state):
+        container.clear()
+    assert finish() == wanted
+
+
+def test_similar_states_differ():
+    long = "x" * 100_000
+    states = [[[1], []], [[], [1]], [[1, []]], {1: 2}, {2: 1}, {1: 1, 2: 2}, {1: 2, 2: 1}, {1, 2}]
+    states += [[1, 2], [2, 1], long, long + "y", long.encode(), Row(1), Row(1, size=2)]
+    assert len({collected(state)() for state in states}) == len(states)
+    assert collected(math.nan)() == collected(-math.nan)()
+
+
+def test_a_field_at_its_default_does_not_count():
+    old = make_dataclass("Key", [])
+    wanted = collected(old(), [old])()
+    assert collected(Key(7), defaults={Key: {"number": 7}})() == wanted
+    assert collected(Key(0), defaults={Key: {"number": 7}})() != wanted
+
+
+def test_a_state_that_contains_itself_is_refused():
+    state = []
+    state += [state, state]
+    with pytest.raises(ValueError, match="contains itself"):
+        collected(state)
+
+
+def test_the_hash_stays_the_same_in_later_releases():
+    state = [Row({1: {2.5}}, Level.HIGH, Rights(3)), Decimal(1), math.nan, bytes(100_000), 2**70]
+    assert collected(state)().hex() == "8b6244638825d451fbc1f725c28cee55"

@@ -1,0 +1,276 @@
+"""The members compare their whole states: on request, after a start, and while they change."""
+
+import asyncio
+import time
+from itertools import combinations
+
+import pytest
+from msgspec.structs import replace
+
+from ionian import Copy, Diverged, Replica
+from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.replica.divergence.state_hasher import CHANGING
+from ionian.impl.runtime.system.current import system
+from ionian.impl.runtime.testing.virtual.process import VirtualProcess, _Worker
+from tests.impl.runtime.clusters import Journal, items
+from tests.impl.runtime.machine.test_constructed_defaults import bank, roll_out
+from tests.impl.runtime.machine.test_defaults import ALL
+from tests.impl.runtime.replica.test_changing_classes import restart
+from tests.impl.runtime.worlds import in_virtual_time
+
+
+class Quiet(Journal):
+    """Its results show nothing. At node 3, it stores something else for the command "odd"."""
+
+    def apply(self, command):
+        if command == "clear":
+            self.items = []
+        else:
+            self.items.append(command == "odd" and system().computer.name == "node-3")
+
+
+def alarms(virtual):
+    return [line for line in virtual.world.story if "states differ" in line]
+
+
+async def keep_writing(virtual, n=1):
+    while True:
+        await virtual[n].submit("even")
+        await asyncio.sleep(0.02)
+
+
+@in_virtual_time
+async def test_a_request_shows_the_sides_and_who_was_not_compared(virtual):
+    await virtual.found(5, Quiet)
+    assert (await virtual[2].compare_states()).groups == ((1, 2, 3, 4, 5),)
+    await virtual[1].submit("odd")
+    virtual.kill(5)
+    found, other = await asyncio.gather(virtual[2].compare_states(), virtual[3].compare_states())
+    assert found.groups == other.groups == ((1, 2, 4), (3,))
+    assert "unreachable" in found.skipped[5]
+    assert str(found) == f"the states differ at index {found.index}: nodes 1, 2 and 4 versus node 3"
+
+
+@in_virtual_time
+async def test_a_difference_is_reported_once_at_each_node_until_it_is_gone(virtual):
+    await virtual.found(machine=Quiet)
+    await asyncio.sleep(2)
+    for command in ("odd", "even"):
+        await virtual[1].submit(command)
+        await asyncio.sleep(11)
+        for status in map(virtual.status, ALL):
+            assert status.difference.groups == ((1, 2), (3,))
+            assert status.error == str(status.difference)
+    assert len(alarms(virtual)) == 3
+    await virtual[3].submit("clear")
+    await asyncio.sleep(11)
+    assert [(s.error, s.difference) for s in map(virtual.status, ALL)] == 3 * [(None, None)]
+
+
+@in_virtual_time
+async def test_the_removal_of_the_node_ends_the_report(virtual):
+    await virtual.found(machine=Quiet)
+    await virtual[1].submit("odd")
+    assert (await virtual[1].compare_states()).differs
+    await virtual[1].remove_member(3)
+    await asyncio.sleep(0.1)
+    assert virtual.status(1).difference is None
+
+
+@in_virtual_time
+async def test_a_start_is_followed_by_one_comparison_and_an_idle_cluster_by_none(virtual):
+    await virtual.found()
+    await asyncio.sleep(2)
+    index = virtual.status(1).last_index
+    assert virtual.status(1).compared_index == index
+    await asyncio.sleep(30)
+
+    class Preloaded(Journal):
+        def __init__(self):
+            self.items = ["from a file"]
+
+    await restart(virtual, Preloaded, 3)
+    await asyncio.sleep(2)
+    assert virtual.status(1).difference.index == index + 1
+
+
+@pytest.mark.parametrize("size", [2, 3])
+@in_virtual_time
+async def test_only_a_node_outside_a_majority_stops(virtual, size):
+    await virtual.found(size, on_difference="stop")
+    virtual.node(2).excuse = (Diverged,)
+    replica = virtual.node(2).replica
+    virtual.node(2).store.items.append("stray")
+    await asyncio.sleep(12)
+    status = Replica.status(replica)
+    assert (
+        (status.role == "stopped") == ("differs from the majority" in status.error) == (size == 3)
+    )
+    assert virtual.status(1).role == "leader"
+    if size == 3:
+        await restart(virtual, Journal, 2)
+        await asyncio.sleep(2)
+        assert [virtual.status(n).error for n in ALL] == 3 * [None]
+
+
+@in_virtual_time
+async def test_an_ignored_difference_shows_only_on_request(virtual):
+    await virtual.found(machine=Quiet, on_difference="ignore")
+    await virtual[1].submit("odd")
+    index = virtual.status(1).last_index
+    await asyncio.sleep(12)
+    assert virtual.status(1).last_index == index
+    assert (await virtual[1].compare_states()).differs
+    assert (virtual.status(1).error, alarms(virtual)) == (None, [])
+    with pytest.raises(ValueError, match='on_difference must be "report"'):
+        Replica(Journal(), folder="unused", on_difference=True)
+
+
+@pytest.mark.parametrize("snapshot_bytes", [200, 1 << 20])
+@in_virtual_time
+async def test_a_node_that_is_behind_raises_no_alarm(virtual, snapshot_bytes):
+    await virtual.found(snapshot_bytes=snapshot_bytes)
+    virtual.cut(3)
+    for number in range(20):
+        await virtual[1].submit(number)
+    assert (await virtual[1].compare_states()).groups == ((1, 2),)
+    await virtual[1].submit("later")
+    virtual.network.cut.clear()
+    await virtual[3].read(items)
+    await asyncio.sleep(1)
+    assert (await virtual[1].compare_states()).groups == (ALL,)
+    assert not alarms(virtual)
+
+
+@in_virtual_time
+async def test_a_release_with_a_new_field_is_compared_as_far_as_possible(virtual):
+    class Counting(bank(100)):
+        def __init__(self):
+            self.items, self.visits = [], 0
+
+        def snapshot(self):
+            return {"items": self.items, "visits": self.visits}
+
+    await virtual.found(machine=bank())
+    await virtual[1].submit("a")
+    await roll_out(virtual, bank(100), 3)
+    assert (await virtual[1].compare_states()).groups == (ALL,)
+    await roll_out(virtual, bank(100), 2, 1)
+    await roll_out(virtual, Counting, 3)
+    found = await virtual[1].compare_states()
+    assert (found.groups, "other fields" in found.skipped[3]) == (((1, 2),), True)
+    assert not alarms(virtual)
+
+
+@in_virtual_time
+async def test_a_new_key_in_a_plain_state_raises_no_alarm(virtual):
+    class Old(Journal):
+        def __init__(self):
+            self.items = {"users": []}
+
+    class New(Journal):
+        def __init__(self):
+            self.items = {"users": [], "groups": []}
+
+    await virtual.found(machine=Old)
+    for n in ALL:
+        await restart(virtual, New, n)
+        await asyncio.sleep(3)
+    assert (await virtual[1].compare_states()).groups == (ALL,)
+    assert not alarms(virtual)
+
+
+@in_virtual_time
+async def test_a_member_with_an_earlier_release_gets_no_hash(virtual):
+    await virtual.found(machine=Quiet)
+    for n in (1, 2):
+        link = virtual.node(n).replica._driver.peers._links[3]
+        link.roster = replace(link.roster, level=1)
+    virtual.node(3).replica._driver.applier.at_hash_entry = None
+    await virtual[1].submit("odd")
+    found = await virtual[1].compare_states()
+    assert (found.groups, found.skipped) == (((1, 2),), {3: "it runs an earlier release of Ionian"})
+    assert not virtual.node(3).replica._driver.state_check.rounds
+
+
+@in_virtual_time
+async def test_a_snapshot_that_fails_stops_nobody(virtual):
+    await virtual.found(on_difference="stop")
+    virtual.node(3).store.items.append(object())
+    found = await virtual[3].compare_states()
+    assert found.groups == ((1, 2),)
+    assert "cannot replicate a value of type object" in found.skipped[3]
+
+
+@pytest.fixture
+def slow(monkeypatch):
+    """An object whose `snapshot` keeps its thread for 2 s, and a list of when it has done so."""
+    periods = []
+
+    class Slow(Quiet):
+        def snapshot(self):
+            system().is_slow = True
+            return self.items
+
+    def timed_snapshot(sessions):
+        sessions.snapshot_seconds = 2.0
+        return sessions.machine.snapshot()
+
+    def run(worker, really=_Worker._run):
+        process = worker._process
+        work, done = worker._jobs[0]
+
+        def later(error):
+            loop = process.world.loop
+            if vars(process).pop("is_slow", False):
+                periods.append((loop.now, loop.now + 2))
+                loop.call_later(2, done, error, context=process.context)
+            else:
+                done(error)
+
+        worker._jobs[0] = work, later
+        really(worker)
+
+    monkeypatch.setattr(_Worker, "_run", run)
+    monkeypatch.setattr(Sessions, "timed_snapshot", timed_snapshot)
+    return Slow, periods
+
+
+@in_virtual_time
+async def test_slow_states_are_compared_in_turns_and_less_often(virtual, slow):
+    machine, periods = slow
+    await virtual.found(machine=machine)
+    await virtual[1].submit("odd")
+    for n in ALL:
+        await virtual[n].snapshot()
+    periods.clear()
+    term = virtual.status(1).term
+    assert (await virtual[1].compare_states()).groups == ((1, 2), (3,))
+    writing = asyncio.create_task(keep_writing(virtual))
+    assert [*(await virtual[2].compare_states()).skipped.values()].count(CHANGING) >= 2
+    assert all(one[1] <= other[0] for one, other in combinations(periods, 2))
+    assert (await virtual[2].compare_states(may_pause=True)).groups == ((1, 2), (3,))
+    writing.cancel()
+    periods.clear()
+    await virtual[1].submit("even")
+    await asyncio.sleep(30)
+    assert (periods, virtual.status(1).term) == ([], term)
+
+
+@pytest.mark.parametrize("is_copy", [False, True])
+@in_virtual_time
+async def test_a_state_that_takes_long_to_collect_is_given_up(virtual, monkeypatch, is_copy):
+    class Large(Quiet):
+        def snapshot(self):
+            return Copy(self.items[:]) if is_copy else self.items
+
+    await virtual.found(machine=Large)
+    seconds = iter(range(10**9))
+    monkeypatch.setattr(VirtualProcess, "thread_time", lambda _: next(seconds))
+    monkeypatch.setattr(time, "sleep", lambda _: None)
+    writing = asyncio.gather(*(keep_writing(virtual, n) for n in ALL))
+    found = await virtual[1].compare_states()
+    writing.cancel()
+    assert found.compared == ALL if is_copy else CHANGING in found.skipped.values()
+    await asyncio.gather(writing, asyncio.sleep(1), return_exceptions=True)
+    assert (await virtual[1].compare_states()).compared == ALL
