@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ionian.model_check.explore.certify.obligations import Obligations
-from ionian.model_check.explore.certify.stage import certify
+from ionian.model_check.explore.certify.stage import certify, expect_certificate
 from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.stages import (
     Certified,
@@ -31,6 +31,7 @@ def explore(request: Request) -> Result:
     for entry in choose(prepared):
         if not entry.may_follow(failures):
             continue
+        expect_certificate(request.protocol, entry)
         ending = search(entry, failures)
         if isinstance(ending, ClosedSet):
             ending = certify(obligations, entry, ending)

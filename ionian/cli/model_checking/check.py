@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -222,7 +223,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
         larger = (
             "keep older states on disk: --save DIR"
             if result.stopped.startswith("memory") and not (result.boxes or result.diagrams)
-            else f"sample long runs: ionian simulate {spec}"
+            else f"sample long runs: ionian simulate {shlex.join(result.origin.arguments())}"
         )
         return f"{expectation(result)}\nnext: choose a smaller scope, or {larger}"
     without = result.origin.without

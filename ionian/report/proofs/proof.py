@@ -24,7 +24,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.result import Proof, scope_of
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
-from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.running.trace import scope_option, spec_reference
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.proofs import SHIPPED, module_of
 from ionian.report.model_checking.bounded import print_counterexample_to_induction
@@ -38,7 +38,7 @@ from ionian.report.shared.caveats import meaning, routine_lines
 from ionian.report.shared.printing import print_verdict, put
 from ionian.shipped_proofs.inherited import unproved
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import short_path, shown_place
+from ionian.spec.language.errors import shown_place
 
 _MARKS = {
     "unsat": ("·", "green"),
@@ -129,7 +129,7 @@ def _find_lemmas(proof: Proof) -> str:
 
 def _reference(protocol: type[Protocol]) -> str:
     """A proof's class, as a command names it."""
-    return shlex.quote(f"{short_path(protocol.ir.place.file)}:{protocol.ir.name}")
+    return shlex.quote(spec_reference(protocol))
 
 
 def _shipped_name(protocol: type[Protocol]) -> str:

@@ -14,6 +14,7 @@ from ionian.model_check.explore.common.contract import (
     auditing,
     end_after,
 )
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import (
     Cause,
     Certified,
@@ -27,6 +28,18 @@ from ionian.model_check.explore.common.stages import (
 from ionian.model_check.explore.common.time_limit import searching
 from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.spec.language import Protocol
+
+
+def expect_certificate(protocol: Protocol, entry: Entry) -> None:
+    """Let an idle core compile the checker, if a search that is about to begin may need it."""
+    options = entry.options
+    if options.eager and options.certify and options.engine == "native":
+        from ionian.model_check.explore.certify.checker import checking  # noqa: PLC0415  # it loads LLVM
+
+        default = protocol.default_scope or protocol.scope
+        is_small = ScopeList(type(protocol), ()).includes(default, protocol.scope)
+        checking.compile_loops(options.boxes, is_small)
 
 
 def certify(obligations: Obligations, entry: Entry, closed: ClosedSet) -> Ending:

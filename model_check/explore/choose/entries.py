@@ -39,9 +39,8 @@ def state_by_state(prepared: Prepared, name: str, search: Search, options: Optio
     first = entry_of(prepared, name, search, replace(options, cover=False))
     if options.cover:
         reason = obstacle(options, prepared.request.on)
-        first = replace(
-            first, warnings=(f"--cover cannot be used, so there are more states: {reason}",)
-        )
+        found = "--cover cannot be used (it is the default with --eager), so there are more states"
+        first = replace(first, warnings=(f"{found}: {reason}",))
     if not options.eager:
         return [first]
     return [first, entry_of(prepared, name, search, with_all_messages(options))]

@@ -256,6 +256,8 @@ def _larger_scope(result: Result) -> str:
     protocol, sizes = result.origin.protocol, result.origin.scope.sizes
     if protocol is None:
         return ""
+    if result.depth == result.bounds.max_depth:
+        return "raise --max-depth"
     names = [name for name in sizes if name not in dict(protocol.ir.switches)]
     usual = (protocol.default_scope or Scope()).sizes
     # A default scope is meant to reach everything, so a smaller size is the first suspect.

@@ -20,7 +20,15 @@ from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
 from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
-from ionian.model_check.explore.native.compiling.compiler import Compiled, address_of, compiled
+from ionian.model_check.explore.native.compiling.compiler import (
+    NUMBER,
+    WORDS,
+    Compiled,
+    Level,
+    address_of,
+    compile_ahead,
+    compiled,
+)
 
 _REASONS = {
     Failure.MALFORMED: "it is malformed",
@@ -31,7 +39,7 @@ _REASONS = {
     Failure.MESSAGE: "a step sends a message that it does not list",
     Failure.EFFECTS: "it ignores a message that can still have an effect",
 }
-_ANSWER = ((np.dtype(np.int64), True), *[(np.int64, False)] * 4)
+_ANSWER = (WORDS, *[NUMBER] * 4)
 _SECONDS_PER_ANSWER = 0.2e-6
 _SLICE_SECONDS = 0.1
 """Compiled code cannot be interrupted, so each call gets about this much work."""
@@ -46,6 +54,15 @@ Loop = Callable[..., None]
 @functools.cache
 def _compiled(loop: Loop, _mode: str | None) -> Loop:
     return compiled(loop)
+
+
+def compile_loops(for_boxes: bool, is_small: bool) -> None:
+    """Begin to compile the loops, which suit every spec, while the search is prepared."""
+    loop: Loop = check_boxes if for_boxes else check_states
+    hints = NUMBER if for_boxes else WORDS
+    types = (WORDS, WORDS, WORDS, hints, NUMBER, NUMBER)
+    level = Level.QUICK if is_small else Level.CHEAP
+    compile_ahead(_compiled(loop, os.environ.get("IONIAN_PROGRAM")), types, level)
 
 
 class Checker:
@@ -63,7 +80,8 @@ class Checker:
         self._count = len(certificate.entries)
         self._index = np.zeros(0, np.int64)
         self._lock = threading.Lock()
-        self._next = 0
+        self._left: list[range] = []
+        """For each worker, the entries that nobody has taken yet."""
 
     def run(self, workers: int = 1, poll: Callable[[], None] = lambda: None) -> None:
         """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
@@ -78,27 +96,37 @@ class Checker:
         self._for_all_entries(loop, min(workers, 1 + self._count // ENTRIES_PER_WORKER), poll)
 
     def _for_all_entries(self, loop: Loop, workers: int, poll: Callable[[], None]) -> None:
-        self._next = 0
+        self._left = [range(self._count), *[range(0)] * (workers - 1)]
         with ThreadPoolExecutor(workers) as pool:
             try:
-                running = {pool.submit(self._work, loop) for _ in range(workers)}
+                running = {pool.submit(self._work, loop, own) for own in range(workers)}
                 while running:
                     poll()
                     ended, running = wait(running, _SLICE_SECONDS, FIRST_EXCEPTION)
                     for thread in ended:
                         thread.result()
             finally:
-                self._take(self._count)  # so that the other threads end too
+                with self._lock:
+                    self._left = [range(0)] * workers  # so that the other threads end too
 
-    def _take(self, most: int) -> range:
+    def _take(self, own: int, most: int) -> range:
+        """A worker's next entries. Neighbours share results, so it keeps to one range.
+
+        If its own is empty, it takes the second half of the longest one.
+        """
         with self._lock:
-            numbers = range(self._next, min(self._next + most, self._count))
-            self._next = numbers.stop
-        return numbers
+            left = self._left
+            if not left[own]:
+                other = left.index(max(left, key=len))
+                longest = left[other]
+                left[other] = longest[: len(longest) // 2]
+                left[own] = longest[len(longest) // 2 :]
+            taken, left[own] = left[own][:most], left[own][most:]
+        return taken
 
-    def _work(self, loop: Loop) -> None:
+    def _work(self, loop: Loop, own: int) -> None:
         worker, size = Worker(self.program, self.certificate), 1
-        while numbers := self._take(size):
+        while numbers := self._take(own, size):
             if worker.used_words > CACHE_WORDS:
                 worker = Worker(self.program, self.certificate)
             began = time.thread_time()

@@ -4,6 +4,7 @@
   `expressions.py` and `instructions.py`. `signatures.py` checks the annotations.
   `definitions.py` is the interface between statements and expressions.
 - `compiler.py`: emits machine code, and calls it. `identity.py` computes its cache key.
+- `background.py`: the thread that runs LLVM.
 - `runtime.py`, `orders.py`: hashing, tails of rows, and permutations.
 - `pages.py`: reserves the memory of a heap.
 - `kernel.py`: the buffers and the functions that all loops share.

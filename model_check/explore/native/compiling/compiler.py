@@ -1,8 +1,9 @@
 """Compiles the functions of a generated program to machine code, with LLVM, and calls them.
 
-Each function that Python calls is compiled by itself, with all that it calls. Its first call
-compiles it with two cheap passes: this takes a tenth of the time, and the code takes about twice as
-long. Small searches end there. A function that has run for a while is optimized.
+Each function that Python calls is compiled by itself, with all that it calls. There are three
+levels of optimization (`Level`), because small searches end before LLVM's best code would be ready.
+A function that has run for a while moves up one level. That happens in `background.py`, and callers
+use the old code until then.
 
 The cache keeps optimized functions by their intermediate code. So after an edit of an invariant,
 only the loop that checks states is new. It also keeps the latest code of each function by its
@@ -24,7 +25,8 @@ import os
 import threading
 import time
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from dataclasses import dataclass, replace
+from enum import IntEnum
 from pathlib import Path
 from types import CodeType
 from typing import Any
@@ -34,22 +36,37 @@ import numpy as np
 from llvmlite import binding as llvm
 
 from ionian.model_check.explore.common import cache
+from ionian.model_check.explore.native.compiling import background
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
 from ionian.model_check.explore.native.compiling.signatures import Signature
-from ionian.model_check.shared.process.progress import doing
 
 Types = tuple[tuple[Any, bool], ...]
 """For each argument: its NumPy type, and whether it is an array."""
+NUMBER, WORDS = (np.int64, False), (np.dtype(np.int64), True)
 _RESULTS: dict[tuple[str, ...], Any] = {
     (): None,
     ("int64",): ctypes.c_int64,
     ("uint64",): ctypes.c_uint64,
 }
-_ONE_AT_A_TIME = threading.Lock()
-PATIENCE = 75e-6
-"""A function is optimized after it has run for this many seconds per instruction: about three
-quarters of the time that optimizing takes.
+
+
+class Level(IntEnum):
+    """How much LLVM optimizes."""
+
+    QUICK = 0
+    """Two passes. The code takes about twice as long as the best."""
+    CHEAP = 1
+    """Four times the compile time. Small functions are inlined, which gives most of the gain."""
+    FULL = 2
+    """LLVM's standard pipeline, at four times the compile time again."""
+
+
+PATIENCE = 15e-6
+"""The seconds per instruction for which quick code runs before it is optimized."""
+_LOOP_SECONDS, _PROGRAM_SECONDS = 2e-3, 0.6e-3
+"""The same for cheap code. By then, full optimization would have saved about its compile time. It
+gains most for generated programs, whose short loops over nodes it unrolls.
 """
 
 
@@ -65,19 +82,29 @@ class Compiled:
     def __getattr__(self, name: str) -> Any:
         if name not in self._names:
             raise AttributeError(name)
-        return vars(self).setdefault(name, compiled(self._names[name]))
+        return vars(self).setdefault(name, compiled(self._names[name], _PROGRAM_SECONDS))
 
     @property
     def compile_seconds(self) -> float:
-        """The time that compiling has taken so far."""
+        """The time for which callers have waited for the compiler so far."""
         return sum(
             entry.compile_seconds for entry in list(vars(self).values()) if isinstance(entry, Entry)
         )
 
 
-def compiled(function: Callable[..., Any]) -> Callable[..., Any]:
+def compiled(
+    function: Callable[..., Any], cheap_seconds: float = _LOOP_SECONDS
+) -> Callable[..., Any]:
     """A function as machine code, unless a debugger wants it as it is."""
-    return function if os.environ.get("IONIAN_PROGRAM") == "python" else Entry(function)
+    if os.environ.get("IONIAN_PROGRAM") == "python":
+        return function
+    return Entry(function, cheap_seconds)
+
+
+def compile_ahead(function: Callable[..., Any], types: Types, level: Level) -> None:
+    """Begin to compile a result of `compiled`, so that its first call need not wait as long."""
+    if isinstance(function, Entry):
+        function.version(types).request(level)
 
 
 def address_of(function: Callable[..., Any], types: Types, seconds: float) -> int:
@@ -87,14 +114,13 @@ def address_of(function: Callable[..., Any], types: Types, seconds: float) -> in
     """
     if not isinstance(function, Entry):
         return id(function)
-    function._version(types).patience -= seconds
-    return function._version(types).address
+    return function.version(types).code_after(seconds).address
 
 
 def with_arrays(function: Callable[..., Any], *arrays: Any) -> Callable[..., Any]:
     """A result of `compiled` with its first arguments, for many short calls.
 
-    The other arguments are signed numbers. Optimized code is then called without any checks.
+    The other arguments are signed numbers. The arrays are examined only at the first call.
     """
     if not isinstance(function, Entry):
         return functools.partial(function, *arrays)
@@ -103,11 +129,11 @@ def with_arrays(function: Callable[..., Any], *arrays: Any) -> Callable[..., Any
 
     def call(*numbers: int) -> Any:
         nonlocal version
-        if version is not None and version.patience == math.inf:
-            return version.call(*words, *numbers)
+        if version is not None:
+            return version.run(*words, *numbers)
         result = function(*arrays, *numbers)
-        types = (*((array.dtype, True) for array in arrays), *[(np.int64, False)] * len(numbers))
-        version = function._versions[types]
+        types = (*((array.dtype, True) for array in arrays), *[NUMBER] * len(numbers))
+        version = function.version(types)
         return result
 
     return call
@@ -119,11 +145,10 @@ class Entry:
     It takes integers and contiguous arrays, and returns one integer or nothing.
     """
 
-    def __init__(self, function: Callable[..., Any]) -> None:
-        self._function = function
-        self._versions: dict[tuple[Any, ...], _Version] = {}
-        self.compile_seconds = 0.0
-        self.may_optimize = True
+    def __init__(self, function: Callable[..., Any], cheap_seconds: float = _LOOP_SECONDS) -> None:
+        self._function, self._cheap_seconds = function, cheap_seconds
+        self._versions: dict[Types, _Version] = {}
+        self._lock = threading.Lock()
 
     def __call__(self, *arguments: Any) -> Any:
         """Call the version for the types of the arguments."""
@@ -139,92 +164,146 @@ class Entry:
                 types.append((argument.dtype, True))
             else:
                 words.append(argument)
-                types.append((np.uint64 if isinstance(argument, np.uint64) else np.int64, False))
-        version = self._version(tuple(types))
-        began = time.thread_time()
-        result = version.call(*words)
-        version.patience -= time.thread_time() - began
-        return result
-
-    def _version(self, types: Types) -> _Version:
-        with _ONE_AT_A_TIME:
-            version = self._versions.get(types)
-            if version is None or (version.patience <= 0 and self.may_optimize):
-                # Ctrl-C reaches only the main thread. Between two calls of LLVM, it could cause
-                # memory to be freed twice.
-                with ThreadPoolExecutor(1) as thread:
-                    thread.submit(self._compile, types).result()
-            return self._versions[types]
-
-    def _compile(self, types: Types) -> None:
-        began = time.perf_counter()
-        if types in self._versions:
-            self._versions[types].optimize()
-        else:
-            self._versions[types] = _Version(
-                self._function, tuple((np.dtype(type_).name, array) for type_, array in types)
-            )
-        self.compile_seconds += time.perf_counter() - began
-
-
-class _Version:
-    """The machine code of a function for arguments of some types.
-
-    `patience` is the time that it may still run before it is optimized.
-    """
-
-    def __init__(self, function: Callable[..., Any], signature: Signature) -> None:
-        self._function, self._signature = function, signature
-        self._identity = f"{_toolchain()}\n{identity(function)}\n{signature}"
-        self._results: Sequence[str] = ()
-        self._engines: list[object] = []
-        """They own the code, which another worker may still run after `optimize`."""
-        at_once = os.environ.get("IONIAN_PROGRAM") == "optimized"
-        head, _, code = cache.read(self._identity).partition(b"\n")
-        self._results, lines = json.loads(head) if code else ((), 0)
-        if code and not (lines and at_once):
-            self._load(code, lines)
-        elif at_once or cache.read(self._description):
-            self.optimize()
-        else:
-            self._keep(_machine_code(self._text, 0), self._text.count("\n"))
-
-    @functools.cached_property
-    def _text(self) -> str:
-        text, self._results = lower(self._function, self._signature)
-        return text
+                types.append((np.uint64, False) if isinstance(argument, np.uint64) else NUMBER)
+        return self.version(tuple(types)).run(*words)
 
     @property
-    def _description(self) -> str:
-        return f"{_toolchain()}\n{self._text}"
+    def compile_seconds(self) -> float:
+        """The time for which callers have waited for the compiler so far."""
+        return sum(version.waited for version in list(self._versions.values()))
 
-    def optimize(self) -> None:
-        """Replace the code with optimized code, and keep that in the cache."""
-        code = cache.read(self._description)
-        if not code:
-            with doing("compiling faster code, the first time only"):
-                code = _machine_code(self._text, 2)
-            cache.write(self._description, code)
-        self._keep(code, 0)
+    def version(self, types: Types) -> _Version:
+        """The version for some types of arguments. It may have no code yet."""
+        with self._lock:
+            if types not in self._versions:
+                signature = tuple((np.dtype(type_).name, array) for type_, array in types)
+                self._versions[types] = _Version(self._function, signature, self._cheap_seconds)
+            return self._versions[types]
 
-    def _keep(self, code: bytes, lines: int) -> None:
-        cache.write(self._identity, json.dumps([self._results, lines]).encode() + b"\n" + code)
-        self._load(code, lines)
 
-    def _load(self, code: bytes, lines: int) -> None:
-        """Use some code, of which this many instructions are still to be optimized."""
-        engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
-        engine.add_object_file(llvm.ObjectFileRef.from_data(code))
+@dataclass(frozen=True)
+class _Object:
+    """Machine code as the cache has it, with what is needed to call it."""
+
+    level: int
+    results: Sequence[str]
+    instructions: int
+    data: bytes
+
+    def to_bytes(self) -> bytes:
+        head = json.dumps([self.level, self.results, self.instructions])
+        return head.encode() + b"\n" + self.data
+
+    @classmethod
+    def cached(cls, description: str) -> _Object | None:
+        head, _, data = cache.read(description).partition(b"\n")
+        if not data:
+            return None
+        level, results, instructions = json.loads(head)
+        return cls(level, results, instructions, data)
+
+
+class _Code:
+    """Machine code that is ready to run. Only the compiler's thread may make one."""
+
+    def __init__(self, machine_code: _Object, signature: Signature, seconds: float) -> None:
+        self._engine = engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
+        engine.add_object_file(llvm.ObjectFileRef.from_data(machine_code.data))
         engine.finalize_object()
         parameters = [
             word
-            for _, array in self._signature
+            for _, array in signature
             for word in ([ctypes.c_void_p, ctypes.c_int64] if array else [ctypes.c_int64])
         ]
-        self._engines.append(engine)
+        result = _RESULTS[tuple(machine_code.results)]
         self.address: int = engine.get_function_address(ENTRY)
-        self.call = ctypes.CFUNCTYPE(_RESULTS[tuple(self._results)], *parameters)(self.address)
-        self.patience = PATIENCE * lines if lines else math.inf
+        self.call = ctypes.CFUNCTYPE(result, *parameters)(self.address)
+        self.level = Level(machine_code.level)
+        self.seconds_left = seconds
+        """How long it may still run before the next level is requested."""
+
+
+class _Version:
+    """The machine code of a function for arguments of some types, at ever higher levels."""
+
+    def __init__(
+        self, function: Callable[..., Any], signature: Signature, cheap_seconds: float
+    ) -> None:
+        self._function, self._signature = function, signature
+        self._run_seconds = (PATIENCE, cheap_seconds, math.inf)
+        self._codes: list[_Code] = []
+        """The last one is the best. A worker may still run an earlier one."""
+        self._job: background.Job | None = None
+        self._lock = threading.Lock()
+        self.waited = 0.0
+
+    def run(self, *words: int) -> Any:
+        """Call the best code, and count its time."""
+        code = self._codes[-1] if self._codes else self.code_after(0)
+        if code.level is Level.FULL:
+            return code.call(*words)
+        began = time.thread_time()
+        result = code.call(*words)
+        self.code_after(time.thread_time() - began)
+        return result
+
+    def code_after(self, seconds: float) -> _Code:
+        """The best code, after it has run for some more time. Only the first call waits."""
+        if not self._codes:
+            began = time.perf_counter()
+            self.request(Level.QUICK).wait()
+            self.waited = max(self.waited, time.perf_counter() - began)
+        code = self._codes[-1]
+        code.seconds_left -= seconds
+        if code.seconds_left < 0:
+            self.request(Level(code.level + 1))
+        return code
+
+    def request(self, level: Level) -> background.Job:
+        """The job that provides a level, or else the unfinished one.
+
+        Raises the error of an earlier job, so that no failure in the background is lost.
+        """
+        if os.environ.get("IONIAN_PROGRAM") == "optimized":
+            level = Level.FULL
+        with self._lock:
+            if self._job is not None:
+                if not self._job.ended.done():
+                    return self._job
+                self._job.wait()
+                if self._codes[-1].level >= level:
+                    return self._job
+            kept = _Object.cached(self._identity)
+            if kept is not None and kept.level >= level:
+                self._job = background.submit(functools.partial(self._load, kept))
+            else:
+                # Lowering needs the GIL in any case, and its errors belong to the caller.
+                self._job = background.submit(functools.partial(self._make, *self._lowered, level))
+            return self._job
+
+    @functools.cached_property
+    def _identity(self) -> str:
+        return f"{_toolchain()}\n{identity(self._function)}\n{self._signature}"
+
+    @functools.cached_property
+    def _lowered(self) -> tuple[str, tuple[str, ...]]:
+        return lower(self._function, self._signature)
+
+    def _make(self, text: str, results: tuple[str, ...], level: Level) -> None:
+        description = f"{_toolchain()}\n{text}"
+        made = _Object.cached(description)
+        if made is None or made.level < level:
+            made = _Object(level, results, text.count("\n"), _machine_code(text, level))
+            if level > Level.QUICK:
+                cache.write(description, made.to_bytes())
+        # Signed and unsigned results have the same intermediate code.
+        made = replace(made, results=results)
+        cache.write(self._identity, made.to_bytes())
+        self._load(made)
+
+    def _load(self, machine_code: _Object) -> None:
+        seconds = self._run_seconds[machine_code.level] * machine_code.instructions
+        self._codes.append(_Code(machine_code, self._signature, seconds))
 
 
 @functools.cache
@@ -272,10 +351,19 @@ def _machine_code(text: str, level: int) -> bytes:
         # Rows have a few words, too few for vectors.
         tuning.loop_vectorization = tuning.loop_interleaving = tuning.slp_vectorization = False
         builder = llvm.create_pass_builder(machine, tuning)
-        passes = builder.getModulePassManager() if level else llvm.create_new_module_pass_manager()
-        if not level:
-            # These two save more time in writing the machine code than they take.
-            passes.add_sroa_pass()
-            passes.add_simplify_cfg_pass()
+        passes = builder.getModulePassManager() if level == Level.FULL else _few_passes(level)
         passes.run(module, builder)
         return bytes(machine.emit_object(module))
+
+
+def _few_passes(level: int) -> Any:
+    passes = llvm.create_new_module_pass_manager()
+    # These two save more time in writing the machine code than they take.
+    passes.add_sroa_pass()
+    passes.add_simplify_cfg_pass()
+    if level == Level.CHEAP:
+        passes.add_always_inliner_pass()
+        passes.add_global_dead_code_eliminate_pass()
+        passes.add_sroa_pass()
+        passes.add_simplify_cfg_pass()
+    return passes

@@ -38,6 +38,8 @@ class Expressions(Instructions):
         self.module, self.globals = module, function.__globals__
         self.locals: dict[str, Value] = {}
         """Arrays, and the addresses of numbers."""
+        self.callees: list[str] = []
+        """The name of the function of each call."""
 
     def known(self, e: ast.expr) -> Any:
         """The value of an expression that has only constants of the module."""
@@ -250,6 +252,7 @@ class Expressions(Instructions):
                 "only functions written in Python can be called, with numbers and flat arrays"
             )
         name, types = self.module.function(function, _signature(given))
+        self.callees.append(name)
         call = f"call {result_type(len(types))} {name}({operands_of(given)})"
         if not types:
             self.lines.append(call)

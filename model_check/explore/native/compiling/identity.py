@@ -41,8 +41,9 @@ def _described(value: object, names: tuple[str, ...], seen: dict[int, int]) -> I
         for name in filter(value.__globals__.__contains__, used):
             yield name
             yield from _described(value.__globals__[name], used, seen)
-    elif isinstance(value, type | ModuleType):
-        yield value.__name__
+    elif isinstance(value, ModuleType) or callable(value):
+        # Not its `repr`: that may contain an address, which differs in each process.
+        yield getattr(value, "__name__", type(value).__name__)
         for name in () if value is np else names:
             if hasattr(value, name):
                 others = tuple(other for other in names if other != name)

@@ -39,6 +39,10 @@ _MOST_INLINED = 150
 """Functions with more instructions are not inlined. LLVM would optimize them again in each caller:
 twice the time, and the code is no faster.
 """
+_MAX_ALWAYS_INLINED = 80
+"""Functions with at most this many instructions are inlined even at the cheap level. What they
+inline themselves counts, or nested helpers could grow exponentially.
+"""
 
 
 def lower(function: Callable[..., Any], signature: Signature) -> tuple[str, tuple[str, ...]]:
@@ -61,6 +65,7 @@ class Module:
         self._recursive: set[str] = set()
         self._tables: dict[int, Value] = {}
         self.annotations = Annotations()
+        self.inlined_sizes: dict[str, int] = {}
 
     def function(
         self, function: Callable[..., Any], signature: Signature
@@ -97,6 +102,7 @@ class _Function(Expressions):
     def __init__(self, module: Module, function: Callable[..., Any]) -> None:
         super().__init__(module, function)
         self.function = function
+        self.inlined_sizes = module.inlined_sizes
         self.results: tuple[str, ...] | None = None
         self.loops: list[tuple[str, str]] = []
         """The blocks that `continue` and `break` go to, for each loop around the
@@ -115,7 +121,7 @@ class _Function(Expressions):
         results = tuple((type_, False) for type_ in self.results or ())
         self.module.annotations.check_results(self.function, results)
         result = result_type(len(self.results or ()))
-        inline = "noinline" if len(self.lines) > _MOST_INLINED else ""
+        inline = self._inlining(name)
         end = f"ret {result} zeroinitializer" if self.results else "ret void"
         self.module.lines += [
             f"define {linkage} {result} {name}({operands_of(parameters)}) nounwind {inline} {{",
@@ -125,6 +131,15 @@ class _Function(Expressions):
             "}",
         ]
         return self.results or ()
+
+    def _inlining(self, name: str) -> str:
+        """The attribute that tells LLVM whether to inline this function."""
+        inlined = self.inlined_sizes
+        size = len(self.lines) + sum(inlined.get(callee, 0) for callee in self.callees)
+        if size <= _MAX_ALWAYS_INLINED:
+            inlined[name] = size
+            return "alwaysinline"
+        return "noinline" if len(self.lines) > _MOST_INLINED else ""
 
     def _block(self, statements: Sequence[ast.stmt]) -> None:
         for statement in statements:

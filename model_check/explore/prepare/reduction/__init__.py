@@ -24,19 +24,20 @@ states that differ only in dead messages have the same future, so one of them re
   may overlook a dead message, but never drops a live one.
 - A message is dead if receiving it changes nothing and sends nothing in any possible future state.
   One exception: it may cause a known reply that was already sent, or is dead itself.
-- The result is a small table for each kind of receipt. It is computed for one node and renamed for
-  the others, because the analysis never tells nodes apart. Both explorers look messages up in it.
-  For Raft it takes less than a second to make.
+- The result is a small table for each kind of receipt (`receipts.py`). It is computed for one node
+  and renamed for the others, because the analysis never tells nodes apart. Both explorers look
+  messages up in it.
 
 **Covering** (`covering.py`) is subsumption under the same order: a state is skipped if a stored
 one differs only by having more messages. It also accepts guards that ask for messages in other ways
-(`monotone.py`); a leading `any(...)` counts as a receipt. Its tables of dead messages are cached
-(`cached_tables.py`). `earlier_guards.py` serves the saved searches of version 0.4.
+(`monotone.py`); a leading `any(...)` counts as a receipt. Its abstract runs are cached for each
+action (`cached_tables.py`). `earlier_guards.py` serves the saved searches of version 0.4.
 
 **Properties over messages** allow all these reductions if more messages cannot repair a violation
 (`findings.py`). Further tables keep a message live while a property may need it
 (`observed_messages.py`). `message_sets.py` names the lines that prevent the reduction of a set, and
-`../decided_properties.py` tries to decide the offending properties in advance.
+`reasons.py` words each cause. `../decided_properties.py` tries to decide the offending properties
+in advance.
 
 **Boxes** build on covering (`search/boxes/`). `locality.py` finds whether a spec allows them.
 

@@ -29,6 +29,7 @@ from ionian.spec.language.scope_bounds.flow import given, kept
 from ionian.spec.language.scope_bounds.steps import explicit
 from ionian.spec.language.types import (
     RecordType,
+    Type,
     number_of_elements,
 )
 
@@ -38,6 +39,16 @@ class _Beyond(int):
 
 
 Outcomes: TypeAlias = list[tuple[Any, Branch]]
+_COMPOSED = (Free, Message, tuple)
+"""The values that may have a part that is not chosen yet."""
+_COMPARISONS = {
+    "==": operator.eq,
+    "!=": operator.ne,
+    "<": operator.lt,
+    "<=": operator.le,
+    ">": operator.gt,
+    ">=": operator.ge,
+}
 
 
 class Possibilities:
@@ -70,6 +81,7 @@ class Possibilities:
         self.transient: set[str] = set()
         """The variables that may hold more within the action than a cell can."""
         self.mattering: dict[int, bool] = {}
+        self._of_type: dict[int, tuple[Type, list[Any]]] = {}
 
     def run(self, action: ir.Action, chosen: Mapping[tuple[Any, ...], Any]) -> list[Branch]:
         """All branches of an action that may be enabled.
@@ -98,34 +110,30 @@ class Possibilities:
         if isinstance(value, Free):
             if value.key in branch.chosen:
                 return [(branch.chosen[value.key], branch)]
-            options = values(self.protocol, value.type)
-            return (
-                [
-                    (
-                        v,
-                        Branch(
-                            {**branch.chosen, value.key: v}, branch.now, branch.sent, branch.more
-                        ),
-                    )
-                    for v in options
-                ]
-                if options
-                else [(UNKNOWN, branch)]
-            )
+            now, sent, more = branch.now, branch.sent, branch.more
+            return [
+                (option, Branch({**branch.chosen, value.key: option}, now, sent, more))
+                for option in self._values(value.type)
+            ] or [(UNKNOWN, branch)]
         if isinstance(value, tuple):
             return self._each(value, branch, self._force)
         return [(UNKNOWN if isinstance(value, Message) else value, branch)]
+
+    def _values(self, type_: Type) -> list[Any]:
+        # The hash of a type would take as long as the list. The entry keeps its type alive.
+        if id(type_) not in self._of_type:
+            self._of_type[id(type_)] = type_, values(self.protocol, type_)
+        return self._of_type[id(type_)][1]
 
     @staticmethod
     def _each(items: Iterable[Any], branch: Branch, step: Any) -> Outcomes:
         """All tuples of the possible values of several items, evaluated in order."""
         found: Outcomes = [((), branch)]
         for item in items:
-            found = [
-                ((*done, value), after)
-                for done, before in found
-                for value, after in step(item, before)
-            ]
+            found, shorter = [], found
+            for done, before in shorter:
+                for value, after in step(item, before):
+                    found.append(((*done, value), after))
         return found
 
     def _forced(self, parts: Iterable[ir.Expr], branch: Branch) -> Outcomes:
@@ -135,14 +143,13 @@ class Possibilities:
         """Choose the free values. A value with an unknown part is unknown as a whole."""
         found: Outcomes = []
         for value, before in outcomes:
-            found += (
-                [(UNKNOWN, before)]
-                if _unknown(value)
-                else [
-                    (UNKNOWN if _unknown(v) else v, after)
-                    for v, after in self._force(value, before)
-                ]
-            )
+            if not isinstance(value, _COMPOSED):
+                found.append((value, before))
+            elif _unknown(value):
+                found.append((UNKNOWN, before))
+            else:
+                for chosen, after in self._force(value, before):
+                    found.append((UNKNOWN if _unknown(chosen) else chosen, after))
         return found
 
     def _one(self, e: ir.Expr, branch: Branch) -> Outcomes:
@@ -193,14 +200,8 @@ class Possibilities:
         found: Outcomes = []
         for record, after in self.value(e.record, branch):
             if isinstance(record, Message):
-                found.append(
-                    (
-                        Free((record.name, e.name), e.type)
-                        if values(self.protocol, e.type)
-                        else UNKNOWN,
-                        after,
-                    )
-                )
+                has_few = self._values(e.type)
+                found.append((Free((record.name, e.name), e.type) if has_few else UNKNOWN, after))
             else:
                 found.append(
                     (
@@ -230,14 +231,7 @@ class Possibilities:
         ]
 
     def _Compare(self, e: ir.Compare, branch: Branch) -> Outcomes:
-        compare = {
-            "==": operator.eq,
-            "!=": operator.ne,
-            "<": operator.lt,
-            "<=": operator.le,
-            ">": operator.gt,
-            ">=": operator.ge,
-        }[e.operator]
+        compare = _COMPARISONS[e.operator]
         return [
             (UNKNOWN if v is UNKNOWN else compare(*v), after)
             for v, after in self._forced((e.left, e.right), branch)
@@ -514,7 +508,12 @@ class Possibilities:
 
 def _unknown(value: Any) -> bool:
     """Whether a value has an unknown part."""
-    return any(map(_unknown, value)) if isinstance(value, tuple) else value is UNKNOWN
+    if not isinstance(value, tuple):
+        return value is UNKNOWN
+    for part in value:  # noqa: SIM110  # a generator would make the analysis a tenth slower
+        if part is UNKNOWN or (isinstance(part, tuple) and _unknown(part)):
+            return True
+    return False
 
 
 def _exceeds(value: Any) -> bool:

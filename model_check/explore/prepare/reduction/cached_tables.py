@@ -1,94 +1,83 @@
-"""Keeps the tables of dead messages in the cache.
+"""Keeps the abstract runs of each action on disk, since they take longer than a small search.
 
-With covering, computing them takes longer than the search.
+An entry depends on one action, so after an edit only the edited action runs again. The tables of
+dead messages are always rebuilt from the runs. The certificate checker never sees this cache, so a
+wrong entry can only get a certificate rejected.
 """
 
 from __future__ import annotations
 
-import ast
+import functools
 import json
 import time
 import zlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable
 from pathlib import Path
-from typing import TypedDict
+from typing import TypeVar, cast
 
 from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.common.spec_digest import spec_digest
-from ionian.model_check.explore.prepare.reduction.abstract_values import Free
-from ionian.model_check.explore.prepare.reduction.dead_messages import Receipt, receipts
+from ionian.model_check.explore.prepare.reduction.dead_messages import Runs, receipts
+from ionian.model_check.explore.prepare.reduction.receipts import Receipt
+from ionian.spec import language
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import Type, closure
 
-WORTH_KEEPING = 0.1
-"""Tables that take fewer seconds to compute are not cached."""
-
-
-class _Stored(TypedDict):
-    """A receipt in JSON. A free value is the digest of its type, then its key."""
-
-    parameters: list[list[str]]
-    fields: list[list[str]]
-    cells: list[tuple[str, list[list[str]]]]
-    axes: Sequence[int]
-    table: Sequence[int]
-    answers: str
+T = TypeVar("T")
+WORTH_KEEPING = 0.003
+"""A run that takes fewer seconds is not cached."""
+_FOLDER = "analysis"
 
 
 def cached_receipts(protocol: Protocol, messages: frozenset[str]) -> dict[str, tuple[Receipt, ...]]:
-    """Like `receipts`. An edit of a property or a comment keeps the tables."""
-    description = _description(protocol, messages)
-    if text := cache.read(description):
-        binders = (b for action in protocol.ir.actions for b in action.parameters)
-        used = closure([*(b.type for b in binders), *(v.type for v in protocol.ir.variables)])
-        types = {spec_digest(type_): type_ for type_ in used}
-        groups = json.loads(text).items()
-        return {name: tuple(_loaded(name, r, types) for r in group) for name, group in groups}
-    began = time.process_time()
-    found = receipts(protocol, messages)
-    if time.process_time() - began < WORTH_KEEPING:
+    """Like `receipts`, with the runs from the cache."""
+    return receipts(protocol, messages, CachedRuns)
+
+
+class CachedRuns(Runs):
+    """Looks each run up before it computes it."""
+
+    def __init__(self, protocol: Protocol, messages: frozenset[str]) -> None:
+        super().__init__(protocol, messages)
+        spec, sizes = protocol.ir, sorted(protocol.scope.sizes.items())
+        self._setting = spec_digest(spec.sorts, spec.variables, sizes, sorted(messages), _code())
+        self._actions: dict[int, str] = {}
+
+    def remembered(self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
+        """The stored answer to a question about an action, or else the result of `run`."""
+        description = f"{self._setting} {self._digest(action)} {question!r}"
+        if text := cache.read(description, _FOLDER):
+            return cast("T", _decoded(json.loads(text)))
+        began = time.thread_time()
+        found = run()
+        if time.thread_time() - began >= WORTH_KEEPING:
+            cache.write(description, json.dumps(found, default=_set_as_object).encode(), _FOLDER)
         return found
-    stored = {name: list(map(_stored, group)) for name, group in found.items()}
-    # A set within an answer has no literal. Such tables are rare, and are made again.
-    if not any("frozenset" in receipt["answers"] for group in stored.values() for receipt in group):
-        cache.write(description, json.dumps(stored).encode())
-    return found
+
+    def _digest(self, action: ir.Action) -> str:
+        """Only the action's own rules count, so `break` reuses the runs of all other actions."""
+        if id(action) not in self._actions:
+            own = {x.rule for x in ir.walk(action) if isinstance(x, ir.Require | ir.InForce)}
+            self._actions[id(action)] = spec_digest(action, sorted(own & self.protocol.without))
+        return self._actions[id(action)]
 
 
-def _description(protocol: Protocol, messages: frozenset[str]) -> str:
-    """All that the tables depend on: the actions, the scope, the rules, and the analysis itself."""
-    folders = (Path(__file__).parent, Path(ir.__file__).parent)
-    files = sorted(file for folder in folders for file in folder.glob("*.py"))
-    analysis = [zlib.crc32(file.read_bytes()) for file in files]
-    asked = sorted(protocol.scope.sizes.items()), sorted(protocol.without), sorted(messages)
-    spec = protocol.ir
-    return "dead messages " + spec_digest(spec.sorts, spec.variables, spec.actions, asked, analysis)
+@functools.cache
+def _code() -> list[int]:
+    """Checksums of the analysis, and of the parts of the language that it calls."""
+    root = Path(language.__file__).parent
+    folders = (Path(__file__).parent, root, root / "ir", root / "scope_bounds")
+    files = (file for folder in folders for file in sorted(folder.glob("*.py")))
+    return [zlib.crc32(file.read_bytes()) for file in files]
 
 
-def _stored(receipt: Receipt) -> _Stored:
-    def named(values: Sequence[Free]) -> list[list[str]]:
-        return [[spec_digest(value.type), *value.key] for value in values]
-
-    return _Stored(
-        parameters=named(receipt.parameters),
-        fields=named(receipt.fields),
-        cells=[(variable, named(keys)) for variable, keys in receipt.cells],
-        axes=receipt.axes,
-        table=receipt.table,
-        answers=repr(receipt.answers),
-    )
+def _set_as_object(members: frozenset[object]) -> dict[str, list[object]]:
+    return {"set": list(members)}
 
 
-def _loaded(variable: str, stored: _Stored, types: Mapping[str, Type]) -> Receipt:
-    def free(names: list[list[str]]) -> tuple[Free, ...]:
-        return tuple(Free(tuple(key), types[type_]) for type_, *key in names)
-
-    return Receipt(
-        variable=variable,
-        parameters=free(stored["parameters"]),
-        fields=free(stored["fields"]),
-        cells=tuple((name, free(keys)) for name, keys in stored["cells"]),
-        axes=tuple(stored["axes"]),
-        table=tuple(stored["table"]),
-        answers=ast.literal_eval(stored["answers"]),
-    )
+def _decoded(value: object) -> object:
+    """The tuples and sets that JSON has turned into arrays and objects."""
+    if isinstance(value, list):
+        return tuple(map(_decoded, value))
+    if isinstance(value, dict):
+        return frozenset(map(_decoded, value["set"]))
+    return value

@@ -17,14 +17,17 @@ its dead messages has the same future as the state with them, apart from message
 from __future__ import annotations
 
 import itertools
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
-from functools import cached_property, lru_cache
-from typing import Any, TypeAlias
+from collections.abc import Callable, Iterator, Mapping
+from functools import cached_property, lru_cache, partial
+from typing import Any, NamedTuple, TypeAlias, TypeVar
+
+import numpy as np
+import numpy.typing as npt
 
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
 from ionian.model_check.explore.prepare.reduction.abstract_values import Cell, Free, values
 from ionian.model_check.explore.prepare.reduction.monotone import as_receipt
+from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
 from ionian.spec.language import Protocol, Scope, ir
 from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
@@ -33,59 +36,85 @@ MOST_CONTENTS, MOST_MESSAGES = 1024, 4096
 """The maximum numbers of cell valuations and of messages. Cells and fields beyond these
 limits are treated as unknown.
 """
-LIVE, DEAD, ANSWERED = 0, 1, 2
 
 Renaming: TypeAlias = Mapping[type, Mapping[int, int]]
-Statuses: TypeAlias = dict[tuple[Any, ...], Any]
-"""Maps a message's fields and the cells' contents to DEAD, or to the answer that must have been
-sent.
+Statuses: TypeAlias = npt.NDArray[np.int32]
+"""LIVE, DEAD, or ANSWERED + the number of an answer. It has an axis for each field of a message,
+and then for each cell.
 """
+Answer: TypeAlias = tuple[str, tuple[Any, ...]]
+"""A set of messages, and the fields of one message."""
+Contents: TypeAlias = frozenset[tuple[int, Any]]
+"""The values of some cells, each with the cell's position."""
+Effects: TypeAlias = dict[Answer | None, int]
+"""For each answer, the messages that may cause it, as bits. None means any other effect."""
+T = TypeVar("T")
 
 
-@dataclass(frozen=True)
-class Receipt:
-    """The receipt of one variable's messages, with the table of dead messages.
+class Change(NamedTuple):
+    """An action can leave some contents in the cells, if it finds certain others there."""
 
-    `table` has an entry for each combination of `axes`: parameters, then the fields that matter,
-    then cells. The last one varies fastest. An entry is LIVE, DEAD, or ANSWERED + i: then the
-    message is dead if `answers[i]` has been sent. An answer is a variable, and a message given by
-    its fields' values.
-    """
-
-    variable: str
-    parameters: tuple[Free, ...]
-    fields: tuple[Free, ...]
-    cells: tuple[tuple[str, tuple[Free, ...]], ...]
-    axes: tuple[int, ...]
-    table: tuple[int, ...]
-    answers: tuple[tuple[str, tuple[Any, ...]], ...]
+    needs: Contents
+    leaves: Contents
 
 
-def receipts(protocol: Protocol, messages: frozenset[str]) -> dict[str, tuple[Receipt, ...]]:
+class Reaction(NamedTuple):
+    """What the receipt of some messages may do, if it finds certain contents in the cells."""
+
+    needs: Contents
+    leaves: Contents
+    sends: frozenset[Answer | None]
+    """None means any effect other than a known answer."""
+    messages: str
+    """A bit for each message, in hexadecimal digits: JSON cannot read very long numbers."""
+
+
+class Runs:
+    """The abstract runs of a protocol's actions. Their results consist of tuples and sets."""
+
+    def __init__(self, protocol: Protocol, messages: frozenset[str]) -> None:
+        self.protocol, self.messages = protocol, messages
+
+    def remembered(self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
+        """The result of `run`, which depends only on the action and on the question."""
+        return run()
+
+
+def receipts(
+    protocol: Protocol, messages: frozenset[str], runs: type[Runs] = Runs
+) -> dict[str, tuple[Receipt, ...]]:
     """The receipts of each set of messages that may have dead members, in order of variables.
 
     Their axes include all that matter with all rules in force or without the removed ones. These
     are usually the same.
     """
-    return _receipts(type(protocol), protocol.scope, protocol.without, messages) if messages else {}  # type: ignore[arg-type]  # a class has a hash
+    if not messages:
+        return {}
+    return _receipts(type(protocol), protocol.scope, protocol.without, messages, runs)  # type: ignore[arg-type]  # a class has a hash
 
 
 @until_read_again
 @lru_cache(maxsize=64)
 def _receipts(
-    cls: type[Protocol], scope: Scope, without: frozenset[str], messages: frozenset[str]
+    cls: type[Protocol],
+    scope: Scope,
+    without: frozenset[str],
+    messages: frozenset[str],
+    runs: type[Runs],
 ) -> dict[str, tuple[Receipt, ...]]:
     found: dict[str, tuple[Receipt, ...]] = {}
     spec = cls(scope).ir  # with the scope's switches
+    variants = {
+        rules: runs(cls(scope, without=tuple(rules)), messages)
+        for rules in dict.fromkeys((frozenset[str](), without))
+    }
     for variable in (v.name for v in spec.variables if v.name in messages):
         actions = [as_receipt(a, variable) for a in spec.actions if variable in ir.reads(a)]
         if not all(_receives(a) and variable not in ir.reads(*a.body) for a in actions):
             continue
         given = {
-            rules: [
-                _Analysis(cls(scope, without=tuple(rules)), messages, variable, a) for a in actions
-            ]
-            for rules in (frozenset[str](), without)
+            rules: [_Analysis(variant, variable, a) for a in actions]
+            for rules, variant in variants.items()
         }
         if any(all(analysis.any_dead for analysis in group) for group in given.values()):
             kept = [
@@ -118,21 +147,15 @@ class Tabulation:
     fields: tuple[Free, ...]
     cells: tuple[tuple[str, tuple[Free, ...]], ...]
 
-    def __init__(
-        self, protocol: Protocol, messages: frozenset[str], variable: str, action: ir.Action
-    ) -> None:
-        self.protocol, self.messages, self.variable, self.action = (
-            protocol,
-            messages,
-            variable,
-            action,
-        )
-        self.executions: dict[
-            tuple[Cell, ...], list[tuple[Mapping[Cell, Any], Mapping[Cell, Any]]]
-        ] = {}
+    def __init__(self, runs: Runs, variable: str, action: ir.Action) -> None:
+        self.runs, self.protocol, self.messages = runs, runs.protocol, runs.messages
+        self.variable, self.action = variable, action
+        self.executions: dict[tuple[Cell, ...], set[Change]] = {}
+        self.answers: dict[Answer, int] = {}
+        """The number of each answer in `statuses`."""
 
-    def effects(self, situations: Situations, held: tuple[Any, ...]) -> dict[Any, int]:
-        """The messages that matter while the cells have some contents, as bits for each answer."""
+    def effects(self, situations: Situations) -> list[Effects]:
+        """For each of the contents that the cells may have, the messages that matter then."""
         raise NotImplementedError
 
     def _some(self, items: list[Any], most: int, type_of: Any) -> tuple[Any, ...]:
@@ -171,16 +194,13 @@ class Tabulation:
     @property
     def any_dead(self) -> bool:
         """Whether any message may be dead."""
-        return any(self.statuses.values())
+        return any((status != LIVE).any() for status in self.statuses.values())
 
     @property
     def matter(self) -> list[int]:
         """The parts of a situation that change a message's status."""
-        return [
-            i
-            for i, t in enumerate(self.types)
-            if any(_matters(i, len(self._values(t)), status) for status in self.statuses.values())
-        ]
+        axes = range(len(self.types))
+        return [i for i in axes if any(_matters(i, status) for status in self.statuses.values())]
 
     def receipt(self, kept: list[int]) -> Receipt:
         """The receipt, with a table over some parts of a situation.
@@ -188,25 +208,13 @@ class Tabulation:
         `kept` must include all parts that matter.
         """
         types = self.types
-        answers: dict[tuple[str, tuple[Any, ...]], int] = {}
-        table = []
+        answers: dict[Answer, int] = {}
+        table: list[int] = []
         for arguments in self._combinations(self.parameters):
             first, there, back = self._first_names(arguments)
-            situation = [self._values(t)[0] for t in types]
-            for chosen in itertools.product(
-                *([self._rename(v, types[i], there) for v in self._values(types[i])] for i in kept)
-            ):
-                for i, value in zip(kept, chosen, strict=True):
-                    situation[i] = value
-                status = self.statuses[first].get(tuple(situation), LIVE)
-                if isinstance(status, tuple):
-                    variable, message = status
-                    of = self.protocol.ir.variable(variable).type
-                    assert isinstance(of, SetType)
-                    status = ANSWERED + answers.setdefault(
-                        (variable, self._rename(message, of.of, back)), len(answers)
-                    )
-                table.append(status)
+            places = [self._places(t, there) if i in kept else [0] for i, t in enumerate(types)]
+            part = np.ravel(self.statuses[first][np.ix_(*places)])
+            table += self._renumbered(part, back, answers).tolist()
         fields = tuple(self.fields[i] for i in kept if i < len(self.fields))
         cells = tuple(self.cells[i - len(self.fields)] for i in kept if i >= len(self.fields))
         axes = tuple(
@@ -218,6 +226,23 @@ class Tabulation:
         )
 
     # --- names
+
+    def _places(self, type_: Type, names: Renaming) -> list[int]:
+        """For each value of a type, the position of the renamed value."""
+        listed = self._values(type_)
+        return [listed.index(self._rename(value, type_, names)) for value in listed]
+
+    def _renumbered(self, part: Statuses, names: Renaming, answers: dict[Answer, int]) -> Statuses:
+        """Rename the answers in some statuses. New ones are numbered in the order of appearance."""
+        own = list(self.answers)
+        numbers = np.arange(ANSWERED + len(own), dtype=np.int32)
+        for status in dict.fromkeys(part[part >= ANSWERED].tolist()):
+            variable, message = own[status - ANSWERED]
+            of = self.protocol.ir.variable(variable).type
+            assert isinstance(of, SetType)
+            answer = variable, self._rename(message, of.of, names)
+            numbers[status] = ANSWERED + answers.setdefault(answer, len(answers))
+        return numbers[part]
 
     def _first_names(
         self, arguments: tuple[Any, ...]
@@ -267,44 +292,37 @@ class Tabulation:
         """The statuses of messages for these values of the parameters."""
         chosen = {p.key: v for p, v in zip(self.parameters, arguments, strict=True)}
         keys = tuple(f for f in self.fields if any(f in names for _, names in self.cells))
-        found: Statuses = {}
+        found = np.full([len(self._values(type_)) for type_ in self.types], LIVE, np.int32)
         for key in self._combinations(keys):
             given = chosen | {f.key: v for f, v in zip(keys, key, strict=True)}
-            found |= Situations(self, given).found()
+            Situations(self, given).fill(found)
         return found
 
-    def steps(self, cells: tuple[Cell, ...]) -> list[tuple[Mapping[Cell, Any], Mapping[Cell, Any]]]:
-        """The effect of all actions on some cells.
-
-        Each pair has the contents that an action needs, and those that it leaves.
-        """
+    def steps(self, cells: tuple[Cell, ...]) -> set[Change]:
+        """The effect of all actions on some cells."""
         if cells not in self.executions:
-            run = Possibilities(self.protocol, self.messages, cells)
-            changes = (ir.Store, ir.Insert, ir.Remove)
-            actions = [
-                a
-                for a in self.protocol.ir.actions
-                if any(isinstance(s, changes) and s.variable in run.followed for s in ir.walk(a))
-            ]
-            branches = [w for a in actions for w in run.run(a, {}) if w.now]
-            pairs = {
-                (
-                    frozenset((c, v) for c, v in w.chosen.items() if c in run.cells),
-                    frozenset(w.now.items()),
-                )
-                for w in branches
+            followed = {variable for variable, _ in cells}
+            self.executions[cells] = {
+                Change(*change)
+                for action in self.protocol.ir.actions
+                if ir.written(action) & followed
+                for change in self.runs.remembered(action, cells, partial(self._of, action, cells))
             }
-            self.executions[cells] = [(dict(before), dict(after)) for before, after in pairs]
         return self.executions[cells]
+
+    def _of(self, action: ir.Action, cells: tuple[Cell, ...]) -> frozenset[Change]:
+        branches = Possibilities(self.protocol, self.messages, cells).run(action, {})
+        return frozenset(
+            Change(_contents(w.chosen, cells), _contents(w.now, cells)) for w in branches if w.now
+        )
 
 
 class _Analysis(Tabulation):
     """The table of one receipt."""
 
-    def __init__(
-        self, protocol: Protocol, messages: frozenset[str], variable: str, action: ir.Action
-    ) -> None:
-        super().__init__(protocol, messages, variable, action)
+    def __init__(self, runs: Runs, variable: str, action: ir.Action) -> None:
+        super().__init__(runs, variable, action)
+        protocol, messages = self.protocol, self.messages
         binder = next(b for b in action.parameters if isinstance(b.domain, ir.SetDomain))
         assert isinstance(binder.type, RecordType)
         self.parameters = tuple(
@@ -329,21 +347,36 @@ class _Analysis(Tabulation):
         self.later = [v.name for v in protocol.ir.variables]
         self.later = self.later[self.later.index(variable) + 1 :]
 
-    def effects(self, situations: Situations, held: tuple[Any, ...]) -> dict[Any, int]:
-        """For each message that a receipt may send, the messages whose receipt may send it.
-
-        The key None means any other effect.
-        """
-        run = Possibilities(self.protocol, self.messages, situations.cells, watched=True)
-        before = dict(zip(situations.cells, held, strict=True))
-        found: dict[Any, int] = {}
-        for branch in run.run(self.action, {**situations.given, **before}):
-            mask = situations.matching(branch.chosen)
-            changed = branch.more or any(before[c] != v for c, v in branch.now.items())
-            for sent in [None] if changed else branch.sent:
-                known = sent if sent is not None and sent[0] in self.later else None
-                found[known] = found.get(known, 0) | mask
+    def effects(self, situations: Situations) -> list[Effects]:
+        """For each message that a receipt may send, the messages whose receipt may send it."""
+        keys = [field.key for field in self.fields]
+        question = self.variable, situations.cells, sorted(situations.given.items()), keys
+        reactions = self.runs.remembered(
+            self.action, question, partial(self._reactions, situations)
+        )
+        found: list[Effects] = [{} for _ in situations.contents]
+        for needs, leaves, sends, digits in reactions:
+            mask = int(digits, 16)
+            for number in situations.having_contents(needs):
+                held = situations.contents[number]
+                changed = any(held[cell] != value for cell, value in leaves)
+                for sent in [None] if changed else sends:
+                    found[number][sent] = found[number].get(sent, 0) | mask
         return found
+
+    def _reactions(self, situations: Situations) -> list[Reaction]:
+        """One run covers all contents, because a branch chooses only the cells that it reads."""
+        cells, masks = situations.cells, dict[Reaction, int]()
+        run = Possibilities(self.protocol, self.messages, cells, watched=True)
+        for branch in run.run(self.action, situations.given):
+            needs = _contents(branch.chosen, cells)
+            if branch.more:
+                reaction = Reaction(needs, frozenset(), frozenset({None}), "")
+            else:
+                sends = frozenset(sent if sent[0] in self.later else None for sent in branch.sent)
+                reaction = Reaction(needs, _contents(branch.now, cells), sends, "")
+            masks[reaction] = masks.get(reaction, 0) | situations.matching(branch.chosen)
+        return [reaction._replace(messages=hex(mask)) for reaction, mask in masks.items()]
 
 
 class Situations:
@@ -356,11 +389,9 @@ class Situations:
         ]
         self.cells: tuple[Cell, ...] = tuple(dict.fromkeys(self.named))
         protocol = analysis.protocol
-        self.contents = list(
-            itertools.product(
-                *(values(protocol, protocol.ir.variable(v).value_type) for v, _ in self.cells)
-            )
-        )
+        self._axes = [values(protocol, protocol.ir.variable(v).value_type) for v, _ in self.cells]
+        self.contents = list(itertools.product(*self._axes))
+        self._numbers = {held: number for number, held in enumerate(self.contents)}
         options = [
             [given[f.key]] if f.key in given else values(protocol, f.type) for f in analysis.fields
         ]
@@ -371,25 +402,45 @@ class Situations:
             for f, value in zip(analysis.fields, message, strict=True):
                 self.having[f.key, value] = self.having.get((f.key, value), 0) | 1 << bit
 
-    def found(self) -> Statuses:
-        """The statuses of all dead messages. Live ones are left out."""
-        effects = self._ever([self.analysis.effects(self, held) for held in self.contents])
-        every = (1 << len(self.messages)) - 1
-        found: Statuses = {}
-        for held, effect in zip(self.contents, effects, strict=True):
-            there = dict(zip(self.cells, held, strict=True))
-            live = effect.get(None, 0)
-            once = 0
-            for answer, mask in effect.items():
-                if answer is not None:
-                    live |= once & mask
-                    once |= mask
-            for bit in _bits(every & ~live):
-                sent = next(
-                    (a for a, mask in effect.items() if a is not None and mask >> bit & 1), DEAD
-                )
-                found[(*self.messages[bit], *(there[c] for c in self.named))] = sent
+    def fill(self, statuses: Statuses) -> None:
+        """Enter the statuses of these messages into the table of all messages."""
+        analysis = self.analysis
+        of_fields: list[int | slice] = [slice(None)] * len(analysis.fields)
+        for number, field in enumerate(analysis.fields):
+            if field.key in self.given:
+                of_fields[number] = analysis._values(field.type).index(self.given[field.key])
+        own = statuses[*of_fields, ...]
+        sizes = [len(axis) for axis in self._axes]
+        found = self._statuses().T.reshape((*own.shape[: own.ndim - len(self.named)], *sizes))
+        # Two names may denote one cell. Only the diagonal of their axes then describes a state.
+        places = np.indices(sizes, sparse=True)
+        own[..., *(places[self.cells.index(cell)] for cell in self.named)] = found
+
+    def _statuses(self) -> Statuses:
+        """A row for each of the contents, and a column for each message."""
+        effects = self._ever(self.analysis.effects(self))
+        found = np.full((len(effects), len(self.messages)), DEAD, np.int32)
+        is_live = self._unpacked([effect.get(None, 0) for effect in effects])
+        numbers = self.analysis.answers
+        for answer in {answer for effect in effects for answer in effect if answer is not None}:
+            may_answer = self._unpacked([effect.get(answer, 0) for effect in effects])
+            is_live |= may_answer & (found != DEAD)  # a table has room for only one answer
+            found[may_answer] = ANSWERED + numbers.setdefault(answer, len(numbers))
+        found[is_live] = LIVE
         return found
+
+    def _unpacked(self, masks: list[int]) -> npt.NDArray[np.bool_]:
+        count = len(self.messages)
+        data = b"".join(mask.to_bytes(count // 8 + 1, "little") for mask in masks)
+        rows = np.frombuffer(data, np.uint8).reshape(len(masks), -1)
+        return np.unpackbits(rows, axis=1, count=count, bitorder="little").astype(bool)
+
+    def having_contents(self, wanted: Contents) -> Iterator[int]:
+        """The positions of the contents in which some cells have these values."""
+        axes = list(self._axes)
+        for cell, value in wanted:
+            axes[cell] = [value]
+        return map(self._numbers.__getitem__, itertools.product(*axes))
 
     def matching(self, chosen: Mapping[tuple[Any, ...], Any]) -> int:
         """The messages whose fields have the chosen values, as bits."""
@@ -399,48 +450,34 @@ class Situations:
                 mask &= self.having.get((f.key, chosen[f.key]), 0)
         return mask
 
-    def _ever(self, effects: list[dict[Any, int]]) -> list[dict[Any, int]]:
+    def _ever(self, effects: list[Effects]) -> list[Effects]:
         """The effects that are possible now or later.
 
         They are the effects of all contents that actions can reach from the current ones.
         """
-        number = {held: i for i, held in enumerate(self.contents)}
-        onward: list[set[int]] = [set() for _ in self.contents]
-        for before, after in self.analysis.steps(self.cells):
-            axes = [
-                [before[c]] if c in before else values_of
-                for c, values_of in zip(self.cells, self._axes(), strict=True)
-            ]
-            for held in itertools.product(*axes):
-                onward[number[held]].add(
-                    number[tuple(after.get(c, v) for c, v in zip(self.cells, held, strict=True))]
-                )
-        waiting = set(range(len(effects)))
+        earlier: list[set[int]] = [set() for _ in self.contents]
+        for needs, leaves in self.analysis.steps(self.cells):
+            for number in self.having_contents(needs):
+                after = list(self.contents[number])
+                for cell, value in leaves:
+                    after[cell] = value
+                earlier[self._numbers[tuple(after)]].add(number)
+        # Terms and indexes mostly grow, so going backwards needs few repetitions.
+        waiting = dict.fromkeys(range(len(effects)))
         while waiting:
-            changed = set()
-            for i in waiting:
-                for j in onward[i]:
-                    for what, mask in effects[j].items():
-                        if mask & ~effects[i].get(what, 0):
-                            effects[i][what] = effects[i].get(what, 0) | mask
-                            changed.add(i)
-            waiting = {i for i in range(len(effects)) if onward[i] & changed}
+            later, _ = waiting.popitem()
+            for number in earlier[later]:
+                for what, mask in effects[later].items():
+                    if mask & ~effects[number].get(what, 0):
+                        effects[number][what] = effects[number].get(what, 0) | mask
+                        waiting[number] = None
         return effects
 
-    def _axes(self) -> list[list[Any]]:
-        protocol = self.analysis.protocol
-        return [values(protocol, protocol.ir.variable(v).value_type) for v, _ in self.cells]
+
+def _contents(known: Mapping[Any, Any], cells: tuple[Cell, ...]) -> Contents:
+    return frozenset((number, known[cell]) for number, cell in enumerate(cells) if cell in known)
 
 
-def _matters(i: int, count: int, statuses: Statuses) -> bool:
-    """Whether part i of the situation, which has `count` values, changes a message's status."""
-    groups: dict[tuple[Any, ...], list[Any]] = {}
-    for situation, status in statuses.items():
-        groups.setdefault((*situation[:i], *situation[i + 1 :]), []).append(status)
-    return any(len(group) < count or len(set(group)) > 1 for group in groups.values())
-
-
-def _bits(mask: int) -> Iterator[int]:
-    while mask:
-        yield (mask & -mask).bit_length() - 1
-        mask &= mask - 1
+def _matters(axis: int, statuses: Statuses) -> bool:
+    """Whether one part of a situation changes a message's status."""
+    return bool(np.any(statuses != statuses.take([0], axis)))

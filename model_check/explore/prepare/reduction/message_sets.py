@@ -6,8 +6,9 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.prepare.reduction.findings import against, finding_of
+from ionian.model_check.explore.prepare.reduction.findings import Cause, causes, finding_of
 from ionian.model_check.explore.prepare.reduction.monotone import other_reads
+from ionian.model_check.explore.prepare.reduction.reasons import quoted, reason_in_action
 from ionian.spec.language import ir
 from ionian.spec.language.types import RecordType, SetType
 
@@ -71,12 +72,8 @@ def _in_action(action: ir.Action, options: Options) -> Iterator[Obstacle]:
             other_reads((statement,), options.with_counts) if options.cover else ir.reads(statement)
         )
         for read in (x for x in _reads_in(statement) if x.variable in names):
-            found = f"`{action.name}` may depend on the absence of a message"
-            instead = (
-                f"receive one with `require(m in self.{read.variable})`, "
-                "and note in a variable what a node has sent or seen"
-            )
-            yield Obstacle(read.variable, read.place, found, instead)
+            why = reason_in_action(action, statement, read, options.cover)
+            yield Obstacle(read.variable, why.place, why.found, why.instead)
 
 
 def _in_property(claim: ir.Property) -> Iterator[Obstacle]:
@@ -94,8 +91,9 @@ def _in_property(claim: ir.Property) -> Iterator[Obstacle]:
         found = f"a further message could make {name} true again"
         instead = f"{_PROVABLE}; or {_APART}"
     is_of_states = claim.kind != "constraint" and not claim.on_step
-    for read in against(finding_of(claim)) if is_of_states else _reads_in(claim.body):
-        yield Obstacle(read.variable, claim.place, found, instead)
+    for cause in causes(finding_of(claim)) if is_of_states else map(Cause, _reads_in(claim.body)):
+        where = f", because of `{quoted(cause.unclear)}`" if cause.unclear else ""
+        yield Obstacle(cause.read.variable, claim.place, found + where, instead)
 
 
 def _reads_in(node: object) -> list[ir.Read]:

@@ -29,17 +29,9 @@ from typing import Any
 
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.abstract_values import values
-from ionian.model_check.explore.prepare.reduction.cached_tables import cached_receipts
-from ionian.model_check.explore.prepare.reduction.dead_messages import (
-    ANSWERED,
-    DEAD,
-    LIVE,
-    Receipt,
-    receipts,
-)
 from ionian.model_check.explore.prepare.reduction.message_sets import evaluated, obstacles
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
-from ionian.model_check.explore.prepare.reduction.observed_messages import Watching, watches
+from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import EnumType, OptionType, RecordType, SetType, SortType, Type
 from ionian.spec.language.values import sort_key
@@ -56,21 +48,31 @@ class MessageReduction:
         self.protocol = protocol
         self._numbers: dict[tuple[int, object], int] = {}
         self.sent = message_sets(protocol, options)
-        tables = cached_receipts if options.cover else receipts
-        self.receipts = {} if options.keeps_dead_messages else tables(protocol, self.sent)
         claims = evaluated(protocol.ir, options) if self.sent else ()
         self.watchers = tuple(claim for claim in claims if ir.reads(claim.body) & self.sent)
         """The invariants and witnesses that read messages."""
+        has_tables = self.sent and not options.keeps_dead_messages
+        self.receipts = self._tables(options) if has_tables else {}
+
+    def _tables(self, options: Options) -> dict[str, tuple[Receipt, ...]]:
+        from ionian.model_check.explore.prepare.reduction import (  # noqa: PLC0415  # they load NumPy
+            cached_tables,
+            dead_messages,
+            observed_messages,
+        )
+
+        protocol = self.protocol
+        tables = cached_tables.cached_receipts if options.cover else dead_messages.receipts
         watched = self.sent & ir.reads(*self.watchers)
         from_start = options.start is None and _begin_empty(protocol.ir, watched)
         # A certificate shows a property state by state, so it cannot argue that an earlier send
         # would have violated it. The tables of a saved search must suit its uncertified resumption.
         may_use_the_past = not options.certify or options.save is not None
-        asked = Watching(watched, self.watchers, from_start and may_use_the_past)
-        self.receipts = {
-            name: (*group, *watches(protocol, asked, name)) if name in watched else group
-            for name, group in self.receipts.items()
-        }
+        asked = observed_messages.Watching(watched, self.watchers, from_start and may_use_the_past)
+        found = dict(tables(protocol, self.sent))
+        for name in watched & found.keys():
+            found[name] += observed_messages.watches(protocol, asked, name)
+        return found
 
     def forget(self, state: State) -> State:
         """The state without its dead messages."""

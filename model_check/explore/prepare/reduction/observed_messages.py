@@ -32,14 +32,15 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import (
     values,
 )
 from ionian.model_check.explore.prepare.reduction.dead_messages import (
-    LIVE,
     MOST_MESSAGES,
-    Receipt,
+    Effects,
+    Runs,
     Situations,
     Tabulation,
 )
 from ionian.model_check.explore.prepare.reduction.findings import Case, Cases, finding_of, set_of
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
+from ionian.model_check.explore.prepare.reduction.receipts import LIVE, Receipt
 from ionian.spec.language import Protocol, Scope, ir
 from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import RecordType, SetType, is_ordered
@@ -115,7 +116,7 @@ class _Needs(Tabulation):
     """One table. Its node is the key that an action uses most."""
 
     def __init__(self, protocol: Protocol, variable: str, action: ir.Action) -> None:
-        super().__init__(protocol, frozenset(), variable, action)
+        super().__init__(Runs(protocol, frozenset()), variable, action)
         reading = _Tests(protocol, frozenset())
         reading.run(action, {})
         read = [(name, keys[0]) for name, keys in reading.reads if len(keys) == 1]
@@ -145,15 +146,18 @@ class _Needs(Tabulation):
     def _needs(self, cells: list[Cell], given: Mapping[tuple[Any, ...], int]) -> Iterator[_Need]:
         raise NotImplementedError
 
-    def effects(self, situations: Situations, held: tuple[Any, ...]) -> dict[Any, int]:
+    def effects(self, situations: Situations) -> list[Effects]:
         """The messages that a property may need while the cells have some contents."""
         node = tuple(situations.given[parameter.key] for parameter in self.parameters)
-        contents = {(name, value) for (name, _), value in zip(self.cells, held, strict=True)}
-        mask = 0
+        cells = [name for name, _ in self.cells]
+        contents = [set(zip(cells, held, strict=True)) for held in situations.contents]
+        masks = [0] * len(contents)
         for need in self.needs[node]:
-            if need.contents <= contents:
-                mask |= situations.matching({("message", name): v for name, v in need.message})
-        return {None: mask}
+            mask = situations.matching({("message", name): v for name, v in need.message})
+            for number, held in enumerate(contents):
+                if need.contents <= held:
+                    masks[number] |= mask
+        return [{None: mask} for mask in masks]
 
 
 class _WhileFitting(_Needs):

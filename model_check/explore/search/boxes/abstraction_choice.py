@@ -35,7 +35,7 @@ def relaxation_of(program: BoxProgram, names: Collection[str]) -> Relaxation:
     return Relaxation(sum(c.kinds for c in chosen), sum(c.permits for c in chosen))
 
 
-def small_engine_of(protocol: Protocol, options: Options) -> BoxEngine | None:
+def small_protocol_of(protocol: Protocol, options: Options) -> Protocol | None:
     """The spec at a small scope. None if the search is small itself, or has no such scope."""
     spec = type(protocol)
     default, sizes = _small_scope(spec), dict(protocol.scope.sizes)
@@ -48,11 +48,19 @@ def small_engine_of(protocol: Protocol, options: Options) -> BoxEngine | None:
         sizes.pop(name, None)
     try:
         small = spec(Scope(**sizes), without=tuple(protocol.without))
-        if small.scope == protocol.scope:
-            return None
-        return BoxEngine(small, replace(options, workers=1))
     except IonianError:
         return None
+    return None if small.scope == protocol.scope else small
+
+
+def small_engine_of(small: Protocol, options: Options) -> BoxEngine | None:
+    """The engine for the trials. None if the spec does not work at that scope."""
+    try:
+        engine = BoxEngine(small, replace(options, workers=1))
+        engine.await_code()
+    except IonianError:
+        return None
+    return engine
 
 
 def _small_scope(spec: type[Protocol]) -> Scope | None:

@@ -11,9 +11,9 @@ from ionian.model_check.explore.native.generating.emitter import Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.signatures import members_of
-from ionian.model_check.explore.prepare.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
 from ionian.model_check.explore.prepare.reduction.locality import Locality, Term
 from ionian.model_check.explore.prepare.reduction.observed_messages import NODE, Watch
+from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
 from ionian.model_check.explore.search.program.dead_messages import (
     Receipts,
     _DeadTest,

@@ -21,12 +21,14 @@ from ionian.model_check.explore.common.contract import (
 )
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
+from ionian.model_check.explore.native.compiling.compiler import Level
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.abstraction_choice import (
     choose_relaxations,
     relaxation_choices,
     relaxation_of,
     small_engine_of,
+    small_protocol_of,
 )
 from ionian.model_check.explore.search.boxes.journal import Journal
 from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION
@@ -53,8 +55,11 @@ class BoxSearch:
     ) -> None:
         self.created = time.perf_counter()
         self.protocol, self.options, self.start_workers = protocol, options, start_workers
-        self.engine = BoxEngine(protocol, options)
-        self.small_engine = small_engine_of(protocol, options)
+        small = small_protocol_of(protocol, options)
+        # A search that needs trials is long enough for better code, which is compiled meanwhile.
+        self.engine = BoxEngine(protocol, options, Level.QUICK if small is None else Level.CHEAP)
+        self.small_engine = None if small is None else small_engine_of(small, options)
+        self.engine.await_code()
 
     def run(self, relaxed: Sequence[str] | None = None) -> Outcome:
         """Search until a verdict or a limit. `relaxed` overrides `choose_relaxations`."""

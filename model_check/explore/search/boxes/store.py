@@ -11,7 +11,14 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.native.compiling.compiler import address_of, compiled
+from ionian.model_check.explore.native.compiling.compiler import (
+    NUMBER,
+    WORDS,
+    Level,
+    address_of,
+    compile_ahead,
+    compiled,
+)
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.kernel import commands
@@ -30,7 +37,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 )
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
-from ionian.model_check.explore.search.program.engine import Engine
+from ionian.model_check.explore.search.program.engine import Engine, generating
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
@@ -39,7 +46,8 @@ Rows = npt.NDArray[np.int32]
 """Boxes in the form that all heaps can read (`kernel/catalog.py`)."""
 NO_ROWS: Rows = np.zeros(0, np.int32)
 FIRST_CAPACITY = 8
-_ANSWER = ((np.dtype(np.int64), True), *[(np.int64, False)] * 4)
+_ANSWER = (WORDS, *[NUMBER] * 4)
+_RUN = (WORDS, (NO_ROWS.dtype, True), *[NUMBER] * 4)
 _SECONDS_PER_ANSWER = 0.3e-6
 
 
@@ -59,19 +67,24 @@ class BoxEngine(Engine):
     program_class = BoxProgram
     program: BoxProgram
 
-    def __init__(self, protocol: Protocol, options: Options) -> None:
+    def __init__(self, protocol: Protocol, options: Options, level: Level = Level.QUICK) -> None:
+        # The loops suit every spec, so they are compiled while this one is analyzed.
+        self.loops = loops(os.environ.get("IONIAN_PROGRAM"))
+        with generating():
+            compile_ahead(self.loops, _RUN, level)
         super().__init__(protocol, options)
         with guarded(protocol, "init", None):
             self.first = options.start or tuple(protocol.initial_states())
         if not self.first:
             raise NotLocal("there is no initial state")
         self.base = self.rows_of(self.first)[0][: self.layout.fixed_words]
-        self.loops = loops(os.environ.get("IONIAN_PROGRAM"))
-        self.compile(self._compile)
+        with generating():
+            compile_ahead(self.code.answer, _ANSWER, level)
 
-    def _compile(self) -> None:
-        self.loops(np.zeros(0, np.int64), NO_ROWS, -1, 0, 0, 0)
-        address_of(self.code.answer, _ANSWER, 0)
+    def await_code(self) -> None:
+        """Wait for the compiler. Raises NotCompilable if it has failed."""
+        self.compile(lambda: address_of(self.loops, _RUN, 0))
+        self.compile(lambda: address_of(self.code.answer, _ANSWER, 0))
 
     @property
     def compile_seconds(self) -> float:

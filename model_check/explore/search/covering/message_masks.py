@@ -25,8 +25,8 @@ from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
 from ionian.model_check.explore.prepare.reduction.abstract_values import Free
-from ionian.model_check.explore.prepare.reduction.dead_messages import ANSWERED, LIVE, Receipt
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
+from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, LIVE, Receipt
 from ionian.model_check.explore.search.program.dead_messages import answer_code
 from ionian.spec.language.types import RecordType
 

@@ -19,7 +19,7 @@ from ionian.model_check.explore.native.generating.emitter import Row, Writer, bi
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.prepare.reduction.abstract_values import Free, values
-from ionian.model_check.explore.prepare.reduction.dead_messages import ANSWERED, DEAD, LIVE, Receipt
+from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
 from ionian.spec.language import ir
 from ionian.spec.language.types import RecordType, Type
 

@@ -1,4 +1,4 @@
-"""The loop of random walks, compiled with the generated program like `kernel.py`.
+"""The loop of random walks, compiled with the generated program like `search_kernel.py`.
 
 `model_check/explore/interpreted/random_walks.py` defines the walks.
 

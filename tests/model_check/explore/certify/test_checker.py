@@ -2,10 +2,13 @@
 
 import itertools
 import random
+import threading
 from dataclasses import replace
 
 import numpy as np
 import pytest
+from hypothesis import given
+from hypothesis import strategies as st
 
 from ionian.model_check.explore.certify.checker import checking
 from ionian.model_check.explore.certify.checker.checking import Checker
@@ -203,3 +206,13 @@ def test_a_forged_box_does_not_reuse_the_exits_of_one_with_more_messages(load_sp
     data = np.append(certificate.data, [1, 0, 0, len(box), *box])
     forged = replace(certificate, data=data, entries=np.append(certificate.entries, end + 4))
     assert "successor" in objection(protocol, forged)
+
+
+@given(st.integers(0, 300), st.lists(st.tuples(st.integers(0, 3), st.integers(1, 40))))
+def test_the_workers_take_each_entry_once(count, requests):
+    checker = object.__new__(checking.Checker)
+    checker._lock, checker._left = threading.Lock(), [range(count), *[range(0)] * 3]
+    taken = [number for own, most in requests for number in checker._take(own, most)]
+    while numbers := checker._take(1, 7):
+        taken += numbers
+    assert sorted(taken) == list(range(count))

@@ -7,9 +7,11 @@ import pytest
 
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Options, Save
+from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.prepare.normal_form import conditions
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
+from ionian.model_check.explore.prepare.stage import prepare
 from tests.model_check.explore.native.differential import compare
 
 SPEC = """
@@ -87,6 +89,24 @@ def test_an_equal_condition_visits_the_same_states(body, load_spec):
     plain, other = (check(spec, eager=True, cover=True, deadlock=False) for spec in specs)
     assert (other.verdict, other.certified) == ("holds", True)
     assert other.distinct_states == plain.distinct_states
+
+
+@pytest.mark.parametrize(
+    ("body", "words"),
+    [
+        ("return Vote(n, self.term[n] + 1) in self.votes", "`self.term[n] + 1` may exceed"),
+        (
+            "return any(m.term > 0 and m.term - 1 >= self.term[n] for m in self.votes)",
+            "`m.term - 1` may have no value",
+        ),
+        ("return len(self.votes) == 1", "may change `len(self.votes) == 1` either way"),
+        ("for m in self.votes:\n if m.voter == n: return False\nreturn True", "the absence"),
+    ],
+)
+def test_a_warning_names_the_cause(body, words, load_spec):
+    (warning,) = prepare(Request(load_spec(spec_with(body)).P(), REDUCED)).warnings
+    assert words in warning
+    assert int(warning.split(":")[1]) == SPEC.count("\n") + 1
 
 
 def random_search(chance):

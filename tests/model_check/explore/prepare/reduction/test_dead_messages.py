@@ -216,7 +216,7 @@ MUTANTS: dict[str, tuple[Any, str, Any]] = {
         lambda self, variable, fields, state: True,
     ),
     "only one receiver counts": (MessageReduction, "_places", _one_receiver),
-    "nothing but the parameters matters": (dead, "_matters", lambda i, count, statuses: False),
+    "nothing but the parameters matters": (dead, "_matters", lambda axis, statuses: False),
     "a removed rule is in force": (Possibilities, "_require", _ruled_require),
 }
 

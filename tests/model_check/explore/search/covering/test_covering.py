@@ -11,7 +11,6 @@ from ionian.model_check.checking.check import check
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native.generating import layout
-from ionian.model_check.explore.prepare.reduction import cached_tables
 from ionian.model_check.explore.prepare.reduction.messages import message_sets, only_sends
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.covering import loops, message_masks, search, store
@@ -266,28 +265,3 @@ def test_the_command_line(tmp_path, capsys):
     for other in (["--no-eager"], ["--max-depth", "3"]):
         assert run(["check", "raft", "--cover", *other]) == 2
         assert f"--cover and {other[0]} do not go together" in capsys.readouterr().err
-
-
-def test_the_cache_has_tables_for_these_actions_only(load_spec, tmp_path, monkeypatch):
-    made, real = [], cached_tables.receipts
-    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
-    monkeypatch.setattr(cached_tables, "WORTH_KEEPING", -1)
-    monkeypatch.setattr(
-        cached_tables, "receipts", lambda *given: made.append(given) or real(*given)
-    )
-    spec = load_spec(letters()).Letters
-    different = [
-        Raft(SMALL),
-        Raft(SMALL, without=("truncate",)),
-        spec(),
-        spec(Scope(node=3, round=3)),
-    ]
-    different.append(load_spec(letters(RECEIPT.replace("m.red", "not m.red"))).Letters())
-    for protocol in [
-        *different,
-        *different,
-        load_spec(letters(invariant="self.now < 1")).Letters(),
-    ]:
-        sent = message_sets(protocol, COVER)
-        assert cached_tables.cached_receipts(protocol, sent) == real(protocol, sent)
-    assert [protocol for protocol, _ in made] == different
