@@ -385,8 +385,9 @@ def test_a_step_is_shown_with_what_it_changed_of_the_state_before(violated):
 
 def test_the_report_names_actions_and_witnesses_never_met():
     text = text_of(check(paxos(), engine="interpreter", max_depth=2))
-    assert "never taken: phase_2a, phase_2b" in text
-    assert "; but never reached: a_value_is_chosen, a_vote_is_adopted" in " ".join(text.split())
+    words = " ".join(text.split())
+    assert "never taken: phase_2a, phase_2b" in words
+    assert "; but never reached: a_value_is_chosen, a_vote_is_adopted (raise --max-depth)" in words
 
 
 def test_a_terminal_gets_colour_and_progress(violated):
