@@ -211,10 +211,12 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
         records = filter(None, (option.get_help_record(error.ctx) for option in options))
         shown = {word.rstrip(",") for usage, _ in records for word in usage.split()}
         similar = [name for name in error.possibilities or () if name in shown]
-        if sizes := same_size(error.option_name.lstrip("-"), [n.lstrip("-") for n in shown]):
-            error = click.UsageError(f"{error.message} Did you mean '--{sizes[0]}'?", error.ctx)
-        else:
+        sizes = same_size(error.option_name.lstrip("-"), [name.lstrip("-") for name in shown])
+        if sizes is None:
             error = click.NoSuchOption(error.option_name, error.message, similar, error.ctx)
+        else:
+            instead = f"Did you mean '--{sizes[0]}'?" if sizes else "This command has no such size."
+            error = click.UsageError(f"{error.message} {instead}", error.ctx)
     message = error.format_message().replace("\n\t", " ")
     if not isinstance(error, click.UsageError):
         return message

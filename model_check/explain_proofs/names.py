@@ -33,8 +33,11 @@ class Meaning:
     paper: str = ""
 
     def is_spelled(self, text: str) -> bool:
-        """Whether a text is this very name, and no other term for it."""
-        return _key(text) == _key(self.name)
+        """Whether a text is this very name, and no other term for it.
+
+        A type is named by a common word, so only its capital letter tells `Vote` from a vote.
+        """
+        return text == self.name if self.kind == "type" else _key(text) == _key(self.name)
 
 
 class Names:

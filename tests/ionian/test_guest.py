@@ -105,6 +105,13 @@ def test_a_folder_without_python_wins_and_former_imports_still_work(tmp_path, py
     assert (same, names) == ("True", "check <class 'ionian.spec.paxos.Paxos'>")
 
 
+def test_a_module_in_an_archive_wins_too(tmp_path):
+    write(tmp_path, {"app/spec/paxos.py": "mine = True"})
+    archive = shutil.make_archive(tmp_path / "app", "zip", tmp_path / "app")
+    program = f"import ionian.spec.paxos, sys; sys.path.append({archive!r}); from spec import paxos"
+    assert output(tmp_path, "-c", f"{program}; print(paxos.mine)") == "True\n"
+
+
 @pytest.mark.parametrize("first", ["", "import ionian.spec.raft"])
 def test_the_former_top_level_names_can_be_turned_off(tmp_path, monkeypatch, first):
     monkeypatch.setenv(SWITCH, "1")

@@ -8,7 +8,7 @@ user's, and only a name that it lacks is looked up in Ionian.
 from __future__ import annotations
 
 from importlib import import_module
-from pathlib import Path
+from importlib.machinery import PathFinder
 from types import ModuleType
 
 from ionian.former.names.hidden import refuse_if_hiding
@@ -21,8 +21,7 @@ def add_fallback(folder: ModuleType) -> None:
     def from_ionian(name: str) -> object:
         missing = AttributeError(f"module {folder.__name__!r} has no attribute {name!r}")
         is_special = name.startswith("__") and name != "__all__"
-        is_subfolder = any(Path(place, name).is_dir() for place in folder.__path__)
-        if is_special or is_subfolder:
+        if is_special or PathFinder.find_spec(f"{folder.__name__}.{name}", folder.__path__):
             raise missing
         hidden = import_module(present_module(folder.__name__))
         if not hasattr(hidden, name):

@@ -6,18 +6,21 @@ advice or its effect changes. `tests/model_check/histories/test_causes.py` has t
 """
 
 import gzip
-import os
 import re
 import shlex
 import shutil
 import subprocess
-import sys
+import time
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.histories import checker
+from ionian.model_check.histories.explain import explain
+from ionian.model_check.histories.search import Timeout
+from tests.conformance.refactor_check.repositories import Repository
 from tests.docs.test_check_a_refactor import WRONG_PAXOS
 from tests.tiers import long_except
 
@@ -149,6 +152,12 @@ CASES = {
     "an untested rule": Advice(
         "check paxos --ballots 1", shows="(?i)every rule|all .*rules|HOLDS .*scopes"
     ),
+    "a rule that this scope does not test": Advice(
+        f"check voting --ballots 1 --without keep-the-promise {PLAIN}", shows="^VIOLATED"
+    ),
+    "a lemma's purpose": Advice(
+        "prove voting --without votes_are_safe", shows=r"^votes_are_safe\b"
+    ),
     "the run of each rule": Advice("break paxos", r"^ +ionian (break .*)", shows="^VIOLATED"),
     "a search for lemmas that gives up": Advice(
         "prove 'my files/commit.py' --suggest --max-time 0.01",
@@ -241,27 +250,45 @@ def test_the_shell_command_shows_the_invalid_line(ionian, options):
     assert shown.splitlines()[-1] == invalid
 
 
+@pytest.mark.slow
+def test_more_time_locates_a_violation(ionian, monkeypatch):
+    def needs_a_minute(operations, model, stuck, deadline):
+        if deadline < time.monotonic() + 60:
+            raise Timeout
+        return explain(operations, model, stuck, deadline)
+
+    monkeypatch.setattr(checker, "explain", needs_a_minute)
+    Path("history").write_text("1 :invoke :read nil\n1 :ok :read 7\n")
+    says = r"next: .* with (--max-time) SECONDS"
+    command = "linearize history --model register"
+    follow(Advice(command, says, "{same} {0} 600", shows="does not fit", status=1), ionian)
+
+
+@pytest.mark.long
+def test_a_random_lasso_leads_to_a_short_one(ionian):
+    spec = (ROOT / "docs/lock_service.py").read_text(encoding="utf-8")
+    Path("my files/lock.py").write_text(spec.replace('"grant(c)", "release"', '"grant(c)",'))
+    follow(Advice("prove 'my files/lock.py' --liveness", lacks="next, for", status=1), ionian)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     "advice",
     [
         Advice("refine impl paxos --nodes 3", shows="import PaxosCluster", status=1),
+        Advice("refine impl paxos --against HEAD", lacks="next: .*--full", status=1),
         Advice("prove impl paxos", shows="^DIVERGES", status=1),
         Advice("run paxos --runs 200 --duration 1", lacks="next: ", status=1),
     ],
     ids=lambda advice: advice.command,
 )
 def test_the_advice_after_a_bug_in_the_code(advice, tmp_path):
-    shutil.copytree(ROOT / "impl", tmp_path / "impl")
-    file, right, wrong = WRONG_PAXOS
-    (tmp_path / file).write_text((ROOT / file).read_text().replace(right, wrong))
+    repository = Repository(tmp_path / "clone")
+    repository.edit(*WRONG_PAXOS)
+    repository.environment["COLUMNS"] = "1000"
 
     def ionian(command):
-        program = [sys.executable, "-m", "ionian", *shlex.split(command)]
-        environment = os.environ | {"COLUMNS": "1000"}
-        done = subprocess.run(
-            program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
-        )
-        return done.returncode, done.stdout + done.stderr
+        printed = repository.ionian(command)
+        return printed.status, printed.screen
 
     follow(advice, ionian)

@@ -51,6 +51,8 @@ def test_a_term_of_the_paper_leads_to_the_claims_about_it(why):
     for name in ("leader_completeness", "leader needs a majority", "leader's commit", "role"):
         assert name in shown
     assert "used by" not in shown
+    assert "vote once per term" in why("vote")
+    assert why("Vote").startswith("Vote  (")
     assert why("follower").startswith("`follower` belongs to the variable `role`")
     assert why("log").endswith("next: ionian why log_matching\n")
 
