@@ -24,15 +24,16 @@ _PAGE = """\
 
 ### Cores
 
-Three nodes run in one process, in memory, and commit and apply entries of 16 bytes.
+A core here is a node without I/O, not a processor.
+Three of them run in one process, in memory, and commit and apply entries of 16 bytes.
 The figures are entries per second of processor time, the best of {repeats} runs.
 
 {rates}
 
 ### Linearizability
 
-Simulated key-value histories have 2,000 operations by 50 clients, on one key or ten. Nobody reads
-nine values in ten. {histories}
+Simulated key-value histories have 2,000 operations by 50 clients, on one key or ten. 90 % of the
+written values are never read. {histories}
 """
 
 

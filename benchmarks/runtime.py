@@ -260,7 +260,9 @@ def dicts(found: Found) -> None:
     ratio = f"{ours / pickled:.2f} times pickle's"
     what = f"a snapshot of {keys:,} small dicts"
     found.rows.append((what, f"{ours:.2f} s of processor time: {ratio}"))
-    found.rows.append(("all three take one: the longest silence of two", f"{silence:.2f} s"))
+    found.rows.append(
+        ("longest time without a quorum while all nodes take a snapshot", f"{silence:.2f} s")
+    )
     found.aim("a snapshot: at most 1.5 times pickle's time", ours / pickled, ours <= 1.5 * pickled)
     found.aim("a majority answers throughout; seconds without", silence, silence < ours / 4)
 
@@ -294,9 +296,9 @@ def link(found: Found) -> None:
 
 def waiters(found: Found) -> None:
     """The commands for each of 6 waiters, and for each of 60, at one node."""
-    for what, at_queue in (("a turn of a lock", False), ("an item of a queue", True)):
+    for what, at_queue in (("lock handover", False), ("queue item", True)):
         few, many = (asyncio.run(commands_for_each(n, at_queue=at_queue)) for n in (6, 60))
-        found.rows.append((f"{what}, with 6 and 60 waiters", f"{few:g} and {many:g} commands"))
+        found.rows.append((f"commands per {what}", f"{few:g} with 6 waiters, {many:g} with 60"))
         found.aim(f"{what}: as many commands with 60 waiters as with 6", many / few, many == few)
 
 

@@ -171,7 +171,7 @@ def _rows(both: Sequence[Figures], effort: Effort) -> list[page.Row]:
         _row(f"failover, s, median of {effort.kills}", failovers, 2),
         _row(f"{effort.keys:,} keys: peak MB", [f.memory / 1e6 for f in both]),
         _row("slowest write while loading, s", [f.slowest_write for f in both], 2),
-        _row("elections, also reading and deleting all", [f.elections for f in both]),
+        _row("elections while loading, reading and deleting the keys", [f.elections for f in both]),
     ]
 
 
