@@ -12,6 +12,7 @@ from ionian.spec.language.parsing.expressions.comparisons import Comparisons
 from ionian.spec.language.parsing.expressions.ranges import range_binder
 from ionian.spec.language.parsing.idioms.pairs import iterations_of
 from ionian.spec.language.parsing.narrowing import shown
+from ionian.spec.language.parsing.sharing.notes import Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.types import (
     INT,
@@ -51,7 +52,7 @@ class Binders(Comparisons):
             )
             if element in self.env.known:
                 self.env.without_none.add(found)
-        return found
+        return noted(found, Listed()) if isinstance(node, ast.ListComp) else found
 
     def _ListComp(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
         """A selection from a set or a sort has no order and no repetitions, so it is a set."""

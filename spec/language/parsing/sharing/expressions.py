@@ -259,10 +259,19 @@ class Evaluator:
                 collection = self.evaluate(whole)
                 self.heap.read(outermost(collection.holdings))
                 is_set = isinstance(binder.domain, ir.SetDomain)
+                self.visit(binder, element, collection.holdings)
                 yield self.symbols.term("in" if is_set else "index", element, collection.symbol)
             case ir.QuorumDomain() | ir.SubsetDomain():
                 yield self.symbols.unknown(element)
         yield from map(self.read, binder.filters)
+
+    def visit(self, binder: ir.Binder, element: Symbol, collection: Holdings) -> None:
+        """Set a bound variable to a member of a collection. Only a list's members have objects."""
+        is_member = isinstance(binder.domain, ir.SetDomain)
+        held = part_at(self.symbols, collection, (element,)) if is_member else NOTHING
+        self._symbol_of[self.holder(binder.name)] = element
+        if held:
+            self.heap.names[self.holder(binder.name)] = held
 
     def _over(self, e: ir.Expr, binders: tuple[ir.Binder, ...]) -> Value:
         keys, tests = tuple(self.symbols.unknown() for _ in binders), []
@@ -271,11 +280,15 @@ class Evaluator:
                 for test in self.enter(binder, key):
                     tests.append(test)
                     self.assume(test)
-            results = [self.read(part) for part in ir.children(e) if isinstance(part, ir.Expr)]
-        if isinstance(e, ir.SetComprehension) and results == list(keys):
+            results = [self.evaluate(part) for part in ir.children(e) if isinstance(part, ir.Expr)]
+            entries = only_if(self.heap.facts, NOTHING.union(*(r.holdings for r in results)))
+        if notes.Listed() not in e.notes:
+            self.heap.read(entries)
+            entries = NOTHING
+        symbol = self.unknown()
+        if isinstance(e, ir.SetComprehension) and keys == (results[0].symbol,):
             symbol = self.symbols.term("filter", keys[0], self.symbols.term("and", *tests))
-            return Value(symbol, self._new(e))
-        return Value(self.unknown(), self._new(e))
+        return Value(symbol, self._new(e) | below((self.symbols.each(),), entries))
 
     def _map(self, e: ir.MapComprehension) -> Value:
         keys, entry = tuple(self.symbols.each() for _ in e.binders), e.value

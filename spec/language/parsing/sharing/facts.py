@@ -112,7 +112,10 @@ def equal(left: Iterable[Symbol], right: Iterable[Symbol]) -> Facts:
 
 
 def are_consistent(facts: Facts) -> bool:
-    """False only if some facts contradict one another."""
+    """False only if some facts contradict one another.
+
+    This is congruence closure: `role[a] != role[b]` shows that the keys a and b differ.
+    """
     parents: dict[Symbol, Symbol] = {}
 
     def root(symbol: Symbol) -> Symbol:
@@ -120,12 +123,28 @@ def are_consistent(facts: Facts) -> bool:
             symbol = parents[symbol]
         return symbol
 
-    for fact in (fact for fact in facts if fact.is_equal):
-        left, right = root(fact.left), root(fact.right)
-        if isinstance(left.operator, Literal):
-            left, right = right, left  # a constant stays the root of its class
-        if left is not right:
-            if isinstance(left.operator, Literal):
-                return False
-            parents[left] = right
+    same = [(fact.left, fact.right) for fact in facts if fact.is_equal]
+    terms = _compound_terms(facts) if same else ()
+    while same:
+        for pair in same:
+            # A constant stays the root of its class.
+            left, right = sorted(map(root, pair), key=lambda s: isinstance(s.operator, Literal))
+            if left is not right:
+                if isinstance(left.operator, Literal):
+                    return False
+                parents[left] = right
+        first: dict[Hashable, Symbol] = {}
+        alike = ((first.setdefault((t.operator, *map(root, t.operands)), t), t) for t in terms)
+        same = [(one, other) for one, other in alike if root(one) is not root(other)]
     return all(fact.is_equal or root(fact.left) is not root(fact.right) for fact in facts)
+
+
+def _compound_terms(facts: Facts) -> set[Symbol]:
+    found: set[Symbol] = set()
+    waiting = [side for fact in facts for side in (fact.left, fact.right)]
+    while waiting:
+        term = waiting.pop()
+        if term.operands and term not in found:
+            found.add(term)
+            waiting += term.operands
+    return found

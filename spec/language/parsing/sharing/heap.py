@@ -18,6 +18,7 @@ from ionian.spec.language.parsing.sharing.holdings import (
     Missed,
     Path,
     elsewhere,
+    in_branch,
     merged,
     of_type,
     only_if,
@@ -147,7 +148,7 @@ class Heap:
         """Merge the variables after one branch with the present ones, after the other."""
         for name in then.keys() | self.variables.keys():
             first, second = then.get(name, self.initial(name)), self.variable(name)
-            either = only_if(when_true, first - second) | only_if(when_false, second - first)
+            either = in_branch(when_true, first - second) | in_branch(when_false, second - first)
             self.variables[name] = merged(first & second | either)
 
 

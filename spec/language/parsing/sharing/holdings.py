@@ -21,6 +21,7 @@ from ionian.spec.language.types import MapType, RecordType, SeqType, Type, Windo
 Path: TypeAlias = tuple[Symbol, ...]
 """The keys, positions and fields that lead from a value to a part of it."""
 
+_MAX_FACTS = 24
 _MAX_CASES = 8
 """Each `if` may double the cases in which a value has an object. More than these are merged."""
 
@@ -102,6 +103,12 @@ def only_if(facts: Facts, value: Iterable[Holding]) -> Holdings:
     """A value in the cases in which some facts hold."""
     restricted = (holding._replace(facts=holding.facts | facts) for holding in value)
     return frozenset(holding for holding in restricted if are_consistent(holding.facts))
+
+
+def in_branch(facts: Facts, value: Holdings) -> Holdings:
+    """A value after one branch of an `if`. A long chain of `elif` adds no further facts."""
+    settled = frozenset(holding for holding in value if len(holding.facts) > _MAX_FACTS)
+    return settled | only_if(facts, value - settled)
 
 
 def substituted(symbols: Symbols, holding: Holding, old: Symbol, new: Symbol) -> Holding:

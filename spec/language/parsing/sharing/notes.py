@@ -56,6 +56,11 @@ class FixedObject(ir.Note):
 
 
 @dataclass(frozen=True)
+class Listed(ir.Note):
+    """The IR makes a set, but Python a list, which holds the very objects of its entries."""
+
+
+@dataclass(frozen=True)
 class OneValue(ir.Note):
     """All keys of this map have the same object, as after `dict.fromkeys`."""
 

@@ -116,13 +116,15 @@ class Runner(Evaluator):
             condition = self.symbols.term("and", *tests[number])
             for binder, key in zip(loop.binders, keys, strict=True):
                 self.bind(binder.name, Value(key), loop.place)
+                for collection in ir.children(binder.domain):
+                    self.visit(binder, key, self.value_of(id(collection)).holdings)
             with self.within(Context(loop.place, keys, number)):
                 if tests[number]:
                     self._branch(condition, loop.body, ())
                 else:
                     self.run(loop.body)
-            for collection in collections if number == 0 else ():
-                self._advance(loop, collection)
+            for held in collections if number == 0 else ():
+                self._advance(loop, held)
         self.iterated -= collections
         key, assigned = first[0], self._assigned[earlier:] if len(first) == 1 else []
         own = {(variable, path.index(key)) for variable, path in assigned if key in path}

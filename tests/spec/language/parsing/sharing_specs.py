@@ -102,6 +102,7 @@ FORMS = {
         "e = set()\ns = e\nCHANGE\nself.seen = self.seen | e",
         "row = ROW\nCHANGE\nself.seen = self.seen | row[NODE]",
         "box = Box(SET, LOG)\nCHANGE\nself.size = len(box.log)",
+        "some = [SET for i in Node]\nCHANGE\nrequire(any(n in x for x in some))",
         "pair = (SET, LOG)\nCHANGE\ns = pair[0]",
         "t = SET\ncount = lambda: len(t)\nCHANGE\nself.size = count()",
     ],

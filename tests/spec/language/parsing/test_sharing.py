@@ -48,6 +48,10 @@ REFUSED = [
     ("s = self.some«».copy()»\nfor k in Node:\n if not s: self.some.add(k)",),
     ("s = {n} - {p}\nt = s«».copy()»\nfor k in Node:\n if not t: s.add(k)\nself.seen = s",),
     ("s = {n}\nt = s«».copy()»\nf = lambda: len(t)\ns.add(p)\nself.size = f()",),
+    (
+        "old = [self.sets[k]«».copy()» for k in Node]\nself.sets[n].add(p)\n"
+        "require(any(p in s for s in old))",
+    ),
     ("self.other = FIXED«».copy()»\nself.other.add(n)",),
 ]
 ACCEPTED = [
@@ -59,6 +63,10 @@ ACCEPTED = [
     (f"q = self.logs[n]\nif p in self.some: {WRITE}\nelse: self.size = len(q)",),
     (f"q = self.logs[n]\nif n == p: {WRITE}\nif n != p: self.size = len(q)",),
     (f"q = self.logs[n]\n{WRITE}\nq = self.logs[n]\nself.size = len(q)",),
+    (
+        "require(n in self.some and p not in self.some)\n"
+        f"q = self.logs[p]\n{WRITE}\nself.size = len(q)",
+    ),
     ("self.some, self.other = self.other, self.some\nself.some.add(n)",),
     ("box = Box(self.some, self.log)\nself.some.add(n)\nself.size = len(box.log)",),
     ("s = self.some\nself.some |= {k for k in Node if k not in s}",),
@@ -98,7 +106,7 @@ def agrees_with_python(module, classes):
 
 
 def warnings_within_step(module):
-    return [found for found in reading_of(module.P).warnings if "new value" in found.found]
+    return [found for found in reading_of(module.P).warnings if "separate" not in found.found]
 
 
 @pytest.mark.parametrize("case", REFUSED, ids=[case[0] for case in REFUSED])
@@ -162,6 +170,12 @@ def test_a_verdict_warns_of_a_value_that_python_would_share_with_a_later_step(lo
         file = load_spec(DECLARATIONS + classes).__file__
         assert run(["check", f"{file}:P", "--engine", "interpreter"]) == 0
         assert ("warning" in capsys.readouterr().out) == is_warned
+
+
+def test_a_loop_over_one_entry_may_change_others_with_a_warning(load_spec):
+    action = "for k in self.sets[n]: self.sets[k].add(n)"
+    (warning,) = reading_of(load_spec(DECLARATIONS + spec_with(action)).P).warnings
+    assert warning.instead == "iterate over `list(self.sets[n])`"
 
 
 def test_many_branches_do_not_multiply_the_cases(load_spec):
