@@ -17,7 +17,7 @@ from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.search import Stuck, Timeout
 from ionian.model_check.histories.unknown_outcomes import decide
 
-_MAX_SECONDS = 2.0
+_MAX_SECONDS = 1.0
 """The time for each of the two questions that need searches of their own."""
 
 
@@ -93,21 +93,20 @@ def _sufficient(
 def _initial_value(
     response: Operation, prefix: Sequence[Operation], of_key: Sequence[Operation], model: Model
 ) -> Causes:
-    """Try the history with other initial values, as `--initial-values unknown` would.
-
-    The whole key comes first, because it shows which value the option would assume.
-    """
+    """Try the history with other initial values, as `--initial-values unknown` would."""
     deadline = time.monotonic() + _MAX_SECONDS
-    starts = (
-        start
-        for part in (of_key, prefix)
-        for start in modest_first(part, model)
-        if start.initial != model.initial and _fits(part, start, deadline)
-    )
-    try:
-        start = next(starts)
-    except (StopIteration, Timeout):
+
+    def fitting(part: Sequence[Operation]) -> Model | None:
+        others = (start for start in modest_first(part, model) if start.initial != model.initial)
+        try:
+            return next((start for start in others if _fits(part, start, deadline)), None)
+        except Timeout:
+            return None
+
+    if (start := fitting(prefix)) is None:
         return Causes()
+    # Later responses may decide which value the option would assume.
+    start = fitting(of_key) or start
     creator = creators(of_key, model)(start.initial)
     if creator is None:
         return Causes(needs_initial_value=True)

@@ -97,8 +97,11 @@ class Result(BaseResult, Shown):
 
     @cached_property
     def causes(self) -> Causes:
-        """What could explain the violation."""
-        return causes_of(self.violation, self.history) if self.violation else Causes()
+        """What could explain the violation. Ctrl-C skips this, and keeps the verdict."""
+        try:
+            return causes_of(self.violation, self.history) if self.violation else Causes()
+        except KeyboardInterrupt:
+            return Causes()
 
     @property
     def departure(self) -> NonLinearizable | None:

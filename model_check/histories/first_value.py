@@ -22,7 +22,7 @@ UNOBSERVED = "(first value)"
 
 If the history contains this string, it gets more parentheses.
 """
-TIMEOUT_IS_NO_FAILURE = "a timeout is not a failure: log it as unknown (in Jepsen, :info)"
+TIMEOUT_IS_NO_FAILURE = "a timeout is not a failure: log it as unknown, or as :info in Jepsen"
 
 
 @dataclass(frozen=True)

@@ -143,6 +143,27 @@ CASES = {
         then="{0} --max-time 600",
         shows="^HOLDS",
     ),
+    "walks in the scope that is too large": Advice(
+        "check raft --nodes 5 --terms 3 --max-time 0.01",
+        r"sample long runs: ionian (.*)",
+        f"{{0}} --runs 1 {PLAIN}",
+        shows=r"(?s)--nodes 5 .*NO VIOLATION FOUND",
+    ),
+    "a witness beyond the depth": Advice(
+        f"check {RAFT} --max-depth 2 {PLAIN}",
+        r"a_leader_is_elected.*\(raise [^)]*(--max-depth)",
+        "{same} {0} 6",
+        lacks="a_leader_is_elected",
+    ),
+    "the shortest run": adding(
+        f"check {RAFT} --without vote-once-per-term",
+        r"(--no-eager) finds the shortest",
+        shows="the fewest possible",
+        status=1,
+    ),
+    "a spec that may end": adding(
+        f"check ends.py {PLAIN}", r"check with (--no-deadlock)", shows="^HOLDS"
+    ),
     "a witness beyond the scope": Advice(
         f"check raft --nodes 1 --terms 1 --index 1 {PLAIN}",
         r"a_follower_learns.*\(raise [^)]*(--nodes)",
@@ -197,6 +218,7 @@ def ionian(tmp_path, monkeypatch, capsys):
     monkeypatch.setenv("COLUMNS", "1000")
     Path("my files").mkdir()
     shutil.copy(ROOT / "docs/two_phase_commit.py", "my files/commit.py")
+    Path("ends.py").write_text(Path("my files/commit.py").read_text().replace("@may_end", ""))
 
     def ask(command):
         status = run(shlex.split(command))

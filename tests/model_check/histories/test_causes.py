@@ -1,9 +1,13 @@
 """A report names the update that could explain a violation, and gives no advice that hides it."""
 
 import json
+import math
+from dataclasses import replace
+from random import Random
 
 import pytest
 
+from ionian.model_check.histories import MODELS, History, Operation, causes, check_history
 from tests.model_check.histories.commands import linearize, op
 
 ADVICE = "--initial-values unknown"
@@ -117,6 +121,45 @@ def test_no_advice_hides_a_fault_or_is_useless(tmp_path, model, lines, named):
 def test_the_advised_initial_value_makes_the_response_fit(tmp_path, model, lines):
     assert ADVICE in linearize(tmp_path, lines, model, first_values="empty").said
     assert linearize(tmp_path, lines, model, first_values="unknown").status == 0
+
+
+def random_history(chance, model):
+    operations = []
+    for line in range(1, chance.randint(2, 5) + 1):
+        function = chance.choice(list(model.functions))
+        arguments = tuple(chance.choices("ab", k=model.functions[function]))
+        result = {"read": chance.choice([None, "a", "b", "c"]), "cas": chance.random() < 0.5}
+        result["get"] = "".join(chance.choices("abc", k=chance.randint(0, 2)))
+        outcome = chance.choice(["ok", "ok", "fail", "unknown"])
+        invoked = chance.uniform(0, 8)
+        answer = (result.get(function), invoked + 2) if outcome == "ok" else (None, None)
+        fields = function, None, arguments, outcome, answer[0], invoked, answer[1], line
+        operations.append(Operation(str(line), *fields))
+    return History("random", operations)
+
+
+@pytest.mark.parametrize("model", MODELS.values(), ids=MODELS)
+def test_the_causes_agree_with_checking_again(model, monkeypatch):
+    monkeypatch.setattr(causes, "_MAX_SECONDS", math.inf)
+    chance, advised, blamed = Random(0), 0, 0
+    for _ in range(400):
+        history = random_history(chance, model)
+        result = check_history(history, model)
+        if result.violation is None:
+            continue
+        timed_out = [
+            replace(o, outcome="unknown") if o.outcome == "fail" else o for o in history.operations
+        ]
+        if check_history(replace(history, operations=timed_out), model).violation is None:
+            blamed += 1
+            assert any(o.outcome == "fail" for o in result.causes.refused), history
+        if result.causes.needs_initial_value:
+            advised += 1
+            followed = check_history(history, model, existing_data=True)
+            assert not any(value.creator for value in followed.first_values), history
+            if followed.violation is not None:
+                assert followed.violation.operation.end > result.violation.operation.end, history
+    assert min(advised, blamed) > 3
 
 
 @pytest.mark.parametrize("indent", [None, 2])
