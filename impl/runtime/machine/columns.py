@@ -103,7 +103,7 @@ def _records(kind: type, record: Record, rows: list[Any], room: int, codec: Code
 def _columns(record: Record, rows: list[Any]) -> dict[str, list[Any]]:
     if not hasattr(rows[0], "__dict__"):
         return {name: list(map(attrgetter(name), rows)) for name in record.fields}
-    plain = list(map(vars, rows))
+    plain: list[dict[str, object]] = list(map(attrgetter("__dict__"), rows))
     if set(map(len, plain)) != {len(record.fields)}:
         plain = list(map(record.plain, rows))  # it refuses an attribute that is not a field
     return {name: list(map(itemgetter(name), plain)) for name in record.fields}

@@ -47,6 +47,7 @@ class LogFormat:
             self._recorded = self.defaults.recorded
             self.named_forms.learn(batch.baseline or {})
             self._overrides.cache_clear()
+        self.named_forms.dropped = batch.droppable
         is_named = SECOND in (batch.forms, self.format)
         self.forms = self.named_forms if is_named else self._first_forms
 

@@ -16,6 +16,7 @@ from msgspec import NODEFAULT, Struct
 
 from ionian.impl.runtime.machine import values
 from ionian.impl.runtime.machine.declared_types import Declared, bits_of
+from ionian.impl.runtime.machine.defaults import key_of
 from ionian.impl.runtime.machine.outcomes import (
     AS_THEY_ARE,
     Forms,
@@ -59,6 +60,8 @@ class NamedForms(Forms):
         self.news: Baseline = {}
         self.undeclared: Baseline = {}
         """This node's own defaults and numbers, for the other classes that results have had."""
+        self.dropped: tuple[str, ...] = ()
+        """The keys of the fields that do not count in this entry, since a member lacks them."""
         self._declared = declared
         self._met = set(declared.forms)
         self._fields: dict[type, list[_Field]] = {}
@@ -125,6 +128,7 @@ class NamedForms(Forms):
             if self._budget < 0:
                 raise _TooLarge
         kind = type(record)
+        dropped = self.dropped if self._budget is None else ()  # a default's form is cached
         names = []
         items = []
         for field in self._fields.get(kind) or self._fields_of(kind):
@@ -132,6 +136,8 @@ class NamedForms(Forms):
             if field.default and self._sketch(item, len(field.default)) == field.default:
                 continue
             if field.alternative and self._sketch(item, _DEFAULT_ITEMS) == field.alternative:
+                continue
+            if dropped and key_of(kind.__name__, field.name) in dropped:
                 continue
             names.append(field.name)
             items.append(item)

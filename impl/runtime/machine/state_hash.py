@@ -67,7 +67,7 @@ class StateHash:
         return self._omitted.get(kind, {})
 
     def _forms(self, values: list[Any], room: int) -> _Forms:
-        """Collect now, and hash when the result is read. No method called here may be lazy."""
+        """Collect now, and hash when the result is read."""
         if values and room == 0:
             raise ValueError("the state contains itself, or is nested too deeply")
         starts = range(0, len(values), _RUN)
@@ -96,13 +96,20 @@ class StateHash:
         if kind not in (dict, list, tuple, set, frozenset):
             return self._others(values)
         sizes = list(map(len, values))
-        items = self._forms(list(chain.from_iterable(values)), room)
-        if kind is dict:
-            mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
-            return _unordered(b"D", map(add, items, mapped), sizes)
-        return _ordered(items, sizes) if kind in (list, tuple) else _unordered(b"S", items, sizes)
+        items = list(chain.from_iterable(values))
+        if kind is list or kind is tuple:
+            return _ordered(self._forms(items, room), sizes)
+        keys = self._immutable(items, room)
+        if kind is not dict:
+            return _unordered(b"S", keys, sizes)
+        mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
+        return _unordered(b"D", map(add, keys, mapped), sizes)
 
     # --- The second step
+
+    def _immutable(self, values: list[Any], room: int) -> _Forms:
+        """Keys and the items of sets never change, so even collecting them can wait."""
+        yield from self._forms(values, room)
 
     def _scalars(self, values: list[Any]) -> _Forms:
         self._pace()

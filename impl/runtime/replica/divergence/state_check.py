@@ -231,6 +231,9 @@ class StateCheck:
             yield from self.hasher.at_entry(index, reason == Reason.MAY_PAUSE)
 
     def _tell(self, answer: Hashed) -> None:
+        if answer.problem and self._policy != "ignore":
+            text = "node %d is not compared at index %d, since %s"
+            logger.info(text, self._node.id, answer.index, answer.problem)
         self.receive(self._node.id, answer)
         for peer in self._node.members.nodes:
             if peer != self._node.id and self._peers.compares_states(peer):

@@ -173,7 +173,7 @@ class _Work:
     """The processor time so far."""
     is_given_up: bool = False
     _rest: Callable[[], bytes] = bytes
-    _deadline: float | None = None
+    _is_late: Callable[[], bool] = bool
     _sleep_at: float | None = None
 
     def collect(self, limit: float | None) -> None:
@@ -186,7 +186,7 @@ class _Work:
 
     def finish(self) -> None:
         """The step that does not need the object."""
-        self._deadline = None
+        self._is_late = bool
         self._sleep_at = system().thread_time() + _SLICE
         if not self.problem:
             self._attempt(self._finish)
@@ -198,7 +198,7 @@ class _Work:
         if type(snapshot) is Copy:
             self._rest = partial(hasher.at_once, snapshot.state)
         else:
-            self._deadline = None if limit is None else system().thread_time() + limit
+            self._is_late = bool if limit is None else _timer(limit)
             self._rest = hasher.collect(snapshot)
 
     def _finish(self) -> None:
@@ -211,14 +211,21 @@ class _Work:
             step()
         except _GivenUp:
             self.is_given_up = True
-        except Exception as error:
+        except BaseException as error:
             self.problem = f"its snapshot failed: {described(error):.200}"
         self.seconds += system().thread_time() - began
 
     def _pace(self) -> None:
         now = system().thread_time()
-        if self.tasks.is_closed or (self._deadline is not None and now > self._deadline):
+        if self.tasks.is_closed or self._is_late():
             raise _GivenUp
         if self._sleep_at is not None and now > self._sleep_at:
             time.sleep(_SLICE)
             self._sleep_at = now + _SLICE
+
+
+def _timer(seconds: float) -> Callable[[], bool]:
+    """Tells whether the time is up. A thread that has hardly run yet is not to blame for that."""
+    clock, used = system().monotonic, system().thread_time
+    deadline, least = clock() + seconds, used() + seconds / 5
+    return lambda: clock() > deadline and used() > least

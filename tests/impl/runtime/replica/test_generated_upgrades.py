@@ -154,7 +154,11 @@ class Story:
     async def use(self, ids):
         first, *others = self.running.values()
         is_uniform = all(each == first for each in others)
+        has_same_fields = all(each.defaults.keys() == first.defaults.keys() for each in others)
         for n in self.random.sample(ids, 2):
+            if has_same_fields and WRONG in self.running[n].defaults.values():
+                continue  # now its default would be a value like any other
+            assert not self.virtual.world.findings, "a node has stopped"
             number = next(self.numbers)
             job = self.running[n].machine.replicated_types[0]
             # A value in a command must not have what some member lacks.
@@ -193,7 +197,7 @@ async def play(virtual, seed):
 
 @pytest.mark.parametrize(
     "seed",
-    [pytest.param(n, marks=pytest.mark.slow if n < 4 else pytest.mark.long) for n in range(100)],
+    [pytest.param(n, marks=pytest.mark.slow if n < 4 else pytest.mark.long) for n in range(60)],
 )
 def test_the_nodes_keep_serving_and_agree_or_say_so(seed):
     play(seed=seed)

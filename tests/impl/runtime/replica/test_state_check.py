@@ -1,7 +1,6 @@
 """The members compare their whole states: on request, after a start, and while they change."""
 
 import asyncio
-import time
 from itertools import combinations
 
 import pytest
@@ -9,9 +8,10 @@ from msgspec.structs import replace
 
 from ionian import Copy, Diverged, Replica
 from ionian.impl.runtime.machine.sessions import Sessions
+from ionian.impl.runtime.replica.divergence import state_hasher
 from ionian.impl.runtime.replica.divergence.state_hasher import CHANGING
 from ionian.impl.runtime.system.current import system
-from ionian.impl.runtime.testing.virtual.process import VirtualProcess, _Worker
+from ionian.impl.runtime.testing.virtual.process import _Worker
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.machine.test_constructed_defaults import bank, roll_out
 from tests.impl.runtime.machine.test_defaults import ALL
@@ -265,12 +265,20 @@ async def test_a_state_that_takes_long_to_collect_is_given_up(virtual, monkeypat
             return Copy(self.items[:]) if is_copy else self.items
 
     await virtual.found(machine=Large)
-    seconds = iter(range(10**9))
-    monkeypatch.setattr(VirtualProcess, "thread_time", lambda _: next(seconds))
-    monkeypatch.setattr(time, "sleep", lambda _: None)
+    monkeypatch.setattr(state_hasher, "_timer", lambda _: lambda: True)
     writing = asyncio.gather(*(keep_writing(virtual, n) for n in ALL))
     found = await virtual[1].compare_states()
     writing.cancel()
     assert found.compared == ALL if is_copy else CHANGING in found.skipped.values()
     await asyncio.gather(writing, asyncio.sleep(1), return_exceptions=True)
     assert (await virtual[1].compare_states()).compared == ALL
+
+
+def test_only_a_thread_that_has_worked_runs_out_of_time(monkeypatch):
+    times = {"monotonic": 0, "thread_time": 0}
+    for name in ("monotonic", "thread_time"):
+        monkeypatch.setattr(system(), name, lambda name=name: times[name])
+    is_late = state_hasher._timer(1)
+    for now, used, wanted in ((0.9, 0.9, False), (5, 0.1, False), (1.1, 0.3, True)):
+        times.update(monotonic=now, thread_time=used)
+        assert is_late() == wanted

@@ -81,6 +81,7 @@ def jobs(members, default=None):
 
         def apply(self, name):
             self.items = [*self.items, job(name) if type(name) is str else name] if name else []
+            return self.items[-1:]
 
     return Jobs
 

@@ -68,6 +68,7 @@ class _Episode:
         self._kind = kind
         self._random = random
         self._options = Options(snapshot_bytes=random.choice((1000, 50_000)), timeout=20)
+        self._options["on_difference"] = "stop"  # so a false alarm is a finding
         self._nodes = self._new_nodes(size)
         # In episodes that must not rely on expiry, claims are too long to expire.
         self._oracle = ClaimOracle(

@@ -81,6 +81,7 @@ class Rollout:
         has_results = random.random() < 0.5
         make = cast("Callable[[int], VirtualStore]", lambda release: _Bank(release, has_results))
         options = Options(snapshot_bytes=random.choice((500, 50_000)), timeout=20)
+        options["on_difference"] = "stop"  # so a false alarm is a finding
         self._nodes = Nodes(world, size, make, options)
         self._numbers = count()
         self._seen: dict[str, object] = {}
