@@ -416,6 +416,8 @@ def refresh(protocol: Protocol | type[Protocol]) -> None:
     if reading is None or is_unread(cls) or reading.is_outdated(cls):
         _read(cls)
         clear_caches()
+    if refusal := reading_of(cls).refusal:
+        raise refusal
     compare(cls, Protocol, reading_of(cls))
     reading_of(cls).install_conversions()
     for mapping in cls.ir.refinements:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import importlib
 import os
 import traceback
+from contextlib import nullcontext
 from pathlib import Path
 from typing import Any
 
@@ -13,6 +14,7 @@ from ionian.former.names.modules import RENAMED, SPLIT, present_module
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean, nearest_or
+from ionian.spec.language.parsing.parser import refusing_on_use
 from ionian.spec.language.protocol import refresh
 
 GROUPS = {
@@ -60,11 +62,12 @@ def find_protocol(reference: str) -> type[Protocol]:
     `:Class` may be left out if the file has only one.
     """
     where, name = _located(reference)
-    found = (
-        _only(_load(where), name, str(where))
-        if isinstance(where, Path)
-        else _only(importlib.import_module(where), "", reference)
-    )
+    if isinstance(where, Path):
+        with refusing_on_use() if name else nullcontext():
+            module = _load(where)
+        found = _only(module, name, str(where))
+    else:
+        found = _only(importlib.import_module(where), "", reference)
     refresh(found)
     return found
 

@@ -7,6 +7,7 @@ import inspect
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 from types import FunctionType
 
@@ -342,6 +343,22 @@ def _room_for_chains() -> Iterator[None]:
         sys.setrecursionlimit(limit)
 
 
+_refuses_on_use = ContextVar("refuses_on_use", default=False)
+
+
+@contextmanager
+def refusing_on_use() -> Iterator[None]:
+    """Refuse a class that shares a collection only when it is used, and not when it is defined.
+
+    Earlier releases accepted such a class, so it must not stop a check of another in its file.
+    """
+    token = _refuses_on_use.set(True)
+    try:
+        yield
+    finally:
+        _refuses_on_use.reset(token)
+
+
 def read_protocol(cls: type, base: type) -> Reading:
     """The IR of a protocol class, and the objects that it was made from."""
     with _room_for_chains():
@@ -353,15 +370,20 @@ def read_protocol(cls: type, base: type) -> Reading:
     if any(isinstance(type_, TupleType) for type_ in types):
         refuse_unstorable((found.init, *found.actions, *found.properties))
     check_protocol(found)
-    warnings = check_sharing(whole, definitions.values_with_changes(whole))
     types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
     functions = list(definitions.functions.values())
     snapshots = tuple(definitions.snapshots.values())
     reading = Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
-    theorems = tuple(definitions.theorems)
-    return replace(reading, helpers=definitions.helpers(), theorems=theorems, warnings=warnings)
+    reading = replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
+    try:
+        reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
+    except SpecError as refusal:
+        if not _refuses_on_use.get():
+            raise
+        reading.refusal = refusal
+    return reading
 
 
 def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:
