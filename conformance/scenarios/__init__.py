@@ -6,6 +6,7 @@
 - `contract.py` and `first_attempt.py` are scripted runs, which only seeds 0 and 1 have. They check
   what the spec does not: the limits of the Config, and success without a retry.
 - `worst_case_caller.py` has callers and storages that do all that their contracts permit.
+- `compared_machine.py` checks a user's state machine in a run, and `narration.py` describes it.
 - `limits.py` lowers limits in the code, such as a batch size. `large_numbers.py` finds them.
 - `two_clusters.py` provokes bugs with state outside the nodes, and `global_state.py` detects it.
 """

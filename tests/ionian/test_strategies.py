@@ -1,16 +1,20 @@
 """`cluster_runs` finds a user's bug, and shrinks its run."""
 
+import json
 import re
+import sqlite3
 from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from hypothesis import Phase, find, given, settings
+from hypothesis import Phase, example, find, given, seed, settings
+from hypothesis import strategies as st
 
 from examples.file_storage import FileStorage
 from ionian.impl.host.host import CommandLog
+from ionian.impl.raft import HardState, MemoryStorage
 from ionian.spec.language import IonianError
-from ionian.strategies import cluster_runs
+from ionian.strategies import ClusterRun, cluster_runs
 
 FEW = settings(max_examples=8, deadline=None, database=None, derandomize=True)
 
@@ -64,7 +68,7 @@ def test_each_node_has_applied_the_drawn_commands(run):
     ("wrong", "said"),
     [
         ({"machine": KeepsOldState}, "after restoring the snapshot"),
-        ({"machine": SilentlyKeepsOldState}, "ends with the state"),
+        ({"machine": SilentlyKeepsOldState}, "has a wrong state"),
         ({"storage": ForgetsItsVote}, "the storage had synced"),
     ],
 )
@@ -82,3 +86,190 @@ def test_a_bug_is_found_and_shrunk(wrong, said):
 def test_a_wrong_argument_is_named(wrong):
     with pytest.raises(IonianError, match=f"^{next(iter(wrong))}: "):
         cluster_runs(**wrong)
+
+
+class InMemory(MemoryStorage):
+    def sync(self):
+        pass
+
+    def keeping_the_tail(self, index, write, argument):
+        first = max(index + 1, self.first_index())
+        tail = self.entries(first, self.last_index()) if first <= self.last_index() else None
+        write(argument)
+        if tail is not None:
+            super().append(tail)
+
+
+class AppendKeepsTheTail(InMemory):
+    def append(self, entries):
+        self.keeping_the_tail(entries.last_index, super().append, entries)
+
+
+class RestoreKeepsTheTail(InMemory):
+    def restore(self, snapshot):
+        self.keeping_the_tail(snapshot.last_index, super().restore, snapshot)
+
+
+class SkipsAVoteInAKnownTerm(InMemory):
+    def set_hard_state(self, hard_state):
+        if hard_state.current_term > self.hard_state().current_term:
+            super().set_hard_state(hard_state)
+
+
+class KeepsAVoteInANewTerm(InMemory):
+    def set_hard_state(self, hard_state):
+        vote = hard_state.voted_for or self.hard_state().voted_for
+        super().set_hard_state(HardState(hard_state.current_term, vote))
+
+
+class CompactsEverything(InMemory):
+    def compact(self, index, data):
+        self.restore(super().compact(index, data))
+
+
+class ReturnsTooMuch(InMemory):
+    def entries(self, first, last):
+        return super().entries(first, self.last_index())
+
+
+class Store:
+    def __init__(self):
+        self.values = {}
+
+    def apply(self, command):
+        verb, key = command.decode().split()
+        if verb == "put":
+            self.values[key] = len(self.values)
+        return self.values.pop(key, KeyError(key)) if verb == "del" else None
+
+    def snapshot(self):
+        return json.dumps(self.values).encode()
+
+    def restore(self, data):
+        self.values = json.loads(data)
+
+
+class Merges(Store):
+    def restore(self, data):
+        self.values.update(json.loads(data))
+
+
+class CountsCalls(Store):
+    calls = 0
+
+    def apply(self, command):
+        self.calls += 1
+        return super().apply(command)
+
+
+class InSqlite:
+    def __init__(self):
+        self.database = sqlite3.connect(":memory:", isolation_level=None)
+        self.database.execute("create table keys(key primary key)")
+
+    def apply(self, command):
+        verb, key = command.decode().split()
+        change = "replace into keys values(?)" if verb == "put" else "delete from keys where key=?"
+        self.database.execute(change, (key,))
+
+    def snapshot(self):
+        return self.database.serialize()
+
+    def restore(self, data):
+        self.database.deserialize(data)
+
+
+class SqliteIgnoresSnapshots(InSqlite):
+    def restore(self, data):
+        pass
+
+
+COMMANDS = st.sampled_from([b"put a", b"put b", b"del a"])
+QUIET = ClusterRun.of(
+    "raft", nodes=3, seed=0, settings={}, actions=[], commands=[b"put a", b"put b", b"del a"]
+)
+
+
+def first_error(number, phases=(Phase.generate,), **parts):
+    @seed(number)
+    @settings(deadline=None, database=None, phases=phases, report_multiple_bugs=False)
+    @given(cluster_runs(COMMANDS))
+    def test(run):
+        run.check(**parts)
+
+    with pytest.raises(AssertionError) as raised:
+        test()
+    return raised.value
+
+
+def opening(kind):
+    folders = {}
+    return lambda folder: folders.setdefault(folder, kind())
+
+
+SEEDS = [0, *(pytest.param(number, marks=pytest.mark.long) for number in range(1, 6))]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("number", SEEDS)
+@pytest.mark.parametrize(
+    ("kind", "said"),
+    [
+        (AppendKeepsTheTail, r"after append\(Entries\(first_index=.*last_index\(\) returns"),
+        (RestoreKeepsTheTail, r"after restore\(Snapshot\(last_index=.*last_index\(\) returns"),
+        (SkipsAVoteInAKnownTerm, r"after set_hard_state\(.*returns HardState\(.*=None\), but"),
+        (KeepsAVoteInANewTerm, r"after set_hard_state\(HardState\(.*=None\)\), hard_state"),
+        (CompactsEverything, r"after compact\(\d+, b'"),
+        (ReturnsTooMuch, r"entries\(\d+, \d+\) returns Entries"),
+    ],
+)
+def test_the_default_examples_blame_a_wrong_storage(kind, said, number):
+    message = str(first_error(number, storage=opening(kind)))
+    assert re.match(f"the storage {kind.__name__} of n. is wrong: .*{said}", message)
+    assert len(message) < 500
+
+
+@pytest.mark.parametrize("number", SEEDS)
+def test_the_default_examples_find_a_restore_that_merges(number):
+    assert "the attribute `values` is" in str(first_error(number, machine=Merges))
+
+
+@pytest.mark.parametrize("machine", [Store, CountsCalls, InSqlite])
+def test_a_correct_machine_needs_no_view(machine):
+    assert len(QUIET.check(machine)) == 3
+
+
+def test_a_view_says_what_is_state():
+    assert "the view is" in failure_of(QUIET, machine=CountsCalls, view=lambda m: m.calls)
+    assert not failure_of(QUIET, machine=CountsCalls, view=lambda m: m.values)
+    with pytest.raises(IonianError, match=r"^view: "):
+        QUIET.check(view=vars)
+
+
+def test_a_large_snapshot_gives_a_short_message():
+    assert 0 < len(failure_of(QUIET, machine=SqliteIgnoresSnapshots)) < 500
+
+
+@pytest.mark.slow
+def test_a_shrunk_example_has_its_run_in_words_and_can_be_pasted():
+    storage = opening(RestoreKeepsTheTail)
+    error = first_error(0, (Phase.generate, Phase.shrink), storage=storage)
+    notes = "\n".join(error.__notes__)
+    assert re.search(r"snapshot replaces a longer log\n(.*\n)* +n. receives InstallSnapshot", notes)
+    pasted = eval(re.search(r"run=(.*),", notes)[1], {"ClusterRun": ClusterRun})
+
+    @settings(phases=[Phase.explicit])
+    @example(pasted)
+    @given(cluster_runs(COMMANDS))
+    def test(run):
+        run.check(storage=storage)
+
+    with pytest.raises(AssertionError) as raised:
+        test()
+    assert str(raised.value) == str(error)
+
+
+@settings(FEW, max_examples=30)
+@given(st.sampled_from(["raft", "multi-paxos"]).flatmap(lambda p: cluster_runs(protocol=p)))
+def test_the_repr_of_a_run_gives_the_run(run):
+    assert eval(repr(run), {"ClusterRun": ClusterRun}) == run

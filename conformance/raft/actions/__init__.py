@@ -4,4 +4,5 @@
 - `diverging_logs.py`: successive leaders overwrite each other's entries.
 - `interrupted_changes.py`: a node crashes during a membership change.
 - `overlaps.py`: a transfer, a membership change, a snapshot or a read begins during another.
+- `storage_writes.py`: the writes that a user's storage most often gets wrong.
 """
