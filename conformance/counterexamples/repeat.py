@@ -28,6 +28,8 @@ from ionian.conformance.scenarios.replay import Play
 
 MOST_TICKS = 25
 """A timer that has not expired after this many ticks is not running."""
+_ROUNDS = 16
+"""Enough for a leader to probe a follower several times."""
 WRITES = ("begin", "finish")
 _OFFERS = ("offer", "offer_snapshot")
 _CONNECTIONS = ("disconnect", "keep_connection")
@@ -92,6 +94,27 @@ class Repetition:
                 del self.steps[made:]
         for n in reversed(self._causes):
             self._write(n, lambda: False)
+
+    def go_on(self, most: int) -> None:
+        """Let leaders repeat themselves, and new messages arrive, up to this many calls in all.
+
+        This often makes up for steps that were left out. Raises the failure of the run.
+        """
+        c = self.cluster
+        latest = max(self._causes.values())
+        waiting = [*chain(*c.links.values())]
+        names = zip(waiting, self._names_of(waiting), strict=True)
+        held = {id(m) for m, (_, cause, _) in names if cause < latest}
+        for _ in range(_ROUNDS):
+            before = len(c.moves)
+            for n in c.ids:
+                c.work(n)
+            c.carry(c.ids, lambda m: id(m) in held)
+            for n in c.ids if len(c.moves) == before else ():
+                if c.role(n) == "leader":
+                    self._make(Step(latest, ("resend", n)))
+            if len(c.moves) >= most:
+                return
 
     def _make(self, step: Step) -> None:
         c = self.cluster

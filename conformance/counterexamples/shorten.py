@@ -1,7 +1,8 @@
 """Finds a short run that fails like a given one.
 
 1. **Descend.** Take simpler settings and fewer nodes, and leave out steps (`delta_debugging.py`).
-   This ends at a run that needs each of its steps.
+   A long run is searched only coarsely, or it would use up all events. If it no longer fails, its
+   leaders go on for a while, which often brings the failure back.
 2. **Vary.** Another run may still be much shorter. So replace or move steps, swap nodes, try
    another end, or begin a new run. Continue from each variation that fails and is about as short.
    Stop when many variations have gained nothing.
@@ -35,11 +36,11 @@ from ionian.conformance.scenarios.runs import Runs
 _PATIENCE = 100
 """Variations stop after this many events without a gain, times the best length squared."""
 _MOST_EVENTS = 400_000
-"""Variations stop after this many events in all.
-After three times as many, the whole search stops.
-"""
+"""Variations take at most this many events. The whole search takes three times as many."""
 _LONG = 300
 """A run with more events takes long to shrink. A new run may get there sooner."""
+_FRAGILE = 50
+"""A longer run rarely fails any more if steps are left out: later ones answer other messages."""
 _SLACK = 4
 """The search continues from a variation that is at most this much longer than the best run."""
 _KINDS: tuple[Callable[[Step], Hashable], ...] = (
@@ -115,12 +116,14 @@ class _Search:
             while other is None and self._events < end:
                 other = self._new_run()
         run = self._descend(other or given)
+        end = min(2 * _MOST_EVENTS, self._events + _MOST_EVENTS)
         while self._events < min(
-            _MOST_EVENTS, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2
+            end, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2
         ):
-            other = (
-                self._new_run() if self._random.random() < 0.1 else self._failing(self._varied(run))
-            )
+            if self._random.random() < 0.1:
+                other = self._new_run()
+            else:
+                other = self._failing(self._varied(run), self._room(run))
             if other is None:
                 continue
             if (
@@ -131,21 +134,32 @@ class _Search:
                 other = self._descend(other)
             if len(other.play.moves) <= max(len(run.play.moves), shortest + _SLACK):
                 run = other
-        self._descend(_recorded(self.found[-1]))
+        self._descend(_recorded(self.found[-1]), is_final=True)
         shrink(self.found[-1].moves, self._failing_calls)
 
     def _failing_calls(self, moves: list[Move]) -> list[Move] | None:
         cluster = self.found[-1].cluster()
         return cluster.moves if self._fails(cluster, lambda: cluster.call(moves)) else None
 
-    def _failing(self, run: _Run) -> _Run | None:
-        """Make the steps of a run. Returns what happened, if it fails."""
+    def _failing(self, run: _Run, most: int = 0) -> _Run | None:
+        """Make the steps of a run, and go on up to `most` calls. Returns the run if it fails."""
         try:
             repetition = Repetition(run.play)
         except Exception:  # incompatible settings
             return None
-        fails = self._fails(repetition.cluster, lambda: repetition.run(run.steps))
-        return _Run(repetition.cluster.play(), repetition.steps) if fails else None
+        has_ended = False
+
+        def go() -> None:
+            nonlocal has_ended
+            repetition.run(run.steps)
+            has_ended = True
+            if most:
+                repetition.go_on(most)
+
+        if not self._fails(repetition.cluster, go):
+            return None
+        play = repetition.cluster.play()
+        return _recorded(play) if has_ended else _Run(play, repetition.steps)
 
     @limits_restored()
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
@@ -166,23 +180,30 @@ class _Search:
 
     # --- Descending
 
-    def _descend(self, run: _Run) -> _Run:
+    def _descend(self, run: _Run, is_final: bool = False) -> _Run:
         def failing(steps: list[Step]) -> list[Step] | None:
             nonlocal run
-            if (found := self._failing(_Run(run.play, steps))) is None:
+            found = self._failing(_Run(run.play, steps), self._room(run))
+            if found is None or len(found.steps) >= len(run.steps):
                 return None
             run = found
             return run.steps
 
         shrunk = False
         while True:
-            if simpler := next(filter(None, map(self._failing, self._simpler(run))), None):
+            tried = (self._failing(other, self._room(run)) for other in self._simpler(run))
+            if simpler := next(filter(None, tried), None):
                 run, shrunk = simpler, False
             elif shrunk:
                 return run
             else:
-                shrink(run.steps, failing, _KINDS)
+                shrink(run.steps, failing, _KINDS, is_quick=bool(self._room(run)) and not is_final)
                 shrunk = True
+
+    def _room(self, run: _Run) -> int:
+        """Up to how many calls a change of this run may go on by itself; 0 if it may not."""
+        length = len(run.play.moves)
+        return length if length > _FRAGILE and self._kind is not Stuck else 0
 
     def _simpler(self, run: _Run) -> Iterator[_Run]:
         """The run with fewer faults at its end, with simpler settings, or without a node.
