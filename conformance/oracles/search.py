@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager
+from contextlib import contextmanager
+from contextvars import ContextVar
 from dataclasses import dataclass
 from itertools import islice, product
 from typing import Any, ClassVar, TypeAlias
-from unittest.mock import patch
 
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.given_steps.run import Run
@@ -40,12 +40,20 @@ class CloseStep:
     changes: tuple[str, ...] = ()
 
 
-def brief_searches() -> AbstractContextManager[object]:
+_is_brief = ContextVar("is_brief", default=False)
+
+
+@contextmanager
+def brief_searches() -> Iterator[None]:
     """Limit the search for alternatives to the hinted steps, and describe no violation.
 
     A correct run may then be refused, so each finding must be confirmed.
     """
-    return patch.object(StepSearch, "budget", _BRIEF)
+    token = _is_brief.set(True)
+    try:
+        yield
+    finally:
+        _is_brief.reset(token)
 
 
 class StepSearch:
@@ -65,7 +73,7 @@ class StepSearch:
     @property
     def is_brief(self) -> bool:
         """Whether this happens within `brief_searches`."""
-        return self.budget == _BRIEF
+        return _is_brief.get()
 
     def take(self, action: str, *arguments: Any) -> bool:
         """Take a step if the spec allows it."""
@@ -105,7 +113,7 @@ class StepSearch:
             for act in actions
             for arguments in self._choices(act, candidates, node)
         ]
-        left = self.budget
+        left = _BRIEF if self.is_brief else self.budget
 
         def deepen(depth: int) -> bool:
             nonlocal left

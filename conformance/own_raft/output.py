@@ -100,9 +100,9 @@ def output_kept() -> Iterator[None]:
         _present.is_collecting = phase == "start"
 
     gc.callbacks.append(collecting)
+    was_kept, _present.is_kept = _present.is_kept, True
     try:
         with (
-            patch.object(_present, "is_kept", True),
             patch.object(logging.Logger, "callHandlers", log),  # no filter sees all loggers
             patch.multiple(sys, stdout=_Stream(sys.stdout), stderr=_Stream(sys.stderr)),
             # This hook prints, whereas that of pytest collects warnings.
@@ -110,6 +110,7 @@ def output_kept() -> Iterator[None]:
         ):
             yield
     finally:
+        _present.is_kept = was_kept
         gc.callbacks.remove(collecting)
 
 

@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Mapping
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Hashable, Iterator, Mapping
+from contextlib import contextmanager
 from functools import partial
 from random import Random
 from typing import Any, ClassVar
-from unittest.mock import patch
 
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
@@ -249,8 +248,12 @@ class RaftCluster(cluster.ScriptedCluster):
             self.writing.add(n)
             event = events.BeginWrite(n)
             # The checker must see the true storage, so it gets the event afterwards.
-            with patch.object(host, "observer", None), snapshot_hidden(MemoryStorage):
-                self._handle(event)
+            observer, host.observer = host.observer, None
+            try:
+                with snapshot_hidden(MemoryStorage):
+                    self._handle(event)
+            finally:
+                host.observer = observer
             self._observe(event)
 
     def transfer(self, n: int, target: int) -> None:
@@ -408,6 +411,11 @@ class RaftAdapter(RunAdapter):
             self.cluster.compact(n)
 
 
-def snapshot_hidden(storage: Any) -> AbstractContextManager[object]:
+@contextmanager
+def snapshot_hidden(storage: Any) -> Iterator[None]:
     """For a while, no storage of this class can provide its snapshot."""
-    return patch.object(storage, "snapshot", lambda _: None)
+    snapshot, storage.snapshot = storage.snapshot, lambda _: None
+    try:
+        yield
+    finally:
+        storage.snapshot = snapshot

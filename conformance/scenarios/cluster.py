@@ -5,12 +5,12 @@ So a failing run can be printed as Python, shrunk and repeated.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Hashable, Mapping, Sequence
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from itertools import product
 from random import Random
 from typing import Any, ClassVar, Self, cast
-from unittest.mock import patch
 
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import (
@@ -32,6 +32,7 @@ from ionian.model_check.traces.reasons import Reason
 
 MOST_TICKS = 40
 """In a group with a majority, an election ends within this time."""
+_is_hurrying = ContextVar("is_hurrying", default=False)
 
 
 class ScriptedCluster(AdaptableCluster):
@@ -63,11 +64,13 @@ class ScriptedCluster(AdaptableCluster):
     """The frequency of each event: a method of RandomEvents, or one of this class for a node."""
     simulated: ClassVar[type[SimulatedCluster]] = SimulatedCluster
     """Creates the hosts, and gives them their ids."""
-    hurried: ClassVar[bool] = False
+    hurried: bool = False
+    """Whether it has no checker, because of its class or of `hurrying`."""
     cost: ClassVar[int] = 1
     """The weight of one event in the budget of the shrinker."""
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        self.hurried = self.hurried or _is_hurrying.get()
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
         hosts = self._make_hosts(nodes, seed, config)
@@ -83,9 +86,14 @@ class ScriptedCluster(AdaptableCluster):
         return create_hosts(self.simulated, self.protocol, nodes, seed, settings)
 
     @staticmethod
-    def hurrying() -> AbstractContextManager[object]:
+    @contextmanager
+    def hurrying() -> Iterator[None]:
         """Speed up shrinking: new clusters have no checker, and a fifth of the usual patience."""
-        return patch.object(ScriptedCluster, "hurried", True)
+        token = _is_hurrying.set(True)
+        try:
+            yield
+        finally:
+            _is_hurrying.reset(token)
 
     def play(self) -> Play:
         """The run so far. It can be repeated."""

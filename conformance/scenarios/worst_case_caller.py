@@ -17,14 +17,14 @@ It is also false while it has no vote, as a container is.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 from functools import cache
 from itertools import count
 from random import Random
 from types import SimpleNamespace
 from typing import TYPE_CHECKING, Any
-from unittest.mock import patch
 
 from ionian.impl.host import events
 from ionian.impl.raft import Entries, HardState, Ready, Snapshot, Storage, StorageError
@@ -216,7 +216,7 @@ class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
         true = self.disk.storage
         if true.log.commit_index and self.chance.random() < 0.5:
             true.log.commit_index = self.chance.randrange(true.log.commit_index)
-        with patch.object(self.disk, "storage", _SizedStorage(true)):
+        with _showing(self.disk, _SizedStorage(true)):
             if self.applied_index and self.chance.random() < 0.5:
                 self.resume()
             else:
@@ -234,7 +234,7 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
             self.shown = LaxStorage(self.disk.storage)
             self.shown.calls_until_lack = calls_until_lack
             try:
-                with patch.object(self.disk, "storage", self.shown):
+                with _showing(self.disk, self.shown):
                     return super().restart()
             except Exception as error:
                 # The class may be that of another revision.
@@ -256,6 +256,16 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
     def can_compact(self) -> bool:
         """Not before `advance` (requirement 7)."""
         return not self.owes_advance and super().can_compact()
+
+
+@contextmanager
+def _showing(disk: Any, storage: object) -> Iterator[None]:
+    """A node that starts meanwhile gets this storage. The checker keeps reading the true one."""
+    true, disk.storage = disk.storage, storage
+    try:
+        yield
+    finally:
+        disk.storage = true
 
 
 def relaxed(hosts: Mapping[int, Host], seed: int) -> dict[int, Host]:

@@ -107,8 +107,11 @@ class _Overlap:
         c = self._cluster
         others = c.others(self._leader)
         c.talk([self._leader, self._lagging], self._random.randrange(3))
-        c.elect_among(others, self._random.choice(others))
-        c.calm(4)
+        c.replicate(c.elect_among(others, self._random.choice(others)), others, 4)
+        if self._random.random() < 0.5:  # a snapshot then replaces what the old leader has begun
+            c.call([("compact", n) for n in others])
+            c.isolate(self._leader)
+        c.pass_time(c.ids, 2)
 
     def _need_it(self) -> None:
         """For a timeout, the leader's quorum needs the lagging node. Then the leader hears nobody.

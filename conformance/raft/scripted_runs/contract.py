@@ -5,14 +5,13 @@ See `conformance/scenarios/contract.py`.
 
 from __future__ import annotations
 
-from unittest.mock import patch
-
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
 from ionian.conformance.scenarios.contract import LONG, commands_in, demand_backpressure, stabilized
 from ionian.conformance.scenarios.runs import with_settings
-from ionian.impl.raft import MemoryStorage, Raft, Snapshot
+from ionian.conformance.scenarios.worst_case_caller import LaxStorage
+from ionian.impl.raft import Raft, Snapshot, Storage
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.model_check.traces.raft_rules import NAMED
 from ionian.spec.raft import Node
@@ -175,15 +174,24 @@ def losses_under_load(c: RaftCluster) -> None:
     )
 
 
+class _SnapshotAhead(LaxStorage):
+    """A storage that has written a snapshot, and not yet deleted the entries in it."""
+
+    def __init__(self, storage: Storage, snapshot: Snapshot) -> None:
+        super().__init__(storage)
+        self._snapshot = snapshot
+
+    def snapshot(self) -> Snapshot:
+        return self._snapshot
+
+
 @with_settings()
 def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     """A node starts from a storage that still holds the entries which its snapshot covers."""
     host = c.hosts[stabilized(c)[0]]
     storage, index = host.disk.storage, host.applied_index
-    with patch.object(
-        MemoryStorage, "snapshot", lambda _: Snapshot(index, storage.term(index), b"")
-    ):
-        found = Raft(host.config, storage, lambda _: 0).commit_index
+    ahead = _SnapshotAhead(storage, Snapshot(index, storage.term(index), b""))
+    found = Raft(host.config, ahead, lambda _: 0).commit_index
     c.demand(
         found == index,
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",

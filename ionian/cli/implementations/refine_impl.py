@@ -6,6 +6,7 @@ The two are compared event by event, in many seeded runs.
 from __future__ import annotations
 
 import gc
+import shlex
 import sys
 from collections.abc import Callable, Sequence
 from functools import partial
@@ -164,7 +165,7 @@ def refine_impl(
     _check_options(against, same, seeds, seed)
     if skeleton:
         click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
-        click.echo(f"next: ionian refine impl {name} --seeds 2")
+        click.echo(f"next: ionian refine impl {shlex.quote(name)} --seeds 2")
         return 0
     if watch:
         return _watch(name)

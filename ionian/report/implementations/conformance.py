@@ -170,7 +170,10 @@ def _print_code(out: Console, failure: Failure) -> None:
 
 
 def _print_events(out: Console, failure: Failure, most: int) -> None:
-    """Print the last events up to the one that diverges. Equal events in a row take one line."""
+    """Print the last events up to the one that diverges. Equal events in a row take one line.
+
+    `...` marks each place where events are left out.
+    """
     effects = failure.play.effects()
     if isinstance(failure.error, RefinementViolation):
         effects = [effect for effect in effects if effect.number <= failure.error.number]
@@ -182,6 +185,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         or (failure.minimal and effect.move[0] == "lose")
     ]
     groups = [list(same) for _, same in groupby(notable, key=str)]
+    positions = {id(effect): position for position, effect in enumerate(effects)}
     room, shown, events = (
         min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))),
         list[str](),
@@ -198,7 +202,10 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
     while groups and room > bool(unusual):
         same = groups.pop()
         events += len(same)
-        shown.append(f"{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
+        # A line of its own for each gap would leave little room for events.
+        previous = positions[id(groups[-1][-1])] if groups else -1
+        gap = "... " if positions[id(same[-1])] - previous > len(same) else ""
+        shown.append(f"{gap}{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
         room -= 1 + len(shown[-1]) // (out.width - 4)
     length = len(failure.play.moves)
     whole = (
@@ -217,6 +224,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
         put(out, f"with {', '.join(unusual)}", 2)
     if groups:
         put(out, "...", 2)
+        shown[-1:] = [line.removeprefix("... ") for line in shown[-1:]]
     for line in reversed(shown):
         put(out, line, 2)
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -142,7 +143,7 @@ def command_for(campaign: Campaign) -> str:
     if ":" not in name:
         return f"ionian refine impl {name.replace('_', '-')}{nodes}"
     liveness = " --liveness" if campaign.system.outage_runs else ""
-    return f"ionian refine impl {name}{nodes}{liveness}"
+    return f"ionian refine impl {shlex.quote(name)}{nodes}{liveness}"
 
 
 def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:

@@ -264,7 +264,8 @@ def test_the_report_names_the_event_after_which_the_cluster_could_not_recover(mo
 
 def test_the_report_names_what_happened_since_clients_were_served(monkeypatch):
     transfer_never_ends(monkeypatch)
-    c = RaftCluster(3)
+    with RaftCluster.hurrying():  # the checker would object first
+        c = RaftCluster(3)
     with pytest.raises(Stuck) as caught:
         c.recover(World(down=(3,), late=True))
     report = text(Failure(caught.value, c.play(), 1))
