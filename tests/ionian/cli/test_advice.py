@@ -188,7 +188,9 @@ CASES = {
         status=3,
     ),
     "the lines that a proof excludes": Advice("prove impl paxos", shows=r"\.py: \d"),
-    "a skeleton": Advice("refine impl node.py:Node --skeleton", shows="my_raft", status=2),
+    "a skeleton": Advice(
+        "refine impl 'my files/node.py:Node' --skeleton", shows="my_raft", status=2
+    ),
     "drift without leases": leaving_out(
         "run raft --duration 1 --drift 1 --no-leases", shows="LINEARIZABLE"
     ),
