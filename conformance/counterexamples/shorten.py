@@ -36,7 +36,9 @@ from ionian.conformance.scenarios.runs import Runs
 _PATIENCE = 100
 """Variations stop after this many events without a gain, times the best length squared."""
 _MOST_EVENTS = 400_000
-"""Variations take at most this many events. The whole search takes three times as many."""
+"""Variations stop after this many events in all, or somewhat later if the descent was long.
+After three times as many, the whole search stops.
+"""
 _LONG = 300
 """A run with more events takes long to shrink. A new run may get there sooner."""
 _FRAGILE = 50
@@ -116,7 +118,7 @@ class _Search:
             while other is None and self._events < end:
                 other = self._new_run()
         run = self._descend(other or given)
-        end = min(2 * _MOST_EVENTS, self._events + _MOST_EVENTS)
+        end = min(2 * _MOST_EVENTS, max(_MOST_EVENTS, self._events + _MOST_EVENTS // 2))
         while self._events < min(
             end, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2
         ):

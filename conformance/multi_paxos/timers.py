@@ -113,8 +113,9 @@ class _Candidates:
         """Follow an event, before which the node had this role and promise. Raises WrongEvent."""
         node, m = self._node, getattr(event, "message", None)
         has_promised = type(m) is messages.Prepare and node.max_bal != promised
-        follows = isinstance(m, _OF_LEADERS) and node.leader == m.sender
-        follows = follows and (promised is None or m.ballot >= promised)
+        follows = False
+        if isinstance(m, _OF_LEADERS) and (promised is None or m.ballot >= promised):
+            follows = node.leader == m.sender
         if type(m) is messages.Prepare:
             if has_promised and self._must_ignore(m, role):
                 state = "leads" if role is Role.LEADER else f"hears its leader n{self._leader}"

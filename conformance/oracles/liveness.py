@@ -11,7 +11,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
-from functools import partial
 from random import Random
 
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
@@ -211,8 +210,8 @@ class Clients:
         Only if one of these requests is late does the oracle send them one by one.
         """
         s, oracle = self._adapter, self._oracle
-        for make in (s.read, *([partial(s.commands, 1)] if s.promise.forwards else [])):
-            requests = {n: make() for n in oracle.served()}
+        for writes in (False, True) if s.promise.forwards else (False,):
+            requests = {n: s.commands(1) if writes else s.read() for n in oracle.served()}
             for n, request in requests.items():
                 request.ask(n)
             await oracle.tick()
