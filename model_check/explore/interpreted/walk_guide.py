@@ -8,7 +8,7 @@
 
 A *situation* is one value of an *aspect* of states. Each watched variable is an aspect, and so is
 the set of actions that can change the state. An engine identifies values by *marks*: non-negative
-numbers of its own choice. A path (`way`) is the number of an initial state, then the position of
+numbers of its own choice. A *path* is the number of an initial state, then the position of
 each step among the successors.
 
 Both engines call these functions, so those after `new_guide` use only what
@@ -114,7 +114,7 @@ def planned(guide: Numbers, steps: int) -> int:
     return guide[goal + _PATH + steps]
 
 
-def note_actions(guide: Numbers, moving: Numbers, way: Numbers, length: int) -> None:
+def note_actions(guide: Numbers, moving: Numbers, path: Numbers, length: int) -> None:
     """`note_value` for the last aspect.
 
     `moving` counts each action's steps that change the state.
@@ -122,7 +122,7 @@ def note_actions(guide: Numbers, moving: Numbers, way: Numbers, length: int) -> 
     mark = 1
     for action in range(guide[_ACTIONS]):
         mark = (mark + min(1, moving[action])) * _ROOT % _PRIME
-    note_value(guide, guide[_ASPECTS] - 1, mark, way, length)
+    note_value(guide, guide[_ASPECTS] - 1, mark, path, length)
 
 
 def _slot(guide: Numbers, aspect: int, mark: int) -> int:
@@ -146,7 +146,7 @@ def visit_score(guide: Numbers, number: int, mark: int) -> int:
     return bits
 
 
-def note_value(guide: Numbers, number: int, mark: int, way: Numbers, length: int) -> None:
+def note_value(guide: Numbers, number: int, mark: int, path: Numbers, length: int) -> None:
     """Count a visit to a situation of an aspect, after the first `length` numbers of a path."""
     aspect = _aspect(guide, number)
     slot = _slot(guide, aspect, mark)
@@ -163,7 +163,7 @@ def note_value(guide: Numbers, number: int, mark: int, way: Numbers, length: int
     if length <= guide[situation + _LENGTH]:
         guide[situation + _LENGTH] = length
         for i in range(length):
-            guide[situation + _PATH + i] = way[i]
+            guide[situation + _PATH + i] = path[i]
 
 
 def weighted_action(guide: Numbers, moving: Numbers) -> int:

@@ -2,7 +2,7 @@
 
 `model_check/explore/interpreted/random_walks.py` defines the walks.
 
-`row` has the current state. `way` has the number of the initial state, then the positions of the
+`row` has the current state. `path` has the number of the initial state, then the positions of the
 steps taken since. `draws` has the state of the random generator. `reached_before` has `reached` as
 it was at the beginning of the walk. So the interpreter can repeat the walk. `guide` is that of
 `model_check/explore/interpreted/walk_guide.py`; it is empty for uniform choices.
@@ -109,7 +109,7 @@ def guided_step(
     moving: Array[Word],
     guide: Array[Word],
     masks: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     length: Word,
 ) -> Word:
     """The next step of the guide's plan, or else the best of a few drawn ones."""
@@ -118,8 +118,8 @@ def guided_step(
         return best
     variables = masks.size // max(1, FIXED_WORDS)
     for number in range(variables):
-        note_value(guide, number, mark_of_variable(masks, number, row, 0), way, length)
-    note_actions(guide, moving, way, length)
+        note_value(guide, number, mark_of_variable(masks, number, row, 0), path, length)
+    note_actions(guide, moving, path, length)
     least = 0
     for _ in range(tries(guide)):
         k = drawn_step(weighted_action(guide, moving), cand_meta, draws, moving)
@@ -144,7 +144,7 @@ def choose(
     moving: Array[Word],
     guide: Array[Word],
     masks: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     length: Word,
 ) -> Word:
     """Choose a random step that changes the state.
@@ -167,7 +167,7 @@ def choose(
     if actions == 0:
         return NONE
     if guide.size > 0:
-        return guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, way, length)
+        return guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, path, length)
     left = draw(draws, actions)
     action = 0
     while moving[action] == 0 or left > 0:
@@ -192,7 +192,7 @@ def begin(
     first: Array[Word],
     first_at: Array[Word],
     row: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     table: Array[Hash],
     notes: Array[Word],
     tally: Array[Word],
@@ -214,7 +214,7 @@ def begin(
         number = planned(guide, 0)
     if number < 0:
         number = draw(draws, first_at.size - 1)
-    way[0] = number
+    path[0] = number
     seek_witnesses(seen, reached, 0)
     arrive(
         first,
@@ -261,7 +261,7 @@ def take(
     cand_meta: Array[Word],
     k: Word,
     row: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     table: Array[Hash],
     notes: Array[Word],
     tally: Array[Word],
@@ -272,7 +272,7 @@ def take(
     """Take a step of the batch. Check the step, then the state after it."""
     tally[STEPS] += 1
     tally[LENGTH] += 1
-    way[tally[LENGTH]] = k
+    path[tally[LENGTH]] = k
     at, length = cand_at[k], cand_at[k + 1] - cand_at[k]
     seek_witnesses(seen, reached, tally[LENGTH])
     if STEP_PROPERTIES:
@@ -291,7 +291,7 @@ def run_walks(
     first: Array[Word],
     first_at: Array[Word],
     row: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     cand: Array[Word],
     cand_at: Array[Word],
     cand_tail: Array[Hash],
@@ -328,7 +328,7 @@ def run_walks(
             return False
         if tally[LENGTH] == steps:
             tally[LENGTH] = NONE
-        if tally[KNOWN] + 1 > room or tally[LENGTH] + 2 > way.size:
+        if tally[KNOWN] + 1 > room or tally[LENGTH] + 2 > path.size:
             return True
         if tally[LENGTH] == NONE:
             if tally[WALKS] == walks:
@@ -337,7 +337,7 @@ def run_walks(
                 first,
                 first_at,
                 row,
-                way,
+                path,
                 table,
                 notes,
                 tally,
@@ -367,7 +367,7 @@ def run_walks(
                 moving,
                 guide,
                 masks,
-                way,
+                path,
                 tally[LENGTH] + 1,
             )
             if k == NONE:
@@ -377,7 +377,18 @@ def run_walks(
                     changing[j] |= moving[j]
                 taken[cand_meta[k] & 255] += 1
                 take(
-                    cand, cand_at, cand_meta, k, row, way, table, notes, tally, found, seen, reached
+                    cand,
+                    cand_at,
+                    cand_meta,
+                    k,
+                    row,
+                    path,
+                    table,
+                    notes,
+                    tally,
+                    found,
+                    seen,
+                    reached,
                 )
         if notes[UNDEFINED] != 0:
             return False

@@ -46,7 +46,7 @@ class WalkBatch:
         while len(self.successors.cand) < len(engine.first):
             self.successors.grow()
         self.found = np.zeros(2 * self.table.limit, np.uint64)
-        self.row, self.way = np.zeros_like(self.successors.cand), padded(1 << 8)
+        self.row, self.path = np.zeros_like(self.successors.cand), padded(1 << 8)
         self.call_size = BatchLimit(most_steps)
         self.notes, self.tally = engine.notes_of_its_own(), padded(walk_kernel.TALLY)
         self.draws = padded(1).view(np.uint64)
@@ -63,7 +63,7 @@ class WalkBatch:
         """Take a limited number of steps. Returns whether a buffer is too small."""
         engine, b = self.engine, self.successors
         lacks_room: bool = engine.code.run_walks(
-            engine.first, engine.first_at, self.row, self.way, b.cand, b.cand_at, b.cand_tail,
+            engine.first, engine.first_at, self.row, self.path, b.cand, b.cand_at, b.cand_tail,
             b.cand_meta, self.table.hashes, self.table.limit,
             self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled,
             self.moving, self.found,
@@ -98,8 +98,8 @@ class WalkBatch:
             self.successors.grow()
             self.row = doubled(self.row)
             self.notes[kernel.FULL] = 0
-        if self.tally[walk_kernel.LENGTH] + 2 > len(self.way):
-            self.way = doubled(self.way)
+        if self.tally[walk_kernel.LENGTH] + 2 > len(self.path):
+            self.path = doubled(self.path)
         self.table.count = int(self.tally[walk_kernel.KNOWN])
         self.table.room_for(1)
         while len(self.found) < 2 * self.table.limit:
@@ -124,4 +124,4 @@ class WalkBatch:
 
     def _path(self) -> tuple[int, ...]:
         """The current walk: the number of its initial state, then the position of each step."""
-        return tuple(int(x) for x in self.way[: int(self.tally[walk_kernel.LENGTH]) + 1])
+        return tuple(int(x) for x in self.path[: int(self.tally[walk_kernel.LENGTH]) + 1])
