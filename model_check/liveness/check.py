@@ -41,22 +41,23 @@ def check_liveness(protocol: Protocol, options: Options, names: tuple[str, ...])
     began = time.perf_counter() - outcome.seconds
     if outcome.distinct_states and outcome.violation is None and not outcome.stopped:
         with ending_in_order(outcome), doing("looking for fair loops"):
-            _find_lasso(protocol, Search(graph(), fairness), names, outcome, limit_time)
+            _find_lasso(fairness, graph(), names, outcome, limit_time)
     outcome.seconds = time.perf_counter() - began
     return outcome
 
 
 def _find_lasso(
-    protocol: Protocol,
-    search: Search,
+    fairness: Fairness,
+    graph: Graph,
     names: tuple[str, ...],
     outcome: Outcome,
     limit_time: Callable[[], None],
 ) -> None:
     """Complete an outcome with the lasso of the first property that has one."""
-    applied = set[str]()
+    protocol, applied = fairness.protocol, set[str]()
+    search = Search(graph, fairness.strong, [met - fairness.ignored for met in fairness.conditions])
     for instance, truth in zip(
-        instances(protocol, *temporal(protocol)), search.graph.truth.T, strict=True
+        instances(protocol, *temporal(protocol)), graph.truth.T, strict=True
     ):
         prop, premise = instance.property, truth & 2 != 0
         if prop.premise is None or premise.any():
@@ -64,14 +65,12 @@ def _find_lasso(
         if prop.name in names and outcome.lasso is None:
             limit_time()
             if (path := search.violation(prop.kind, truth & 1 != 0, premise)) is not None:
-                outcome.lasso = replace(
-                    replay(protocol, search.fairness, search.graph, path), violates=prop.name
-                )
+                outcome.lasso = replace(replay(protocol, fairness, graph, path), violates=prop.name)
             elif search.ends_of_scope and outcome.unjudged is None:
                 path = search.unjudged(prop.kind, truth & 1 != 0, premise)
                 assert path is not None
                 outcome.unjudged = replace(
-                    taken(protocol, search.fairness, search.graph, path), violates=prop.name
+                    taken(protocol, fairness, graph, path), violates=prop.name
                 )
     outcome.temporal, outcome.endless_ends, outcome.vacuous = (
         names,

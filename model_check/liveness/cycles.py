@@ -19,7 +19,7 @@ def components(
     low: Array[Word],
     order: Array[Word],
     stack: Array[Word],
-    way: Array[Word],
+    path: Array[Word],
     at: Array[Word],
 ) -> Word:
     """Number the strongly connected components (Tarjan, without recursion).
@@ -35,10 +35,10 @@ def components(
     for root in range(allowed.size):
         length = 0
         if order[root] == 0:
-            way[0] = root
+            path[0] = root
             length = 1
         while length > 0:
-            v = way[length - 1]
+            v = path[length - 1]
             if order[v] == 0:
                 number += 1
                 order[v] = number
@@ -52,12 +52,12 @@ def components(
                 edge += 1
             at[v], low[v] = edge + 1, least
             if edge < end:
-                way[length] = targets[edge]
+                path[length] = targets[edge]
                 length += 1
             else:
                 length -= 1
                 if length > 0:
-                    low[way[length - 1]] = min(low[way[length - 1]], low[v])
+                    low[path[length - 1]] = min(low[path[length - 1]], low[v])
                 if low[v] == order[v]:
                     w = -1
                     while w != v:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -18,6 +18,8 @@ from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import LeavesScope
 
 Numbers = npt.NDArray[np.signedinteger[Any]]
+OUTSIDE = -1
+"""The target of a step that would leave the scope."""
 
 
 @dataclass(frozen=True)
@@ -61,7 +63,6 @@ def interpreted_graph(
         numbers.setdefault(state, len(numbers))
     states, starts = list(numbers), len(numbers)
     edges: list[tuple[int, int, int]] = []
-    limits: set[tuple[int, int]] = set()
     # The list grows while it is read.
     for source, state in enumerate(states):
         limit_time()
@@ -72,19 +73,24 @@ def interpreted_graph(
                     states.append(then)
                 edges.append((source, numbers[then], fairness.of(step)))
             elif isinstance(then, LeavesScope) and fairness.of(step) >= 0:
-                limits.add((source, fairness.of(step)))
-    sources, targets, labels = np.array(edges, np.int64).reshape(-1, 3).T
+                edges.append((source, OUTSIDE, fairness.of(step)))
     columns = instances(protocol, *temporal(protocol))
     truth = np.array(
         [[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states],
         np.uint8,
     )
-    return Graph(
-        starts,
-        sources,
-        targets,
-        labels,
-        np.array(sorted(limits), np.int64).reshape(-1, 2),
-        truth,
-        lambda i, s: states[i] == s,
-    )
+    return graph_of(states, starts, edges, truth)
+
+
+def graph_of(
+    states: Sequence[State],
+    starts: int,
+    edges: Sequence[tuple[int, int, int]],
+    truth: npt.NDArray[np.uint8],
+) -> Graph:
+    """The graph of some steps. Each has a source, a target and a label; the sources ascend."""
+    steps = np.array(edges, np.int64).reshape(-1, 3)
+    leaves = steps[:, 1] == OUTSIDE
+    sources, targets, labels = steps[~leaves].T
+    limits = np.unique(steps[leaves, ::2], axis=0)
+    return Graph(starts, sources, targets, labels, limits, truth, lambda i, s: states[i] == s)

@@ -9,7 +9,6 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.liveness.graph import Graph, Numbers
-from ionian.model_check.shared.running.fairness import Fairness
 
 Mask = npt.NDArray[np.bool_]
 
@@ -36,22 +35,23 @@ class Path:
 
 
 class Search:
-    """Searches one graph, for several properties."""
+    """Searches one graph, for several properties.
 
-    def __init__(self, graph: Graph, fairness: Fairness) -> None:
-        self.graph, self.fairness = graph, fairness
+    `is_strong` has an element for each fairness condition. `met` has, for each label of the graph,
+    the numbers of the conditions that its steps meet.
+    """
+
+    def __init__(self, graph: Graph, is_strong: list[bool], met: list[frozenset[int]]) -> None:
+        self.graph, self.is_strong = graph, is_strong
         self.first = np.searchsorted(
             graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)
         ).astype(np.int64)
         # Sets of conditions are bit masks: one array for each 62 conditions, because an element has
         # 63 bits.
-        self.strong = [
-            _mask(fairness.strong[low : low + _WORD])
-            for low in range(0, len(fairness.strong), _WORD)
-        ]
-        self.bits = np.zeros((len(self.strong), len(fairness.conditions) + 1), np.int64)
-        for label, conditions in enumerate(fairness.conditions):
-            for condition in conditions - fairness.ignored:
+        self.strong = [_mask(is_strong[i : i + _WORD]) for i in range(0, len(is_strong), _WORD)]
+        self.bits = np.zeros((len(self.strong), len(met) + 1), np.int64)
+        for label, conditions in enumerate(met):
+            for condition in conditions:
                 self.bits[condition // _WORD, label + 1] |= 1 << condition % _WORD
         self.possible = [
             self._conditions(bits, np.zeros(graph.size, np.int64)) for bits in self.bits
@@ -96,27 +96,35 @@ class Search:
         inside = self._fair_component(region, needed)
         if inside is None:
             return None
-        way = self._way(seeds, region, inside)
-        seed = int(self.graph.sources[way[0]]) if way else int(np.flatnonzero(seeds & inside)[0])
-        start = self._way(
+        path = self._path(seeds, region, inside)
+        seed = int(self.graph.sources[path[0]]) if path else int(np.flatnonzero(seeds & inside)[0])
+        start = self._path(
             np.arange(self.graph.size) < self.graph.starts, np.ones_like(seeds), self._only(seed)
         )
-        way = [*start, *way]
-        entry = int(self.graph.targets[way[-1]]) if way else seed
+        path = [*start, *path]
+        entry = int(self.graph.targets[path[-1]]) if path else seed
         before, loop = self._loop(entry, inside, needed)
-        steps = (*way, *before, *loop)
+        steps = (*path, *before, *loop)
         return Path(
-            int(self.graph.sources[steps[0]]) if steps else entry, steps, len(way) + len(before)
+            int(self.graph.sources[steps[0]]) if steps else entry, steps, len(path) + len(before)
         )
 
     # --- components
 
+    def fair_loops(self, region: Mask, needed: Mask) -> tuple[Numbers, Numbers]:
+        """For each state, the number of its component if that has a fair loop; otherwise -1.
+
+        A loop stays in the region, and has a needed state. The first array ignores the steps that
+        would leave the scope. The second counts them as possible, so it has only loops that are
+        fair in the real system.
+        """
+        within = self._fair_components(self.possible, region, needed)
+        # Fewer possible steps make no loop unfair, so the second search can start from the first.
+        return within, self._fair_components(self.possible_beyond, within >= 0, needed)
+
     def _fair_component(self, region: Mask, needed: Mask) -> Mask | None:
         """The states of the first component that has a fair loop with a needed state."""
-        # A fair loop is also fair if steps out of the scope do not count as possible. So it is in
-        # one of these components.
-        within = self._fair_components(self.possible, region, needed)
-        fair = self._fair_components(self.possible_beyond, within >= 0, needed)
+        within, fair = self.fair_loops(region, needed)
         if (fair >= 0).any():
             mask: Mask = fair == fair[np.argmax(fair >= 0)]
             return mask
@@ -185,14 +193,14 @@ class Search:
             graph.code.nearest(self.first, graph.targets, allowed, goal, queue, len(first), parent)
         )
 
-    def _way(self, seeds: Mask, allowed: Mask, goal: Mask) -> list[int]:
+    def _path(self, seeds: Mask, allowed: Mask, goal: Mask) -> list[int]:
         """The steps of a shortest path from a seed to a goal."""
-        state, way = self._nearest(seeds, allowed, goal), list[int]()
+        state, path = self._nearest(seeds, allowed, goal), list[int]()
         parent = self.room[1]
         while parent[state] >= 0:
-            way.append(int(parent[state]))
-            state = int(self.graph.sources[way[-1]])
-        return way[::-1]
+            path.append(int(parent[state]))
+            state = int(self.graph.sources[path[-1]])
+        return path[::-1]
 
     def _steps_of(self, condition: int) -> Mask:
         """For each step of the graph, whether it meets a fairness condition."""
@@ -210,17 +218,17 @@ class Search:
             quiet &= mask == 0
         if quiet.any():
             # Fairness requires no step in such a state, so the behaviour may stutter there.
-            return self._way(self._only(entry), inside, quiet), []
+            return self._path(self._only(entry), inside, quiet), []
         at, loop = entry, list[int]()
         inner = inside[graph.sources] & inside[graph.targets]
 
         def go(goal: Mask) -> int:
-            way = self._way(self._only(at), inside, goal)
-            loop.extend(way)
-            return int(graph.targets[way[-1]]) if way else at
+            path = self._path(self._only(at), inside, goal)
+            loop.extend(path)
+            return int(graph.targets[path[-1]]) if path else at
 
         at = go(inside & needed)
-        for condition, strong in enumerate(self.fairness.strong):
+        for condition, strong in enumerate(self.is_strong):
             impossible = inside & (
                 self.possible_beyond[condition // _WORD] >> condition % _WORD & 1 == 0
             )

@@ -1,8 +1,10 @@
 """Tests theorems in one scope, without their proofs: all fair runs, or a sample if it is large.
 
-Like `../liveness`, it looks for fair loops in strongly connected components. But it has a search of
-its own, in CPython, because here fairness and the forbidden steps depend on the state and on the
-theorem's parameters.
+A theorem is false if a run can start, and then loop fairly without the goal or a forbidden step.
+Which steps are fair or forbidden depends on the state and on the theorem's parameters. So CPython
+lists the states once, and labels the steps anew for each choice of the parameters.
+`../liveness/search.py` finds the components with fair loops. This module builds a lasso through
+the first of them, and `semantics.py` confirms it.
 """
 
 from __future__ import annotations
@@ -15,7 +17,10 @@ from functools import partial
 from typing import Any
 
 import networkx as nx
+import numpy as np
 
+from ionian.model_check.liveness.graph import OUTSIDE, Numbers, graph_of
+from ionian.model_check.liveness.search import Mask, Search
 from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import selected
 from ionian.model_check.prove_liveness.semantics import (
@@ -44,8 +49,6 @@ from ionian.spec.language.errors import HistoryOverflow
 
 MOST_STATES = 10_000
 _SAMPLED_RUNS = 200
-_OUTSIDE = -1
-"""In the place of a state's number: the step would leave the scope."""
 
 
 @dataclass
@@ -137,7 +140,7 @@ def check_theorems(
         graph = _graph_of(protocol, result.theorems, max_states)
         result.states, result.is_complete = len(graph.states), len(graph.edges) == len(graph.states)
         edges = itertools.chain.from_iterable(graph.edges)
-        result.left_scope = {edge.step.action for edge in edges if edge.target == _OUTSIDE}
+        result.left_scope = {edge.step.action for edge in edges if edge.target == OUTSIDE}
         for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
             show(f"checking the fair runs of {theorem.name}")
             if result.is_complete:
@@ -172,19 +175,19 @@ class _Graph:
             source, edges = len(self.edges), []
             for move in moves_from(protocol, self.states[source]):
                 after = move.after
-                target = _OUTSIDE if after is None else numbers.setdefault(after, len(numbers))
+                target = OUTSIDE if after is None else numbers.setdefault(after, len(numbers))
                 edges.append(_Edge(source, move.step, target))
                 if after is not None and target == len(self.states):
                     self.states.append(after)
                     self.found_by[target] = edges[-1]
             self.edges.append(edges)
 
-    def way_to(self, state: int) -> list[_Edge]:
-        way = []
+    def path_to(self, state: int) -> list[_Edge]:
+        path = []
         while state in self.found_by:
-            way.append(self.found_by[state])
-            state = way[-1].source
-        return way[::-1]
+            path.append(self.found_by[state])
+            state = path[-1].source
+        return path[::-1]
 
 
 def _graph_of(protocol: Protocol, theorems: Sequence[Theorem], max_states: int) -> _Graph:
@@ -197,19 +200,25 @@ def _graph_of(protocol: Protocol, theorems: Sequence[Theorem], max_states: int) 
 def _all_runs(graph: _Graph, theorem: Theorem) -> FairRuns:
     started = reached = 0
     for instance in instances(graph.protocol, theorem):
-        search = _Search(graph, instance)
-        started += len(search.starts)
-        loops = list(search.fair_components(set(search.waiting), beyond_scope=False))
-        fair = [c for loop in loops for c in search.fair_components(loop, beyond_scope=True)]
-        if fair:
-            return FairRuns(started, reached, search.lasso(min(fair, key=min)))
-        stuck = nx.bfs_layers(search.waiting.reverse(copy=False), [min(loop) for loop in loops])
-        reached += len(set(search.starts).difference(*stuck))
+        runs = _Runs(graph, instance)
+        started += len(runs.starts)
+        within, fair = runs.fair_loops()
+        if looping := _states(fair >= 0):
+            return FairRuns(started, reached, runs.lasso(_states(fair == fair[min(looping)])))
+        stuck = nx.bfs_layers(runs.waiting.reverse(copy=False), list(_states(within >= 0)))
+        reached += len(set(runs.starts).difference(*stuck))
     return FairRuns(started, reached)
 
 
-class _Search:
-    """`waiting` has the states after a start and before the goal, with the allowed steps."""
+def _states(mask: Mask) -> set[int]:
+    return set(np.flatnonzero(mask).tolist())
+
+
+class _Runs:
+    """The runs of one instance of a theorem.
+
+    `waiting` has the states after a start and before the goal, with the allowed steps.
+    """
 
     def __init__(self, graph: _Graph, instance: Instance) -> None:
         self.graph, self.instance, states = graph, instance, graph.states
@@ -225,8 +234,8 @@ class _Search:
             for edge in graph.edges[unseen.pop()]:
                 state, is_new = states[edge.source], edge.target not in self.waiting
                 self.fairness_of[edge] = instance.fairness_of(state, edge.step)
-                if edge.target == _OUTSIDE or not instance.allows(state, edge.step):
-                    if self.fairness_of[edge] and edge.target != _OUTSIDE:
+                if edge.target == OUTSIDE or not instance.allows(state, edge.step):
+                    if self.fairness_of[edge] and edge.target != OUTSIDE:
                         found = f"the step {edge.step} is both fair and forbidden"
                         raise instance.theorem.stated.place.error(f"{found}; narrow one assumption")
                 elif not (is_new and instance.is_reached(states[edge.target])):
@@ -234,37 +243,34 @@ class _Search:
                     self.allowed.add(edge)
                     self.waiting.add_edge(edge.source, edge.target, edge=edge)
 
-    def _possible(self, state: int, beyond_scope: bool = True) -> set[FairnessCondition]:
-        edges = (e for e in self.graph.edges[state] if beyond_scope or e.target != _OUTSIDE)
-        return {condition for edge in edges for condition in self.fairness_of[edge]}
+    def fair_loops(self) -> tuple[Numbers, Numbers]:
+        """`Search.fair_loops` for the waiting states."""
+        numbers: dict[FairnessCondition, int] = {}
+        labels: dict[frozenset[int], int] = {}
+        edges = []
+        for edge, conditions in self.fairness_of.items():
+            # A fair step to the goal is in no loop, but it is possible, so the search needs it.
+            if conditions or edge in self.allowed:
+                met = frozenset(numbers.setdefault(each, len(numbers)) for each in conditions)
+                edges.append((edge.source, edge.target, labels.setdefault(met, len(labels))))
+        states = self.graph.states
+        graph = graph_of(states, 0, sorted(edges), np.zeros((len(states), 0), np.uint8))
+        search = Search(graph, [each.strong for each in numbers], list(labels))
+        waiting = np.isin(np.arange(len(states)), list(self.waiting))
+        return search.fair_loops(waiting, waiting)
 
-    def _inner(self, component: set[int]) -> list[_Edge]:
-        edges = (edge for state in sorted(component) for edge in self.graph.edges[state])
-        return [edge for edge in edges if edge in self.allowed and edge.target in component]
-
-    def fair_components(self, region: set[int], beyond_scope: bool) -> Iterator[set[int]]:
-        """The sets of states that a fair loop can visit in full."""
-        for component in nx.strongly_connected_components(self.waiting.subgraph(region)):
-            possible = {state: self._possible(state, beyond_scope) for state in component}
-            done = {
-                condition for edge in self._inner(component) for condition in self.fairness_of[edge]
-            }
-            missed = neglected(list(possible.values()), done)
-            if not missed:
-                yield component
-            elif all(condition.strong for condition in missed):
-                rest = {state for state in component if missed.isdisjoint(possible[state])}
-                yield from self.fair_components(rest, beyond_scope)
+    def _possible(self, state: int) -> set[FairnessCondition]:
+        return {each for edge in self.graph.edges[state] for each in self.fairness_of[edge]}
 
     def lasso(self, component: set[int]) -> Lasso:
         """A short run into a fair component and around it. It is checked again by itself."""
         entry, states = min(component), self.graph.states
         start = min({entry, *nx.ancestors(self.waiting, entry)}.intersection(self.starts))
-        before, way = self.graph.way_to(start), self._way(self.waiting, start, entry)
-        edges = [*before, *way, *self._loop(entry, component)]
+        before, path = self.graph.path_to(start), self._path(self.waiting, start, entry)
+        edges = [*before, *path, *self._loop(entry, component)]
         steps = tuple((edge.step, states[edge.target]) for edge in edges)
         initial, name = states[edges[0].source if edges else entry], self.instance.theorem.name
-        trace = Trace(Origin.of(self.graph.protocol), initial, steps, name, len(before) + len(way))
+        trace = Trace(Origin.of(self.graph.protocol), initial, steps, name, len(before) + len(path))
         if found := self.instance.refutation(trace, len(before)):
             return found
         raise EngineError(f"internal error: a lasso does not refute `{name}`; please report it")
@@ -272,6 +278,8 @@ class _Search:
     def _loop(self, entry: int, component: set[int]) -> list[_Edge]:
         """Add a round trip for each fairness condition that the loop still violates."""
         inside, loop = self.waiting.subgraph(component), list[_Edge]()
+        edges = (edge for state in sorted(component) for edge in self.graph.edges[state])
+        inner = [edge for edge in edges if edge in self.allowed and edge.target in component]
         while True:
             possible = [self._possible(state) for state in (entry, *(e.target for e in loop))]
             missed = neglected(
@@ -282,13 +290,13 @@ class _Search:
             weak = {condition for condition in missed if not condition.strong}
             edge = next(
                 edge
-                for edge in self._inner(component)
+                for edge in inner
                 if missed.intersection(self.fairness_of[edge]) or weak - self._possible(edge.target)
             )
-            loop += [*self._way(inside, entry, edge.source), edge]
-            loop += self._way(inside, edge.target, entry)
+            loop += [*self._path(inside, entry, edge.source), edge]
+            loop += self._path(inside, edge.target, entry)
 
     @staticmethod
-    def _way(graph: nx.Graph[int], source: int, target: int) -> list[_Edge]:
+    def _path(graph: nx.Graph[int], source: int, target: int) -> list[_Edge]:
         states = nx.shortest_path(graph, source, target)
         return [graph.edges[pair]["edge"] for pair in itertools.pairwise(states)]

@@ -73,7 +73,6 @@ def random_graph(chance: random.Random) -> tuple[Graph, SimpleNamespace]:
     ).reshape(-1, 2)
     truth = np.array([chance.randrange(4) for _ in range(size)], np.int64)
     fairness = SimpleNamespace(
-        ignored=frozenset(),
         names=["a", "b", "c"],
         strong=[chance.random() < 0.5 for _ in range(CONDITIONS)],
     )
@@ -170,7 +169,7 @@ def test_the_search_finds_what_a_naive_one_finds() -> None:
         for kind, counts in found.items():
             since = after if kind == "leads_to" else None
             written = "eventually" if kind == "leads_to" else kind
-            search = Search(graph, fairness)
+            search = Search(graph, fairness.strong, fairness.conditions)
             lasso = search.violation(kind, holds, after)
             wrong = violated(
                 graph, fairness, written, members(holds), None if since is None else members(since)
