@@ -46,7 +46,7 @@ def _example(cluster: Protocol, action: str) -> tuple[State, Step, State] | None
     properties = cluster.ir.safety_properties
     unrolling = InductionSteps(cluster, 1, properties, SLOTS)
     circuit, (move,), (before, after) = unrolling.encoder.circuit, unrolling.moves, unrolling.states
-    taken = next(t.literal for t in move.actions if t.action.name == action)
+    taken = unrolling.takes(action)
     wanted = circuit.all_of((taken, -move.undefined, -unrolling.encoder.same(before, after)))
     found = unrolling.find("", wanted)
     return None if found is None else (found.states[0], found.steps[0], found.states[1])

@@ -36,8 +36,8 @@ Three things reduce the solver's work:
 Also in this folder:
 
 - `unrolling.py`: unrolls the transition relation.
-- `arbitrary_state.py`, `counterexample.py`: the first state of an induction, and its
-  counterexample.
+- `arbitrary_state.py`: the first state of an induction.
+- `counterexample.py`: the encoder of counterexamples to induction, which the provers use too.
 - `refinement.py`: refinement mappings.
 - `timeout.py`: the time limit outside the solver.
 """

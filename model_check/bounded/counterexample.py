@@ -1,22 +1,25 @@
-"""Searches a small cluster for a counterexample to induction, and decodes it into states and steps.
+"""Encodes the search for a counterexample to induction in a small cluster, and decodes the answer.
 
 The question is: does a step lead from a state that satisfies some properties to a state that
-violates another one? `induction.py` asks it for one scope, `prove/counterexamples/finite_models.py`
-for several.
+violates a goal? `induct`, `prove`, `why` and lemma inference all ask it through `InductionSteps`.
+They differ in what they assume, but not in what it means for a goal to fail.
 """
 
 from __future__ import annotations
 
+import copy
 import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import MISSING, dataclass, fields
 from typing import Any
 
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
-from ionian.model_check.bounded.circuit import Answer, Literal, Solver
+from ionian.model_check.bounded.circuit import FALSE, Answer, Literal, Solver
+from ionian.model_check.bounded.refinement import Abstraction
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.bounded.unrolling import Unrolling, evaluate
 from ionian.model_check.bounded.values import Mask, Optional, Slots, Table, Value
+from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.verdict import EngineError, as_json
@@ -71,9 +74,14 @@ class InductionSteps(Unrolling):
     """
 
     def __init__(
-        self, protocol: Protocol, k: int, assumed: Sequence[ir.Property], slots: int
+        self,
+        protocol: Protocol,
+        k: int,
+        assumed: Sequence[ir.Property],
+        slots: int,
+        encoder: Encoder | None = None,
     ) -> None:
-        encoder = Encoder(protocol, MASK_LIMIT)
+        encoder = encoder or Encoder(protocol, MASK_LIMIT)
         self.assumed, self.arbitrary = assumed, Arbitrary(encoder, slots)
         super().__init__(protocol, encoder, self.arbitrary.state())
         self.conditions = list(self.arbitrary.valid)
@@ -93,29 +101,69 @@ class InductionSteps(Unrolling):
             if not prop.on_step or self.moves:
                 self.conditions += self.value(prop)
 
-    def failing(self, prop: ir.Property) -> Literal:
-        """The condition that the last state, or step, violates a property.
+    def then(self, only: ir.Action | None = None) -> InductionSteps:
+        """A copy with one more step, of any action or `only` one. It shares the circuit."""
+        longer = copy.copy(self)
+        longer.conditions = [*self.conditions, *longer.step(only).valid]
+        return longer
 
-        It also requires that every expression is defined.
+    def holds(self, prop: ir.Property) -> Literal:
+        """The condition that a property has a value in the last state or step, and is true."""
+        return self.encoder.circuit.both(*self.value(prop))
+
+    def fails(self, goal: str, *, ignore_overflow: bool = False) -> Literal:
+        """The condition that the last step violates a goal; without steps, that the state does.
+
+        A property or a refinement mapping fails only where it and the step have a value. `DEFINED`
+        covers the rest, as in the prover: with a step, the action and the action properties;
+        without one, the invariants. A goal that a switch has removed never fails.
+
+        A step whose history leaves the scope also violates `DEFINED`, because no other goal can
+        be checked after it. But CPython takes such a step, and it may be no fault in a larger
+        scope. So a caller that only wants an undefined expression sets `ignore_overflow`.
         """
-        holds, defined = self.value(prop)
-        return self.encoder.circuit.all_of((-self.undefined, defined, -holds))
+        circuit, spec = self.encoder.circuit, self.protocol.ir
+        if goal == DEFINED:
+            found = self.meets_no_value(
+                spec.of_kind("action_property" if self.moves else "invariant")
+            )
+            if ignore_overflow and self.moves:
+                return circuit.both(-self.moves[-1].overflows, found)
+            return found
+        for prop in spec.safety_properties:
+            if prop.name == goal:
+                holds, defined = self.value(prop)
+                return circuit.all_of((-self.undefined, defined, -holds))
+        for mapping in spec.refinements:
+            if mapping.name == goal:
+                abstract = RefinementMapping(self.protocol, goal).abstract
+                abstraction = Abstraction(self.encoder, abstract, mapping)
+                return circuit.both(-self.undefined, abstraction.unmatched(*self.states[-2:]))
+        return FALSE
+
+    def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
+        """The condition that the last step, or one of these properties after it, is undefined."""
+        circuit = self.encoder.circuit
+        late = [circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties]
+        return circuit.any_of((self.undefined, *late))
+
+    def takes(self, action: str) -> Literal:
+        """The condition that the last step is one of this action."""
+        return next(t.literal for t in self.moves[-1].actions if t.action.name == action)
+
+    def solve(self, condition: Literal, deadline: float | None = None) -> Answer | None:
+        """A model of a condition, with a small first state. None if none is found in time."""
+        solver = Solver(self.encoder.circuit, deadline)
+        solver.require(*self.conditions)
+        answer = solver.check(condition)
+        return self.smaller(solver, condition, answer) if answer.verdict == "sat" else None
 
     def find(
         self, goal: str, condition: Literal, deadline: float | None = None
     ) -> Counterexample | None:
-        """Steps from a small state that satisfy a condition, confirmed by CPython.
-
-        None if there are none, or if the time is up.
-        """
-        solver = Solver(self.encoder.circuit, deadline)
-        solver.require(*self.conditions)
-        answer = solver.check(condition)
-        return (
-            self.counterexample(goal, self.smaller(solver, condition, answer))
-            if answer.verdict == "sat"
-            else None
-        )
+        """The states and steps of `solve`, confirmed by CPython."""
+        answer = self.solve(condition, deadline)
+        return None if answer is None else self.counterexample(goal, answer)
 
     # --- decoding the solver's answer
 
@@ -151,17 +199,9 @@ class InductionSteps(Unrolling):
                     f"internal error: CPython finds `{prop.name}` false at the start of a "
                     "counterexample to induction; please report it"
                 )
-        if goal == DEFINED:
-            return Counterexample(
-                goal,
-                tuple(states),
-                tuple(steps),
-                None,
-                without_value=self._without_value(states, steps),
-            )
-        return Counterexample(
-            goal, tuple(states), tuple(steps), explain_failure(self.protocol, goal, states)
-        )
+        explanation = explain_failure(self.protocol, goal, states)
+        message = self._without_value(states, steps) if goal == DEFINED else ""
+        return Counterexample(goal, tuple(states), tuple(steps), explanation, without_value=message)
 
     def _without_value(self, states: Sequence[State], steps: Sequence[Step]) -> str:
         """CPython's message for an undefined expression.
@@ -180,16 +220,6 @@ class InductionSteps(Unrolling):
             "internal error: CPython finds nothing undefined in a counterexample to induction; "
             "please report it"
         )
-
-    def meets_no_value(self, properties: Sequence[ir.Property]) -> Literal:
-        """The condition that an undefined expression is evaluated.
-
-        It covers the last step, and the given properties after it.
-        """
-        late = [
-            self.encoder.circuit.both(-self.undefined, -self.value(prop)[1]) for prop in properties
-        ]
-        return self.encoder.circuit.any_of((self.undefined, *late))
 
 
 def explain_failure(protocol: Protocol, goal: str, states: Sequence[State]) -> Explanation | None:

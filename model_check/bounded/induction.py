@@ -299,7 +299,7 @@ class _Attempt:
     def _failing(self) -> Iterator[tuple[str, Literal]]:
         """Each goal, with the condition that the last state, or step, violates it."""
         for prop in self.goals:
-            yield prop.name, self.unrolling.failing(prop)
+            yield prop.name, self.unrolling.fails(prop.name)
         if (
             not self.result.untested
             and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE

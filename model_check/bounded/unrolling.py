@@ -21,12 +21,13 @@ class Unrolling:
     def __init__(self, protocol: Protocol, encoder: Encoder, start: Variables) -> None:
         self.protocol, self.encoder = protocol, encoder
         self.states, self.moves = [start], list[Move]()
+        self._values: dict[str, tuple[Literal, Literal]] = {}
 
-    def step(self) -> Move:
-        """Take one more step. Its conditions (`valid`) are not required yet."""
-        move = self.encoder.step(self.states[-1])
-        self.moves.append(move)
-        self.states.append(move.after)
+    def step(self, only: ir.Action | None = None) -> Move:
+        """Take one more step, of any action or `only` one. Its conditions are not required yet."""
+        move = self.encoder.step(self.states[-1], only)
+        # New containers, so that a shallow copy can take its own steps.
+        self.moves, self.states, self._values = [*self.moves, move], [*self.states, move.after], {}
         return move
 
     @property
@@ -37,7 +38,9 @@ class Unrolling:
     # An action property reads the last two states: `states[-1 - on_step:]`.
     def value(self, prop: ir.Property) -> tuple[Literal, Literal]:
         """Whether a property is true in the last state or step, and whether it is defined."""
-        holds, undefined = self.encoder.holds(prop, *self.states[-1 - prop.on_step :])
+        if prop.name not in self._values:
+            self._values[prop.name] = self.encoder.holds(prop, *self.states[-1 - prop.on_step :])
+        holds, undefined = self._values[prop.name]
         return holds, -undefined
 
     def decode(self, answer: Answer, count: int) -> tuple[list[State], list[Step]]:

@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
-from ionian.model_check.bounded.circuit import Literal, Solver
+from ionian.model_check.bounded.circuit import Literal
 from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.steps import Executor
 from ionian.model_check.bounded.values import Value
@@ -66,12 +66,8 @@ class _Search:
     def find(self, ends: float) -> SmallCase | None:
         claim, run, names = self.claim, self.run, dict[str, Value]()
         wanted = self.circuit.all_of([*self._choose(names), *self._facts(names)])
-        solver = Solver(self.circuit, ends)
-        solver.require(*run.conditions)
-        answer = solver.check(wanted)
-        if answer.verdict != "sat":
+        if (answer := run.solve(wanted, ends)) is None:
             return None
-        answer = run.smaller(solver, wanted, answer)
         found = run.counterexample(claim.denies, answer).to_json()
         decode = self.encoder.domains.decode
         given = {b.name: show(decode(answer, b.type, names[b.name])) for b in claim.parameters}

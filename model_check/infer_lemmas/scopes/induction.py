@@ -12,11 +12,10 @@ import z3
 
 from ionian.model_check.bounded import circuit as sat
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
-from ionian.model_check.bounded.refinement import Abstraction
-from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Variable, Witness
 from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits
 from ionian.model_check.infer_lemmas.scopes.instance import Instance
+from ionian.model_check.prove.counterexamples.finite_models import goal_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.spec.language import ir
@@ -80,10 +79,10 @@ class Induction:
     def __init__(self, instance: Instance) -> None:
         self.instance, self.circuit = instance, instance.circuit
         self.solver = _CoreSolver(self.circuit)
-        self.solver.require(*instance.well_typed)
+        self.solver.require(*instance.start.conditions)
         self._stepped = self.circuit.all_of([*instance.move.valid, -instance.move.undefined])
         self._after = instance.bits_of(instance.move.after)
-        self._properties = {p.name: p for p in instance.protocol.ir.properties}
+        self._invariants = {p.name: p for p in instance.protocol.ir.of_kind("invariant")}
         self._holds: dict[Goal, sat.Literal] = {}
         self._fails: dict[Goal, sat.Literal] = {}
 
@@ -105,30 +104,22 @@ class Induction:
 
     def _assumption(self, goal: Goal) -> sat.Literal:
         if isinstance(goal, str):
-            return self.instance.holds(self._properties[goal], self.instance.before)
+            return self.instance.start.holds(self._invariants[goal])
         sizes = [range(self.instance.size(v.sort)) for v in goal.variables]
         return self.circuit.all_of(self._cases(goal, sizes, after=False))
 
     def _failure(self, goal: Goal) -> sat.Literal:
-        instance, move = self.instance, self.instance.move
+        instance = self.instance
         if isinstance(goal, Clause):
             cases = self._cases(goal, self._representatives(goal), after=True)
             return self.circuit.both(self._stepped, -self.circuit.all_of(cases))
-        if goal == DEFINED:
-            return self.circuit.all_of([*move.valid, move.undefined, -move.overflows])
+        # An invariant is assumed to be true and to have a value, so both must be shown.
         if goal in instance.protocol.theorems:
             return -self._assumption(goal)
-        if prop := self._properties.get(goal):
-            states = (instance.before, move.after) if prop.on_step else (move.after,)
-            return self.circuit.both(self._stepped, -instance.holds(prop, *states))
-        mapping = next(m for m in instance.protocol.ir.refinements if m.name == goal)
-        return self.circuit.both(self._stepped, self._unmatched(mapping))
-
-    def _unmatched(self, mapping: ir.Refinement) -> sat.Literal:
-        instance = self.instance
-        abstract = RefinementMapping(instance.protocol, mapping.name).abstract
-        abstraction = Abstraction(instance.encoder, abstract, mapping)
-        return abstraction.unmatched(instance.before, instance.move.after)
+        if prop := self._invariants.get(goal):
+            return self.circuit.both(self._stepped, -instance.step.holds(prop))
+        fails = instance.step.fails(goal_of(goal), ignore_overflow=True)
+        return self.circuit.all_of([*instance.move.valid, fails])
 
     def _representatives(self, clause: Clause) -> list[range]:
         """Elements of an unordered sort are interchangeable, so its first variable needs one."""

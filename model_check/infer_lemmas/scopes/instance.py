@@ -10,8 +10,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
-from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
+from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.expressions import Evaluator
 from ionian.model_check.bounded.steps import Choice, Encoder
 from ionian.model_check.bounded.values import (
@@ -74,10 +74,9 @@ class Instance:
         self.table = functools.cache(self._table)
         self.encoder = _RecordingEncoder(protocol)
         self.circuit = self.encoder.circuit
-        arbitrary = Arbitrary(self.encoder, 0)
-        self.before = arbitrary.state()
-        self.well_typed = arbitrary.valid
-        self.move = self.encoder.step(self.before)
+        self.start = InductionSteps(protocol, 0, (), 0, self.encoder)
+        self.step = self.start.then()
+        self.before, self.move = self.start.states[0], self.step.moves[0]
         self.bits = self.bits_of(self.before)
         self.numbers: dict[Predicate, Numbers] = {}
         self.facts: list[Literal] = []
@@ -86,7 +85,7 @@ class Instance:
             self.numbers[predicate] = np.arange(table.size).reshape(table.shape) + len(self.facts)
             self.facts += table.ravel().tolist()
         invariants = protocol.ir.of_kind("invariant")
-        self.facts.append(-self.circuit.all_of(self.holds(p, self.before) for p in invariants))
+        self.facts.append(-self.circuit.all_of(map(self.start.holds, invariants)))
         self._gates = Gates(self.circuit, self.facts, set())
 
     def size(self, sort: SortType) -> int:
@@ -96,11 +95,6 @@ class Instance:
     def _quorums(self, sort: SortType) -> list[list[int]]:
         """The members of each smallest quorum."""
         return Evaluator(self.encoder.algebra, self.before).quorums(sort)
-
-    def holds(self, prop: ir.Property, *states: Variables) -> Literal:
-        """The condition that a property has a value, and is true."""
-        true, undefined = self.encoder.holds(prop, *states)
-        return self.circuit.both(true, -undefined)
 
     def _table(self, predicate: Predicate, *, after: bool) -> Numbers:
         """The literals of a predicate's facts before the step or after it, by their elements."""

@@ -8,36 +8,29 @@ from __future__ import annotations
 import time
 from collections.abc import Collection, Iterator, Sequence
 
-from ionian.model_check.bounded.arbitrary_state import Arbitrary
-from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal, Solver
-from ionian.model_check.bounded.counterexample import MASK_LIMIT
-from ionian.model_check.bounded.refinement import Abstraction
-from ionian.model_check.bounded.steps import Encoder, Move
+from ionian.model_check.bounded.circuit import TRUE, Answer, Literal, Solver
+from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.values import Mask, Slots, Table, Value
-from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed, Question, confirm
-from ionian.model_check.prove.counterexamples.finite_models import SLOTS
-from ionian.model_check.prove.proof_obligations.definedness import DEFINED
+from ionian.model_check.prove.counterexamples.finite_models import SLOTS, cluster_sizes, goal_of
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
 from ionian.model_check.shared.verdicts.verdict import EngineError
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 _SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (1, 2, 2))
-"""For each cluster, the sizes of sorts with quorums, other unordered sorts, and ordered sorts.
+"""The arguments of `cluster_sizes`. A proof has thousands of questions, so each cluster grows in
+only one direction; those of `finite_models.py`, for a few open obligations, are larger.
 """
-_PATIENCE = 30.0
+_TIMEOUT = 30.0
 """The wall-clock limit for one question in one cluster, in seconds."""
 
 
 def search_scopes(protocol: type[Protocol]) -> list[dict[str, int]]:
     """The sizes of the clusters to try, the cheapest first: all switches off, then all on."""
-    voting = ir.sorts_with_quorums(protocol.ir)
     all_on = {name: 1 for name, _ in protocol.ir.switches}
     found: list[dict[str, int]] = []
-    for voters, unordered, ordered in _SIZES:
-        sizes = {}
-        for name, sort in protocol.sort_names().items():
-            sizes[name] = ordered if sort.ordered else voters if sort.name in voting else unordered
+    for each in _SIZES:
+        sizes = cluster_sizes(protocol, *each)
         for scope in (sizes, sizes | all_on):
             if scope not in found:
                 found.append(scope)
@@ -49,13 +42,11 @@ class StepSearch:
 
     def __init__(self, cluster: Protocol) -> None:
         self.cluster = cluster
-        self.encoder = Encoder(cluster, MASK_LIMIT)
-        self.circuit = self.encoder.circuit
-        self.arbitrary = Arbitrary(self.encoder, SLOTS)
-        self.before = self.arbitrary.state()
+        self.start = InductionSteps(cluster, 0, (), SLOTS)
+        self.encoder, self.circuit = self.start.encoder, self.start.encoder.circuit
+        self.before = self.start.states[0]
         self.properties = {prop.name: prop for prop in cluster.ir.safety_properties}
-        self._values: dict[str, tuple[Literal, Literal]] = {}
-        self._moves: dict[str, Move] = {}
+        self._steps = {IMPLICATION: self.start}
 
     def find(self, question: Question, assumed: Collection[str], plain: bool) -> Confirmed | None:
         """A step that answers the question. None if there is none, or the solver is too slow.
@@ -68,16 +59,15 @@ class StepSearch:
         if not self.properties.keys() >= set(question.lost):
             return None
         solver = self._solver(question.obligation.action, assumed)
-        solver.require(*(self._is(name, False) for name in question.lost))
+        solver.require(*map(self.start.fails, question.lost))
         solver.require(self._failing(question.obligation))
         answer = solver.check()
         if answer.verdict != "sat":
             return None
         if plain:
-            others = [
-                p.name for p in self.cluster.ir.of_kind("invariant") if p.name not in question.lost
-            ]
-            answer = self._prefer(solver, answer, [self._is(name, True) for name in others])
+            invariants = self.cluster.ir.of_kind("invariant")
+            others = [p for p in invariants if p.name not in question.lost]
+            answer = self._prefer(solver, answer, [self.start.holds(prop) for prop in others])
             answer = self._prefer(solver, answer, self._as_at_the_start())
         return self._confirmed(question, assumed, answer)
 
@@ -99,53 +89,20 @@ class StepSearch:
         return action == IMPLICATION or any(a.name == action for a in self.cluster.ir.actions)
 
     def _solver(self, action: str, assumed: Collection[str]) -> Solver:
-        holding = [self._is(name, True) for name in assumed if name in self.properties]
-        valid = [] if action == IMPLICATION else self._move(action).valid
-        solver = Solver(self.circuit, time.monotonic() + _PATIENCE)
-        solver.require(*self.arbitrary.valid, *valid, *holding)
+        holding = [self.start.holds(self.properties[n]) for n in assumed if n in self.properties]
+        conditions = self._step_of(action).conditions
+        solver = Solver(self.circuit, time.monotonic() + _TIMEOUT)
+        solver.require(*conditions, *holding)
         return solver
 
-    def _value(self, name: str) -> tuple[Literal, Literal]:
-        """Whether an invariant is true in the first state, and whether it has no value."""
-        if name not in self._values:
-            self._values[name] = self.encoder.holds(self.properties[name], self.before)
-        return self._values[name]
-
-    def _is(self, name: str, value: bool) -> Literal:
-        holds, undefined = self._value(name)
-        return self.circuit.both(-undefined, holds if value else -holds)
-
-    def _move(self, action: str) -> Move:
-        if action not in self._moves:
-            self._moves[action] = self.encoder.step(self.before, self.cluster.ir.action(action))
-        return self._moves[action]
+    def _step_of(self, action: str) -> InductionSteps:
+        if action not in self._steps:
+            self._steps[action] = self.start.then(self.cluster.ir.action(action))
+        return self._steps[action]
 
     def _failing(self, obligation: Obligation) -> Literal:
-        """The condition that the obligation fails."""
-        goal = obligation.lemma
-        if obligation.action == IMPLICATION:
-            if goal == DEFINED:
-                invariants = self.cluster.ir.of_kind("invariant")
-                return self.circuit.any_of(self._value(prop.name)[1] for prop in invariants)
-            return self._is(goal, False) if goal in self.properties else FALSE
-        move = self._move(obligation.action)
-        if goal == DEFINED:
-            on_steps = self.cluster.ir.of_kind("action_property")
-            late = [self.encoder.holds(prop, self.before, move.after)[1] for prop in on_steps]
-            return self.circuit.both(-move.overflows, self.circuit.any_of((move.undefined, *late)))
-        if goal in self.properties:
-            prop = self.properties[goal]
-            states = (self.before, move.after) if prop.on_step else (move.after,)
-            holds, undefined = self.encoder.holds(prop, *states)
-            return self.circuit.all_of((-move.undefined, -undefined, -holds))
-        for mapping in self.cluster.ir.refinements:
-            if mapping.name == goal:
-                abstract = RefinementMapping(self.cluster, goal).abstract
-                unmatched = Abstraction(self.encoder, abstract, mapping).unmatched(
-                    self.before, move.after
-                )
-                return self.circuit.both(-move.undefined, unmatched)
-        return FALSE
+        steps = self._step_of(obligation.action)
+        return steps.fails(goal_of(obligation.lemma), ignore_overflow=True)
 
     def _prefer(self, solver: Solver, answer: Answer, wishes: Sequence[Literal]) -> Answer:
         """Satisfy as many soft constraints as possible, in order. Returns the last model."""
@@ -184,7 +141,7 @@ class StepSearch:
     def _confirmed(self, question: Question, assumed: Collection[str], answer: Answer) -> Confirmed:
         domains, action = self.encoder.domains, question.obligation.action
         state = domains.decode_state(answer, self.before)
-        step = None if action == IMPLICATION else self._move(action).decode(domains, answer)
+        step = next((move.decode(domains, answer) for move in self._step_of(action).moves), None)
         found = confirm(self.cluster, question, assumed, state, step)
         if found is None:
             what = f"{action}/{question.obligation.lemma}"

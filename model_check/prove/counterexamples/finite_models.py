@@ -14,13 +14,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.model_check.bounded.circuit import Literal
 from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from ionian.model_check.bounded.counterexample import (
     Counterexample,
     InductionSteps,
     explain_failure,
 )
-from ionian.model_check.bounded.refinement import Abstraction
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.counterexamples.cti_records import (
     Clusters,
@@ -53,29 +53,32 @@ SLOTS = 2
 """The maximum number of members of a set that is too large to enumerate."""
 
 
+def goal_of(lemma: str) -> str:
+    """The name that `InductionSteps` has for the goal of an obligation."""
+    return EVERYTHING_DEFINED if lemma == DEFINED else lemma
+
+
 def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
-    """The number of elements of each sort, for each small cluster."""
-    voting, sorts = ir.sorts_with_quorums(protocol.ir), protocol.sort_names().items()
+    """The number of elements of each sort, for each small cluster. All switches are on."""
     on = {name: 1 for name, _ in protocol.ir.switches}
-    sizes = [
-        {
-            name: ordered if sort.ordered else voters if sort.name in voting else unordered
-            for name, sort in sorts
-        }
-        for voters, unordered, ordered in _SIZES
-    ]
-    first, *others = (_with_what_is_named(protocol, each) | on for each in sizes)
+    first, *others = (cluster_sizes(protocol, *sizes) | on for sizes in _SIZES)
     # A lemma may confuse one kind of quorum with another. That shows only where their sizes differ.
     uneven = (first | {name: 1} for name in kind_names(protocol.ir))
     return [first, *(each for each in uneven if not unmet(protocol(Scope(**each)))), *others]
 
 
-def _with_what_is_named(protocol: type[Protocol], sizes: dict[str, int]) -> dict[str, int]:
-    """The sizes with each constant, and with room for each element that the spec names.
+def cluster_sizes(
+    protocol: type[Protocol], voters: int, unordered: int, ordered: int
+) -> dict[str, int]:
+    """A scope with these sizes for sorts with quorums, other unordered sorts, and ordered sorts.
 
-    A witness may use both.
+    It also sets each constant, and has room for each element that the spec names, such as
+    `Term(3)` in a witness. The spec would refuse it otherwise.
     """
-    found = {name: 1 for name, _ in protocol.ir.constants} | sizes
+    voting = ir.sorts_with_quorums(protocol.ir)
+    found = {name: 1 for name, _ in protocol.ir.constants}
+    for name, sort in protocol.sort_names().items():
+        found[name] = ordered if sort.ordered else voters if sort.name in voting else unordered
     options = {sort: name for name, sort in protocol.sort_names().items()}
     for element in protocol.ir.named_elements:
         assert isinstance(element.type, SortType)
@@ -128,7 +131,8 @@ class SmallClusters:
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str]) -> None:
         self.protocol, self.without = protocol, without
-        self._steps: dict[int, _Steps] = {}
+        self._steps: dict[int, InductionSteps] = {}
+        self._failing: dict[int, dict[str, Literal]] = {}
 
     def find(self, obligation: Obligation, seconds: float) -> SmallStep | None:
         """Find a step that violates the lemma, or that is not a step of the abstract protocol.
@@ -146,13 +150,26 @@ class SmallClusters:
             elif obligation.action == IMPLICATION:
                 found = _implied(cluster, goal, ends)
             else:
-                if number not in self._steps:
-                    self._steps[number] = _Steps(cluster)
-                found = self._steps[number].find(obligation, ends)
+                found = self._step(number, cluster, obligation, ends)
             if found is not None:
                 wider = self._with_third_node(cluster, obligation, found)
                 return wider or SmallStep(sizes, found.to_json())
         return None
+
+    def _step(
+        self, number: int, cluster: Protocol, obligation: Obligation, ends: float
+    ) -> Counterexample | None:
+        """Find a step of the action that violates the goal, from a state with all lemmas true."""
+        if number not in self._failing:
+            properties, mappings = cluster.ir.safety_properties, cluster.ir.refinements
+            steps = self._steps[number] = InductionSteps(cluster, 1, properties, SLOTS)
+            # Build all goals at once. The numbers of the gates, and so the counterexample, must not
+            # depend on the order of queries.
+            goals = [*(p.name for p in properties), DEFINED, *(m.name for m in mappings)]
+            self._failing[number] = {goal: steps.fails(goal_of(goal)) for goal in goals}
+        steps, fails = self._steps[number], self._failing[number][obligation.lemma]
+        wanted = steps.encoder.circuit.both(steps.takes(obligation.action), fails)
+        return steps.find(goal_of(obligation.lemma), wanted, ends)
 
     def _with_third_node(
         self, cluster: Protocol, obligation: Obligation, found: Counterexample
@@ -180,36 +197,6 @@ def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:
     return bool({obligation.action, obligation.lemma} & (whole - left))
 
 
-class _Steps:
-    """One step of a cluster from any state that satisfies all lemmas."""
-
-    def __init__(self, cluster: Protocol) -> None:
-        properties = cluster.ir.safety_properties
-        self.unrolling = InductionSteps(cluster, 1, properties, SLOTS)
-        # Build all goals at once. The numbers of the gates, and so the counterexample, must not
-        # depend on the order of queries.
-        self.failing = {p.name: self.unrolling.failing(p) for p in properties}
-        self.failing[DEFINED] = self.unrolling.meets_no_value([p for p in properties if p.on_step])
-        for mapping in cluster.ir.refinements:
-            abstraction = Abstraction(
-                self.unrolling.encoder, RefinementMapping(cluster, mapping.name).abstract, mapping
-            )
-            unmatched = abstraction.unmatched(*self.unrolling.states)
-            self.failing[mapping.name] = self.unrolling.encoder.circuit.both(
-                -self.unrolling.undefined, unmatched
-            )
-
-    def find(self, obligation: Obligation, ends: float) -> Counterexample | None:
-        """Find a step of the obligation's action that violates its lemma."""
-        taken = next(
-            t.literal for t in self.unrolling.moves[0].actions if t.action.name == obligation.action
-        )
-        failing = self.unrolling.encoder.circuit.both(taken, self.failing[obligation.lemma])
-        return self.unrolling.find(
-            EVERYTHING_DEFINED if obligation.lemma == DEFINED else obligation.lemma, failing, ends
-        )
-
-
 def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counterexample | None:
     """Find a state that violates a theorem but satisfies all lemmas and the earlier theorems.
 
@@ -221,12 +208,12 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
         unrolling = InductionSteps(
             cluster, 0, [p for p in invariants if p.name not in later], SLOTS
         )
-        return unrolling.find(goal.name, unrolling.failing(goal), ends)
+        return unrolling.find(goal.name, unrolling.fails(goal.name), ends)
     unrolling = InductionSteps(cluster, 0, (), SLOTS)
     for prop in invariants:
         holds, defined = unrolling.value(prop)
         unrolling.conditions.append(unrolling.encoder.circuit.any_of((holds, -defined)))
-    return unrolling.find(EVERYTHING_DEFINED, unrolling.meets_no_value(invariants), ends)
+    return unrolling.find(EVERYTHING_DEFINED, unrolling.fails(EVERYTHING_DEFINED), ends)
 
 
 def _initial(cluster: Protocol, name: str) -> Counterexample | None:
