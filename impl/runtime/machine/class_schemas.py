@@ -94,6 +94,10 @@ class Foreign(Declared):
         """The fields that the member's class has."""
         return self._shapes[name].names if name in self._shapes else ()
 
+    def lacks_field(self, name: str, field: str) -> bool:
+        """Whether the member has the class, but not the field."""
+        return name in self._shapes and field not in self.fields_of(name)
+
     def has_default(self, name: str, field: str) -> bool:
         """Whether the member's class has the field, with a fixed default."""
         return field in self.fields_of(name) and field not in self._shapes[name].required

@@ -133,6 +133,10 @@ class Declared:
         record = self.records.get(self._by_name.get(name, object))
         return () if record is None else record.fields
 
+    def lacks_field(self, name: str, field: str) -> bool:
+        """Whether there is a class with this name, and it does not have the field."""
+        return name in self._by_name and field not in self.fields_of(name)
+
     def has_default(self, name: str, field: str) -> bool:
         """Whether the dataclass with this name has the field, with a fixed default."""
         record = self.records.get(self._by_name.get(name, object))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import math
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
@@ -63,7 +64,7 @@ _OF_SERVE = "raft"
 )
 @click.option(
     "--max-time",
-    type=click.FloatRange(0, 1e6, min_open=True),
+    type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
     help=f"With --compare: how long to wait for the members (default: {_COMPARING_SECONDS:g}).",
 )
@@ -89,6 +90,8 @@ def inspect(
     path = Path(target)
     if (may_pause or max_time) and not compare:
         raise IonianError("--may-pause and --max-time need --compare")
+    if max_time and math.isnan(max_time):
+        raise IonianError("--max-time must be a number of seconds; got nan")
     if compare and (path.is_dir() or not is_address(target)):
         raise IonianError(f"--compare needs a running node's HOST:PORT, not {target}")
     if compare:

@@ -32,7 +32,7 @@ from ionian.impl.runtime.tasks import Tasks, logger
 
 _MIN_INTERVAL = 10
 """The least time between two automatic comparisons, in election timeouts."""
-_COST_FACTOR = 200
+_COST_FACTOR = 400
 """That time is also at least so many times what a hash has cost."""
 _MIN_PAUSE = 0.05
 """Seconds for which any node may hold its object. A busy machine may need them for nothing."""

@@ -77,8 +77,8 @@ class Readers:
         self._announced: list[Encoded] = []
         """The other members' defaults."""
         self._choice = Choice()
-        self._chosen_for: Encoded | None = None
-        """The records from which the choice was made; None if the members have changed since."""
+        self._chosen_for: object = None
+        """The defaults from which the choice was made; None if the members have changed since."""
         self._has_defaults = False
 
     def meet(self) -> None:
@@ -92,8 +92,8 @@ class Readers:
         if self._earlier and self._reading.format == SECOND:
             self._earlier = []  # they stop in any case
         defaults = self._reading.defaults
-        if self._chosen_for is not defaults.recorded:
-            self._chosen_for = defaults.recorded
+        if self._chosen_for != (basis := (defaults.recorded, defaults.provisional)):
+            self._chosen_for = basis
             binding = [member.binding for member in self._unlike.values()]
             self._choice = self._chooser(binding).for_apply()
         return bool(self._unlike or (self._own and self._earlier) or self._choice.too_large)

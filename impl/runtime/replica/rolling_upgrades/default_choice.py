@@ -39,9 +39,7 @@ class DefaultChoice:
 
     def is_lacked(self, key: str) -> bool:
         """Whether a member has the field's class without the field."""
-        owner, name = field_of(key)
-        classes = [codec.declared.fields_of(owner) for codec in self._all]
-        return any(fields and name not in fields for fields in classes)
+        return any(codec.declared.lacks_field(*field_of(key)) for codec in self._all)
 
     def to_record(self) -> Encoded:
         """For each unrecorded field that all members have, the default that most of them have."""
