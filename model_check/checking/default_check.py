@@ -95,6 +95,7 @@ class DefaultCheckResult(EngineResult):
             **described.to_json(),
             "verdict": self.verdict,
             "stopped": self.stopped or described.stopped,
+            "certified": described.certified and not self.stopped,
             "further_scopes": as_json(self.further),
             "untested_in_all_scopes": list(self.untested_rules),
         }

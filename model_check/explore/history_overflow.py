@@ -11,6 +11,7 @@ from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.confirm.violations import confirmed
+from ionian.model_check.explore.evidence import demand_complete
 from ionian.model_check.explore.pipeline import explore
 from ionian.model_check.explore.prepare.stage import evaluated, ignored_history
 from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
@@ -27,7 +28,10 @@ def explore_despite_history(request: Request) -> Result:
         return _explore_part(request, attempt) if was_split else explore(request)
 
     result = despite_history(protocol, evaluated(protocol, request.options), run, request.start)
-    return _confirmed_in_whole_spec(request, result) if was_split else result
+    if not was_split:
+        return result
+    demand_complete(request, result)
+    return _confirmed_in_whole_spec(request, result)
 
 
 def _explore_part(request: Request, attempt: Attempt) -> Result:

@@ -2,15 +2,11 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
-
 from ionian.model_check.explore.certify.obligations import Obligations
 from ionian.model_check.explore.certify.stage import certify, expect_certificate
 from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common.stages import (
-    Certified,
     ClosedSet,
-    Ending,
     Failure,
     Request,
     Unsuited,
@@ -18,9 +14,9 @@ from ionian.model_check.explore.common.stages import (
 )
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.confirm.stage import confirm
+from ionian.model_check.explore.evidence import with_evidence
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.stage import search
-from ionian.model_check.shared.verdicts.verdict import EngineError
 
 
 def explore(request: Request) -> Result:
@@ -36,19 +32,6 @@ def explore(request: Request) -> Result:
         if isinstance(ending, ClosedSet):
             ending = certify(obligations, entry, ending)
         if not isinstance(ending, Unsuited):
-            return _with_evidence(confirm(prepared, entry, ending, failures), ending, obligations)
+            return with_evidence(confirm(prepared, entry, ending, failures), ending, obligations)
         failures.append(Failure(entry, ending))
     raise error_after(failures)
-
-
-def _with_evidence(result: Result, ending: Ending, obligations: Obligations) -> Result:
-    """The result with what is certified and proved, so that no other stage can claim either."""
-    if result and not isinstance(ending, ClosedSet):
-        raise EngineError("internal error: an unfinished search has passed; please report it")
-    is_certified = isinstance(ending, Certified)
-    return replace(
-        result,
-        certified=is_certified,
-        certified_properties=tuple(p.name for p in obligations.unproved if is_certified),
-        proved=obligations.proved,
-    )

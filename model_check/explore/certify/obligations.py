@@ -63,6 +63,9 @@ class Obligations:
             yield asked.refinement
         if asked.deadlock and (given.eager or not given.deadlock):
             yield DEADLOCK
+        yield from (f"not {name}" for name in given.constraints if name not in asked.constraints)
+        if given.max_depth != asked.max_depth:
+            yield f"depth > {given.max_depth}"
 
     def claim_for(self, entry: Entry) -> Claim:
         """What a search's certificate must prove. Raises Rejected if it lacks needed history."""

@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
 
-from ionian.model_check.explore.common.contract import Options, Outcome, time_is_up
+from ionian.model_check.explore.common.contract import Outcome, time_is_up
 from ionian.model_check.explore.common.stages import (
     ClosedSet,
     Entry,
@@ -21,9 +21,7 @@ from ionian.model_check.explore.confirm.unused_reductions import unused_reductio
 from ionian.model_check.explore.confirm.violations import Confirmation, replayed
 from ionian.model_check.explore.prepare.stage import Prepared, why_not_certified
 from ionian.model_check.shared.explaining.refusal import no_initial_state
-from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
-from ionian.model_check.shared.verdicts.verdict import Bounds, properties_of, words_of_start
 
 
 def confirm(
@@ -32,12 +30,11 @@ def confirm(
     ending: Violated | ClosedSet | LimitReached,
     failures: Sequence[Failure],
 ) -> Result:
-    """The result of the search that has answered. It never changes afterwards."""
+    """The result of the search that has answered. `../evidence.py` adds what it claims."""
     request, options, outcome = prepared.request, entry.options, ending.outcome
     if not (outcome.distinct_states or outcome.stopped or entry.protocol().initial_states()):
         raise no_initial_state(request.protocol)
     found = replayed(request, entry, outcome)
-    properties = _properties(request, outcome)
     return _constructor(request, found)(
         **vars(_completed(prepared, entry, outcome, failures, found)),
         origin=Origin.of(request.protocol),
@@ -50,9 +47,6 @@ def confirm(
         cover=options.cover,
         ignored=options.ignored,
         unfair=options.unfair,
-        properties=properties,
-        checked=_checked(request.options, properties),
-        bounds=Bounds(options.constraints, options.max_depth, words_of_start(request.start)),
         steps_before_start=len(request.start.steps) if request.start else 0,
         untested_rules=prepared.untested_rules,
         is_unaudited=not prepared.options.audit,
@@ -109,17 +103,3 @@ def _completed(
 def _why_not(search: str, answered: Entry, failures: Sequence[Failure]) -> str:
     reasons = [failure.ending.reason for failure in failures if failure.entry.name == search]
     return reasons[-1] if reasons and not answered.name.startswith(search) else ""
-
-
-def _properties(request: Request, outcome: Outcome) -> tuple[str, ...]:
-    deadlock = [DEADLOCK] if request.options.deadlock else []
-    everything = (*properties_of(request.protocol), *deadlock, *outcome.temporal)
-    return request.options.properties or everything
-
-
-def _checked(asked: Options, properties: tuple[str, ...]) -> tuple[str, ...]:
-    if asked.refinement is not None:
-        return (asked.refinement,)
-    if asked.properties is not None:
-        return asked.properties
-    return tuple(name for name in properties if name != TYPE_INVARIANT)

@@ -17,7 +17,8 @@ from ionian.model_check.explore.confirm.violations import Confirmation
 from ionian.model_check.explore.prepare import decided_properties
 from ionian.model_check.explore.prepare import stage as prepare
 from ionian.model_check.prove.on_demand import prover
-from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.verdict import Bounds, EngineError
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.raft import Raft
 from tests.model_check.explore.prepare.reduction.test_decided_properties import ASKED, HEARD
@@ -160,6 +161,31 @@ def test_confirm_cannot_certify_or_prove(load_spec, monkeypatch):
     spec = load_spec(cluster(*STEPS, claim("invariant", "true", "True"))).Cluster
     result = check(spec, cover=True, certify=False)
     assert (result.certified, result.proved) == (False, ())
+
+
+def test_confirm_cannot_widen_the_statement(load_spec, monkeypatch):
+    right, spec = pipeline.confirm, load_spec(SPECS["invariant"]).Cluster
+    larger = Origin.of(spec(Scope(node=3, round=3)))
+    wider = {"origin": larger, "bounds": Bounds(), "properties": ("still", "more")}
+    monkeypatch.setattr(pipeline, "confirm", lambda *given: replace(right(*given), **wider))
+    result = check(spec, cover=True, constraints=("never",), properties=("still",))
+    assert (result.origin.scope, result.properties) == (spec().scope, ("still",))
+    assert result.bounds.constraints == ("never",)
+
+
+def test_no_property_is_lost_when_history_overflows(load_spec, monkeypatch):
+    count = action("count", "n: Node", [], ["self.done = self.done + 1"])
+    claims = (
+        claim("action_property", "low", "after.done < 5"),
+        claim("witness", "w", "self.done > 0"),
+    )
+    text = cluster(*STEPS, count, *claims, claim("invariant", "true", "True"))
+    text = text.replace("done: bool", "done: History[Round]").replace("done = False", "done = 0")
+    spec = load_spec(text).Cluster
+    assert check(spec, cover=True).verdict == "inconclusive"
+    mutate(monkeypatch, *MUTANTS["prepare forgets action properties"][1:])
+    with pytest.raises(EngineError, match="no search has checked `low`"):
+        check(spec, cover=True)
 
 
 @pytest.mark.parametrize("lost", ["refinement=None", "deadlock=False"])
