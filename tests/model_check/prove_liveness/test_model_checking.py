@@ -122,3 +122,19 @@ def test_random_theorems_with_assumptions(load_spec):
         assert refuted or (runs.started, runs.reached) == (started, reached), seed
         verdicts["false" if refuted else "true" if started == reached else "cut"] += 1
     assert min(verdicts[kind] for kind in ("false", "true", "cut")) >= 3, verdicts
+
+
+@pytest.mark.parametrize(("where", "verdict"), [("True", "holds"), ("p", "violated")])
+def test_a_loop_has_no_forbidden_step(load_spec, where, verdict):
+    """`leave` is only weakly fair, so a run that keeps closing the door need not take it."""
+    actions = (
+        ACTION.format(name=name, guard=guard, effect=effect, each=(), where=selected)
+        for name, guard, effect, selected in [
+            ("open", "True", "self.a = True", "True"),
+            ("close", "True", "self.a = False", where),
+            ("leave", "self.a", "self.b = True", "True"),
+        ]
+    )
+    assumed = "never=some_close, weakly_fair=(some_open, some_leave)"
+    text = SPEC.format(actions="".join(actions), assumptions=assumed, start="True", goal="self.b")
+    assert check_theorems(load_spec(text).P()).verdict == verdict
