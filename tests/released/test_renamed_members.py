@@ -31,9 +31,9 @@ def test_a_field_a_property_and_a_keyword():
 
 
 def test_a_constant():
-    from ionian.model_check.explore.search.boxes.kernel.records import At
+    from ionian.model_check.explore.search.boxes.kernel.records import Question
 
-    assert At.TROUBLE == At.FAILURE
+    assert Question.FATE == Question.STATUS
 
 
 @pytest.mark.parametrize("is_mixin", [False, True])

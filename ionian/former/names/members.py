@@ -77,17 +77,7 @@ MEMBERS: dict[str, dict[str, str]] = {
     },
     f"{_SEARCH}.boxes.abstraction_choice": {"choose_relaxations": "pilot=small_engine"},
     f"{_SEARCH}.boxes.kernel.commands": {"Command": "LOOSEN=RELAX"},
-    f"{_SEARCH}.boxes.kernel.records": {
-        "Question": "FATE=STATUS",
-        "At": "DIALECT=CATALOG_ID LOOSE_KINDS=RELAXED_KINDS TROUBLE=FAILURE",
-        "Arena": "LASTING=PERMANENT PASSING=PER_TASK",
-        "Vector": "SHELVES=SUPERBLOCKS",
-        "Table": "MAIL=MESSAGE_SET PASSING=PER_TASK WAYS=JOINT_STEPS",
-        "Short": "CULPRIT=VIOLATING LOOSE=RELAXED",
-        "Long": "TIGHT=UNRELAXED WAYS=JOINT_STEPS",
-        "Item": "FATES=STATUSES",
-        "Box": "DIALECT=CATALOG_ID MAIL=MESSAGE_SET",
-    },
+    f"{_SEARCH}.boxes.kernel.records": {"Question": "FATE=STATUS"},
     f"{_SEARCH}.boxes.program": {"BoxProgram": "fates=statuses"},
     f"{_SEARCH}.boxes.search": {
         "BoxSearch": "crew=worker_pool hire=start_workers loose=relaxed pilot=small_engine"

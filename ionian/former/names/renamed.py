@@ -180,6 +180,12 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explain_proofs.property_record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explain_proofs.property_summary": {"": "Scene=PhaseEnd StoryRun=ScenarioRun"},
+    "model_check.explore.certify.checker.kernel.memory": {
+        "": "MOST_WORDS=MAX_WORDS",
+        "model_check.explore.certify.checker.kernel.records": (
+            "At=Memory Scratch=Memory MOST_STEPS=MAX_STEPS Question"
+        ),
+    },
     "model_check.explore.common.contract": {
         "model_check.simulation.simulate": "interruptible with_some_engine",
         "": "FLEETS=BACKENDS",
@@ -240,20 +246,23 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.boxes.kernel.closure": {"": "news_in=visible_part"},
     "model_check.explore.search.boxes.kernel.commands": {"": "loosen=relax"},
     "model_check.explore.search.boxes.kernel.cover": {"": "fresh_shadow=fresh_cover_mask"},
+    "model_check.explore.search.boxes.kernel.heap": {"": "MOST_HEAP=MAX_HEAP"},
     "model_check.explore.search.boxes.kernel.joint": {
         "": "ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps"
     },
     "model_check.explore.search.boxes.kernel.message_masks": {
         "": (
-            "fates_in=statuses_in fates_of_view=statuses_of_view fates_of=statuses_of "
+            "fates_in=new_statuses fates_of_view=statuses_of_view fates_of=statuses_of "
             "fates_of_views=statuses_of_views shadow_of=cover_mask_of shade=fill_cover_mask "
-            "revive=propagate_live"
+            "revive=propagate_live statuses_in=new_statuses"
         )
     },
     "model_check.explore.search.boxes.kernel.records": {
         "": (
-            "MOST_DIALECTS=MOST_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW Trouble=Failure "
-            "Fates=Statuses Way=JointStep"
+            "MOST_DIALECTS=MAX_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW Trouble=Failure "
+            "Fates=Statuses Way=JointStep At=Memory Short=Memory Long=Memory MOST_NODES=MAX_NODES "
+            "MOST_CATALOGS=MAX_CATALOGS MOST_COUNTED=MAX_COUNTED MOST_ITEMS=MAX_ITEMS "
+            "MOST_STEPS=MAX_STEPS MOST_VIEWS=MAX_VIEWS MOST_WORDS=MAX_WORDS"
         )
     },
     "model_check.explore.search.boxes.kernel.values": {"": "note_if_loose=note_if_relaxed"},

@@ -5,7 +5,7 @@ from __future__ import annotations
 import itertools
 
 from ionian.model_check.explore.certify.checker.checking import Checker
-from ionian.model_check.explore.certify.checker.kernel.memory import Question, Scratch
+from ionian.model_check.explore.certify.checker.kernel.records import Question
 from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.spec.language import State
 
@@ -19,15 +19,12 @@ class CompiledSteps:
 
     def are_exactly(self, state: State, successors: set[State]) -> bool:
         """Whether the code finds these successors of a state, and no others."""
-        words, found = self.worker.words, set[tuple[int, ...]]()
+        memory, found = self.worker.memory, set[tuple[int, ...]]()
         self.worker.put_row(state)
         for number, group in enumerate(self.checker.program.actions):
             for mover in group.movers:
-                count = self.checker.code.answer(
-                    words, Question.SUCCESSORS, Scratch.ROW, number, mover
-                )
-                starts = Scratch.SUCCESSORS + words[Scratch.OFFSETS :][: count + 1]
-                found |= {
-                    tuple(words[low:high].tolist()) for low, high in itertools.pairwise(starts)
-                }
+                question = Question.SUCCESSORS, memory.row.address, number, mover
+                count = self.checker.code.answer(self.worker.words, *question)
+                for low, high in itertools.pairwise(memory.offsets[: count + 1]):
+                    found.add(tuple(memory.successors[low:high]))
         return found == {tuple(self.worker.layout.pack(after)) for after in successors}

@@ -27,6 +27,6 @@ warning. Symmetry tries at most 50,000 permutations, and is rejected if the quor
 elements apart.
 
 `generating/` writes the functions, and `compiling/` compiles them. `kernel_types.py` has `Word`,
-`Hash` and `Array`, the types of compiled functions. The searches and the certificate's checker each
-add their own loops.
+`Hash` and `Array`, the types of compiled functions, and `records.py` has their records and lists.
+The searches and the certificate's checker each add their own loops.
 """

@@ -9,6 +9,27 @@ The search is not trusted. This package imports no search and no reduction, and 
 By induction, the properties then hold in every reachable state. A rejection proves nothing,
 because the invariant may contain states that are not reachable.
 
+**An example.** Node a may send `ping` once, and node b becomes `done` when it receives that. The
+property is that b is done only after a has sent. A certificate has two boxes:
+
+    box 0: a in {idle}, b in {waiting},       messages {},     link to box 1
+    box 1: a in {sent}, b in {waiting, done}, messages {ping}
+
+Its effects say that `ping` is live at `waiting`, and that nothing is live at `done`. So `ping` is
+*absent* in box 0: it would matter, and the box does not list it. The checker finds the initial
+state in box 0. There it lets each local state take all its steps. The step of a sends an absent
+message, so it leaves the box, and the linked box 1 must contain the result. In box 1, b receives
+`ping` and stays in its set. Last, the property holds for each pair of local states of each box.
+
+A mistake of the search shows as one `Failure` of the loops in `kernel/`:
+
+- Box 1 lacks `done`, or box 0 lacks its link: NOT_CONTAINED, from `check_effects` or
+  `check_closure`. A step ends in a state that no box is known to have.
+- Box 1 lacks `ping`: NOT_CONTAINED. The message is absent there, but the step of a sends it.
+- The effects say that `ping` does not matter at `waiting`: EFFECTS. `steps_of` delivers each such
+  message anyway, and `check_effects` sees that b changes.
+- Box 0 also has `done`: STATE, from `check_state`, since the box then contains (idle, done).
+
 **What the checker establishes itself**, by static analysis of the spec:
 
 - *Monotonicity*: more messages disable no step, change no effect, and repair no violation. So it

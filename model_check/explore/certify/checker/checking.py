@@ -13,7 +13,8 @@ import numpy as np
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel.boxes import check_boxes
-from ionian.model_check.explore.certify.checker.kernel.memory import MOST_WORDS, At, Failure
+from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS
+from ionian.model_check.explore.certify.checker.kernel.records import Failure
 from ionian.model_check.explore.certify.checker.kernel.states import check_states, index_states
 from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
 from ionian.model_check.explore.certify.checker.program import Program
@@ -71,7 +72,7 @@ class Checker:
     def __init__(self, claim: Claim, certificate: Certificate) -> None:
         demand_monotone(claim, certificate.message_sets)
         demand_symmetric(claim, certificate.sorts)
-        if certificate.node and len(certificate.data) >= MOST_WORDS:
+        if certificate.node and len(certificate.data) >= MAX_WORDS:
             raise TooLarge("the certificate exceeds 4 GB")
         self.claim = claim
         self.certificate = certificate
@@ -135,14 +136,14 @@ class Checker:
             size = 2 * size if is_quick else (size + 1) // 2
 
     def _call(self, loop: Loop, worker: Worker, numbers: range) -> None:
-        words, certificate = worker.words, self.certificate
+        memory, certificate = worker.memory, self.certificate
         # The program is optimized once it has been called often.
-        seconds, words[At.QUESTIONS] = words.item(At.QUESTIONS) * _SECONDS_PER_ANSWER, 0
-        words[At.PROGRAM] = address_of(self.code.answer, _ANSWER, seconds)
+        seconds, memory.questions = memory.questions * _SECONDS_PER_ANSWER, 0
+        memory.program = address_of(self.code.answer, _ANSWER, seconds)
         hints = certificate.initial_links if certificate.node else self._index
         run = _compiled(loop, os.environ.get("IONIAN_PROGRAM"))
-        run(words, certificate.data, certificate.entries, hints, numbers.start, numbers.stop)
-        if words[At.FAILURE] == Failure.TOO_LARGE:
+        run(worker.words, certificate.data, certificate.entries, hints, numbers.start, numbers.stop)
+        if memory.failure == Failure.TOO_LARGE:
             raise TooLarge("a state or a box has too many steps for the checker")
-        if words[At.FAILURE]:
-            raise Rejected(_REASONS[words.item(At.FAILURE)])
+        if memory.failure:
+            raise Rejected(_REASONS[memory.failure])

@@ -8,7 +8,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
-from ionian.model_check.explore.certify.checker.kernel import memory
+from ionian.model_check.explore.certify.checker.kernel import records
 from ionian.model_check.explore.certify.checker.locality import Footprint, Locality, conjuncts
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
@@ -25,6 +25,7 @@ from ionian.model_check.explore.native.generating.properties import (
 )
 from ionian.model_check.explore.native.generating.refinement import write_refinement
 from ionian.model_check.explore.native.generating.symmetry import Orbit
+from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL
@@ -36,10 +37,11 @@ _WELL_TYPED = "well_typed(S, o, n)"
 
 _ENTRY = """
 def answer(S, question, o, first, second):
-    notes = part_of(S, Scratch.NOTES, NOTES)
+    H = Memory(S)
+    notes = array_of(H.notes, NOTES)
     n = S[o - 1] - FIXED_WORDS
     if question == Question.RENAME:
-        return renamed_row(S, o, n, first, part_of(S, Scratch.RENAMED, ROOM))
+        return renamed_row(S, o, n, first, array_of(H.renamed, ROOM))
     if question == Question.SIGNATURE:
         return signature(S, o, n)
     if question == Question.STATE:
@@ -47,10 +49,10 @@ def answer(S, question, o, first, second):
     if question == Question.STEP:
         return step_holds(S, o, n, S, first, second - FIXED_WORDS, notes)
     notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
-    C = part_of(S, Scratch.SUCCESSORS, ROOM)
-    CO = part_of(S, Scratch.OFFSETS, MOST_STEPS)
-    unused = part_of(S, Scratch.UNUSED, ROOM)
-    hashes = np.empty(MOST_STEPS, np.uint64)
+    C = array_of(H.successors, ROOM)
+    CO = array_of(H.offsets, MAX_STEPS)
+    unused = array_of(H.unused, ROOM)
+    hashes = np.empty(MAX_STEPS, np.uint64)
     steps(first, S, o, n, np.uint64(0), second, C, CO, hashes, unused, notes, unused)
     return notes[ROWS]
 """
@@ -84,7 +86,9 @@ class Program:
     @property
     def source(self) -> str:
         """The text of the program."""
-        lines = [f"from {m.__name__} import *" for m in (runtime, orders, kernel, memory)]
+        lines = [f"from {m.__name__} import *" for m in (runtime, orders, kernel)]
+        lines += [f"from {records.__name__} import MAX_STEPS, ROOM, Memory, Question"]
+        lines += [f"from {array_of.__module__} import array_of"]
         lines += ["import numpy as np", f"FIXED_WORDS = {self.layout.fixed_words}"]
         lines += [f"{name} = np.array({v}, np.int64)" for name, v in self.writer.tables.items()]
         return "\n".join([*lines, *self.writer.lines, _ENTRY])
@@ -161,7 +165,7 @@ class Program:
         slots = [s for s in orbit.slots if s.variable.name not in certificate.message_sets]
         orbit.write_key_of([] if self.locality else slots)
         define(self.writer, "signature(S, o, n)")
-        self.writer.line("key, order, S[At.TIES] = key_of(S, o, n)")
+        self.writer.line("key, order, Memory(S).ties = key_of(S, o, n)")
         self.writer.line("return np.int64(key >> 33) << 32 | order")
 
 

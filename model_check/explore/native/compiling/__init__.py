@@ -1,7 +1,7 @@
 """The compiler for a subset of Python, and the runtime of the generated programs.
 
 - `lowering.py`: translates that subset to LLVM IR. It handles statements, and uses
-  `expressions.py` and `instructions.py`. `signatures.py` checks the annotations.
+  `expressions.py`, `addresses.py` and `instructions.py`. `signatures.py` checks the annotations.
   `definitions.py` is the interface between statements and expressions.
 - `compiler.py`: emits machine code, and calls it. `identity.py` computes its cache key.
 - `background.py`: the thread that runs LLVM.

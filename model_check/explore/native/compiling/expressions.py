@@ -5,16 +5,17 @@ from __future__ import annotations
 import ast
 import functools
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any
+from typing import Any, TypeVar
 
 import numpy as np
 
+from ionian.model_check.explore.native import records
 from ionian.model_check.explore.native.compiling import runtime
+from ionian.model_check.explore.native.compiling.addresses import INLINE, Addresses, is_kind, passed
 from ionian.model_check.explore.native.compiling.definitions import Definitions
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
-    Instructions,
     Value,
     operands_of,
     result_type,
@@ -30,7 +31,7 @@ INTRINSICS = (
 )
 
 
-class Expressions(Instructions):
+class Expressions(Addresses):
     """Translates expressions."""
 
     def __init__(self, module: Definitions, function: Callable[..., Any]) -> None:
@@ -53,24 +54,17 @@ class Expressions(Instructions):
             self.refuse(f"`{ast.unparse(e)}` is not a constant of the module")
 
     def value(self, e: ast.expr) -> Value:
-        """A number or an array."""
+        """A number, a record or an array."""
         match e:
             case ast.Constant(value=constant):
                 return self._constant(constant)
             case ast.Name(id=name):
                 found = self.locals.get(name)
-                return (
-                    self._constant(self.known(e))
-                    if found is None
-                    else found
-                    if found.size
-                    else self.load(found)
-                )
+                return self._constant(self.known(e)) if found is None else self.read(found)
             case ast.BinOp(left=left, op=operator, right=right):
                 return self.operate(operator, self.value(left), self.value(right))
             case ast.Subscript():
-                place = self.element(e)
-                return place if place.size else self.load(place)
+                return self.read(self.element(e))
             case ast.Compare() | ast.UnaryOp(op=ast.Not()):
                 return Value(self.emit(f"zext i1 {self._bit(e)} to i64"))
             case ast.UnaryOp(op=ast.USub() | ast.Invert() as sign, operand=operand):
@@ -84,10 +78,10 @@ class Expressions(Instructions):
                 return self._junction(e)
             case ast.IfExp():
                 return self._conditional(e)
-            case ast.Attribute(value=array, attr="size"):
-                return Value(self.value(array).size or self.refuse("a number has no size"))
             case ast.Attribute(value=ast.Name(id=name) as holder) if name not in self.locals:
                 return self._constant(getattr(self.known(holder), e.attr))
+            case ast.Attribute(value=holder, attr=name):
+                return self._attribute(self.value(holder), name)
             case ast.Call() if len(results := self.values(e)) == 1:
                 return results[0]
         self.refuse(f"`{ast.unparse(e)}` is not a number or an array")
@@ -103,12 +97,30 @@ class Expressions(Instructions):
                 self.refuse("arguments must be positional")
         return [self.value(e)]
 
-    def element(self, e: ast.Subscript) -> Value:
-        """The address that a subscript names."""
-        array, index = self.value(e.value), self.value(e.slice)
-        if not array.size or isinstance(e.slice, ast.UnaryOp):
-            self.refuse("only arrays have elements, which count from 0")
-        return self.address(array, index)
+    def element(self, e: ast.Subscript | ast.Attribute) -> Value:
+        """The place that a subscript or a field names."""
+        holder = self.value(e.value)
+        if isinstance(e, ast.Attribute):
+            return self.field(holder, e.attr)
+        if isinstance(e.slice, ast.Slice) and holder.kind and not (e.slice.upper or e.slice.step):
+            start = self.item_address(holder, self.index(e.slice.lower))
+            return Value(start.code, INLINE, kind=holder.kind.slice_kind())
+        if holder.size:
+            return self.address(holder, self.index(e.slice))
+        return self.item_at(holder, self.item_address(holder, self.index(e.slice)))
+
+    def index(self, e: ast.expr | None) -> Value:
+        """An index, or the start of a slice."""
+        if isinstance(e, ast.UnaryOp):
+            self.refuse("elements count from 0")
+        return ZERO if e is None else self.value(e)
+
+    def _attribute(self, holder: Value, name: str) -> Value:
+        if holder.size and name == "size":
+            return Value(holder.size)
+        if holder.kind and name == "address":
+            return Value(holder.code)
+        return self.read(self.field(holder, name))
 
     def branch(self, e: ast.expr, yes: str, no: str, following: str) -> None:
         """Go to one of two blocks, and begin the following one."""
@@ -168,12 +180,15 @@ class Expressions(Instructions):
             found.append(self.value(side))
             self.store(Value(result), found[-1])
             self.end_block(f"br label {end}", following)
-        return self.load(Value(result, self.common(*found)))
+        kind = found[0].kind or found[1].kind
+        return self.load(
+            Value(result, self.common(*(self.expect(kind, v) for v in found)), kind=kind)
+        )
 
     def _intrinsic(
         self, function: Callable[..., Any], arguments: Sequence[ast.expr]
     ) -> list[Value]:
-        """A function of `runtime.py` for which the processor has an instruction."""
+        """A function of `runtime.py` or `records.py` for which the processor has an instruction."""
         given: list[Value] = []
 
         def evaluated() -> Iterator[Value]:
@@ -196,6 +211,10 @@ class Expressions(Instructions):
             operands = operands_of(list(given))
             callee = self.emit(f"inttoptr i64 {first.code} to ptr")
             return [Value(self.emit(f"call i64 {callee}({operands})"))]
+        if function is records.array_of:
+            return [self._first_word(first)._replace(size=next(given).code)]
+        if function is records.copy_items:
+            return self._copy(self._first_word(first), self._first_word(next(given)), next(given))
         element = self.address(first, next(given))
         if function is runtime.part_of:
             return [element._replace(size=next(given).code)]
@@ -205,12 +224,28 @@ class Expressions(Instructions):
         if function is runtime.prefetch:
             self.lines.append(f"call void @llvm.prefetch.p0(ptr {target}, i32 0, i32 3, i32 1)")
             return []
-        source = self.address(next(given), next(given)).code
-        size = self.operate(ast.Mult(), next(given), Value("8")).code
-        self.lines.append(
-            f"call void @llvm.memcpy.p0.p0.i64(ptr {target}, ptr {source}, i64 {size}, i1 false)"
-        )
+        return self._copy(element, self.address(next(given), next(given)), next(given))
+
+    def _first_word(self, items: Value) -> Value:
+        return self.place(self.item_address(items, ZERO), None)
+
+    def _copy(self, target: Value, source: Value, count: Value) -> list[Value]:
+        size = self.operate(ast.Mult(), count, Value("8")).code
+        operands = f"ptr {target.code}, ptr {source.code}, i64 {size}, i1 false"
+        self.lines.append(f"call void @llvm.memcpy.p0.p0.i64({operands})")
         return []
+
+    def _record(self, kind: Any, given: Sequence[Value]) -> Value:
+        """The heap in an array, or the record at an address."""
+        if not is_kind(kind, records.Heap):
+            heap, address = given
+            self.expect(records.Heap, heap)
+            return self.expect(None, address)._replace(kind=kind)
+        (array,) = given
+        if self.heap or self.at not in self.tree.body or not array.size or array.type != "int64":
+            self.refuse("a function has one heap, an array of words, outside any branch or loop")
+        self.heap = array.code
+        return Value("0", kind=kind)
 
     def _call(self, function: Any, arguments: Sequence[ast.expr]) -> list[Value]:
         if function in (
@@ -221,6 +256,8 @@ class Expressions(Instructions):
             runtime.copy_words,
             runtime.part_of,
             runtime.call_at,
+            records.array_of,
+            records.copy_items,
         ):
             return self._intrinsic(function, arguments)
         if function in (np.empty, np.zeros):
@@ -233,8 +270,10 @@ class Expressions(Instructions):
                 )
             return [Value(address, type_.name, str(size))]
         given = [self.value(a) for a in arguments]
+        if is_kind(function, records.Record):
+            return [self._record(function, given)]
         if function in _CASTS:
-            return [Value(given[0].code, _CASTS[function])]
+            return [Value(self.expect(None, given[0]).code, _CASTS[function])]
         if function in (min, max):
             return [
                 functools.reduce(
@@ -246,26 +285,36 @@ class Expressions(Instructions):
             ]
         return self._call_compiled(function, given)
 
-    def _call_compiled(self, function: Callable[..., Any], given: Sequence[Value]) -> list[Value]:
+    def _call_compiled(self, function: Callable[..., Any], given: list[Value]) -> list[Value]:
         if not hasattr(function, "__code__") or any(a.width for a in given):
             self.refuse(
                 "only functions written in Python can be called, with numbers and flat arrays"
             )
         name, types = self.module.function(function, _signature(given))
         self.callees.append(name)
-        call = f"call {result_type(len(types))} {name}({operands_of(given)})"
+        annotations, kinds = self.module.annotations, [None] * len(types)
+        heap = ""
+        if function.__annotations__:
+            kinds = annotations.kinds(function, "return")
+        for i, parameter in enumerate(function.__code__.co_varnames[: len(given)]):
+            declared = annotations.declared(function, parameter)
+            if isinstance(declared, TypeVar) and declared is annotations.declared(
+                function, "return"
+            ):
+                kinds = [given[i].kind]
+            given[i] = self.expect(records.kind_of(declared), given[i])
+            if isinstance(given[i].kind, type):
+                heap = self.heap or self.refuse("this function has no heap")
+        call = f"call {result_type(len(types))} {name}({operands_of(passed(given), heap)})"
         if not types:
             self.lines.append(call)
             return []
         result = self.emit(call)
+        if len(types) == 1:
+            return [Value(result, types[0], kind=kinds[0])]
         return [
-            Value(
-                result
-                if len(types) == 1
-                else self.emit(f"extractvalue {result_type(len(types))} {result}, {i}"),
-                t,
-            )
-            for i, t in enumerate(types)
+            Value(self.emit(f"extractvalue {result_type(len(types))} {result}, {i}"), t, kind=kind)
+            for i, (t, kind) in enumerate(zip(types, kinds, strict=True))
         ]
 
 

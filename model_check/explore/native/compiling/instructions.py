@@ -12,13 +12,15 @@ from typing import Any, NamedTuple, NoReturn
 class Value(NamedTuple):
     """An operand in LLVM IR, with the name of its NumPy type.
 
-    An array has the operand of its `size`, and perhaps rows of `width` elements.
+    An array has the operand of its `size`, and perhaps rows of `width` elements. A record, or a
+    place that holds one, has a `kind` (`records.kind_of`).
     """
 
     code: str
     type: str = "int64"
     size: str = ""
     width: int = 0
+    kind: Any = None
 
     @property
     def constant(self) -> bool:
@@ -115,7 +117,7 @@ class Instructions:
         element = ELEMENTS[place.type]
         found = self.emit(f"load {element}, ptr {place.code}")
         if element == "i64":
-            return Value(found, place.type)
+            return Value(found, place.type, kind=place.kind)
         return Value(
             self.emit(
                 f"{'sext' if place.type.startswith('int') else 'zext'} {element} {found} to i64"
@@ -162,6 +164,8 @@ class Instructions:
     def operate(self, operator: ast.operator, left: Value, right: Value) -> Value:
         """A binary operation."""
         type_, operand = self.common(left, right), right.code
+        if isinstance(left.kind, type) or isinstance(right.kind, type):
+            self.refuse("a record is not a number")
         match operator:
             case ast.FloorDiv() | ast.Mod():
                 return self._divide(left, right, isinstance(operator, ast.Mod))
@@ -216,6 +220,7 @@ class Instructions:
         )
 
 
-def operands_of(values: Sequence[Value]) -> str:
+def operands_of(values: Sequence[Value], heap: str = "") -> str:
     """The arguments of a call. An array is two of them: its address and its size."""
-    return ", ".join(f"ptr {v.code}, i64 {v.size}" if v.size else f"i64 {v.code}" for v in values)
+    operands = [f"ptr {v.code}, i64 {v.size}" if v.size else f"i64 {v.code}" for v in values]
+    return ", ".join([f"ptr {heap}", *operands] if heap else operands)

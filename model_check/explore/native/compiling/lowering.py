@@ -6,12 +6,14 @@ A compiled function may use:
   do not mix, except with constants.
 - arrays: NumPy's, of integers or truth values: `a[i]` with 0 <= i < `a.size` (not checked);
   `np.empty` and `np.zeros` of a constant size.
+- records and lists: those of `records.py`. Annotations give the kinds of parameters and results.
 - names: Locals keep the type of their first value. Numbers and arrays of the module are constants;
-  such an array may have rows. So are those of its classes, such as `Box.DEPTH`.
-- statements: assignments, `if`, `while`, `for` over a `range`, `break`, `continue`, `return`.
+  such an array may have rows. So are those of its classes, such as `Box.SIZE`.
+- statements: assignments, `if`, `while`, `break`, `continue`, `return`, and `for` over a `range`,
+  a list or a slice.
 - calls: `min`, `max`, `int`, `Word`, `Hash`, and other such functions, which may return
   several numbers. A recursive function returns one signed number.
-- annotations: those of `kernel_types.py`. They are checked, and do not change the code.
+- annotations: those of `kernel_types.py`. They are checked.
 
 Within this subset, a function behaves as under CPython with NumPy's integers. One exception:
 a shift counts modulo 64. Everything else is refused. The text has no names of locals and no line
@@ -24,6 +26,7 @@ import ast
 from collections.abc import Callable, Sequence
 from typing import Any
 
+from ionian.model_check.explore.native.compiling.addresses import INLINE, is_kind, passed
 from ionian.model_check.explore.native.compiling.expressions import INTRINSICS, Expressions
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
@@ -33,9 +36,10 @@ from ionian.model_check.explore.native.compiling.instructions import (
     result_type,
 )
 from ionian.model_check.explore.native.compiling.signatures import Annotations, Signature
+from ionian.model_check.explore.native.records import Heap
 
 ENTRY = "entry"
-_MOST_INLINED = 150
+_MAX_INLINED = 150
 """Functions with more instructions are not inlined. LLVM would optimize them again in each caller:
 twice the time, and the code is no faster.
 """
@@ -112,11 +116,9 @@ class _Function(Expressions):
     def define(self, name: str, signature: Signature, linkage: str) -> tuple[str, ...]:
         """Add the function to the module; returns the types of its results."""
         self.module.annotations.check_arguments(self.function, signature)
-        parameters = [
-            Value(self.name(), type_, self.name() if array else "") for type_, array in signature
-        ]
-        for parameter, value in zip(self.tree.args.args, parameters, strict=True):
-            self._assign(ast.Name(parameter.arg), value)
+        parameters = self._parameters(signature)
+        if self.heap and not linkage:
+            self.refuse("Python cannot pass a record; pass the array of the heap")
         self._block(self.tree.body)
         results = tuple((type_, False) for type_ in self.results or ())
         self.module.annotations.check_results(self.function, results)
@@ -124,13 +126,25 @@ class _Function(Expressions):
         inline = self._inlining(name)
         end = f"ret {result} zeroinitializer" if self.results else "ret void"
         self.module.lines += [
-            f"define {linkage} {result} {name}({operands_of(parameters)}) nounwind {inline} {{",
+            f"define {linkage} {result} {name}({parameters}) nounwind {inline} {{",
             *self.slots,
             *self.lines,
             end,
             "}",
         ]
         return self.results or ()
+
+    def _parameters(self, signature: Signature) -> str:
+        """Make the parameters locals; returns them as LLVM declares them."""
+        values = []
+        for parameter, (type_, array) in zip(self.tree.args.args, signature, strict=True):
+            (kind,) = self.module.annotations.kinds(self.function, parameter.arg)
+            code = "0" if is_kind(kind, Heap) else self.name()
+            values.append(Value(code, type_, self.name() if array else "", kind=kind))
+            self._assign(ast.Name(parameter.arg), values[-1])
+            if isinstance(kind, type):
+                self.heap = "%heap"
+        return operands_of(passed(values), self.heap)
 
     def _inlining(self, name: str) -> str:
         """The attribute that tells LLVM whether to inline this function."""
@@ -139,7 +153,7 @@ class _Function(Expressions):
         if size <= _MAX_ALWAYS_INLINED:
             inlined[name] = size
             return "alwaysinline"
-        return "noinline" if len(self.lines) > _MOST_INLINED else ""
+        return "noinline" if len(self.lines) > _MAX_INLINED else ""
 
     def _block(self, statements: Sequence[ast.stmt]) -> None:
         for statement in statements:
@@ -157,9 +171,9 @@ class _Function(Expressions):
                         strict=True,
                     ):
                         self._assign(part, number)
-            case ast.AugAssign(target=ast.Subscript() as target, op=operator, value=value):
+            case ast.AugAssign(target=ast.Subscript() | ast.Attribute() as target, value=value):
                 place = self.element(target)
-                self.store(place, self.operate(operator, self.load(place), self.value(value)))
+                self.write(place, self.operate(s.op, self.read(place), self.value(value)))
             case ast.AugAssign(target=target, op=operator, value=value):
                 self._assign(target, self.operate(operator, self.value(target), self.value(value)))
             case ast.If():
@@ -172,7 +186,10 @@ class _Function(Expressions):
                 body=body,
                 orelse=[],
             ):
-                self._for(target, bounds, body)
+                low, high = [ZERO, *map(self.value, bounds[:2])][-2:]
+                self._for(target, low, high, self.known(bounds[2]) if bounds[2:] else 1, body)
+            case ast.For(target=target, iter=items, body=body, orelse=[]):
+                self._for_each(target, items, body)
             case ast.Continue() | ast.Break():
                 self.end_block(f"br label {self.loops[-1][isinstance(s, ast.Break)]}")
             case ast.Return(value=result):
@@ -186,17 +203,19 @@ class _Function(Expressions):
 
     def _assign(self, target: ast.expr, value: Value) -> None:
         match target:
-            case ast.Subscript():
-                self.store(self.element(target), value)
+            case ast.Subscript() | ast.Attribute():
+                self.write(self.element(target), value)
+            case ast.Name(id=name) if is_kind(value.kind, Heap) and name not in self.locals:
+                self.locals[name] = value._replace(type=INLINE)
             case ast.Name(id=name) if value.size and name not in self.locals:
                 self.locals[name] = value
             case ast.Name(id=name):
                 if name not in self.locals:
-                    self.locals[name] = Value(self.slot(), value.type)
+                    self.locals[name] = Value(self.slot(), value.type, kind=value.kind)
                 self.common(self.locals[name], value)
-                self.store(self.locals[name], value)
+                self.write(self.locals[name], value)
             case _:
-                self.refuse("only names and elements can be assigned to")
+                self.refuse("only names, fields and elements can be assigned to")
 
     def _if(self, s: ast.If) -> None:
         if isinstance(s.test, ast.Name) and s.test.id not in self.locals:
@@ -227,9 +246,26 @@ class _Function(Expressions):
         step()
         self.end_block(f"br label {start}", end)
 
-    def _for(self, target: ast.expr, bounds: Sequence[ast.expr], body: Sequence[ast.stmt]) -> None:
-        low, high = [ZERO, *map(self.value, bounds[:2])][-2:]
-        step, counter = self.known(bounds[2]) if bounds[2:] else 1, Value(self.slot())
+    def _for_each(self, target: ast.expr, e: ast.expr, body: Sequence[ast.stmt]) -> None:
+        lower = upper = None
+        if isinstance(e, ast.Subscript) and isinstance(e.slice, ast.Slice) and not e.slice.step:
+            lower, upper, e = e.slice.lower, e.slice.upper, e.value
+        items = self.value(e)
+        low = self.item_address(items, self.index(lower))
+        high = self.item_address(items, self.index(upper)) if upper else self.end_of(items)
+        self._for(target, low, high, items.kind.stride(), body, items)
+
+    def _for(
+        self,
+        target: ast.expr,
+        low: Value,
+        high: Value,
+        step: int,
+        body: Sequence[ast.stmt],
+        items: Value | None = None,
+    ) -> None:
+        """A loop over some numbers, or over the `items` at these addresses."""
+        counter = Value(self.slot())
         self.store(counter, low)
 
         def head(inside: str, end: str) -> None:
@@ -239,7 +275,7 @@ class _Function(Expressions):
                 f"label {inside}, label {end}",
                 inside,
             )
-            self._assign(target, now)
+            self._assign(target, self.read(self.item_at(items, now)) if items else now)
 
         self._loop(
             head,
@@ -251,6 +287,9 @@ class _Function(Expressions):
 
     def _return(self, values: Sequence[Value]) -> None:
         types = tuple(v.type for v in values)
+        kinds = self.module.annotations.kinds(self.function, "return")
+        for kind, value in zip(kinds, values, strict=False):
+            self.expect(kind, value)
         if self.results not in (None, types):
             self.refuse(f"an earlier `return` has the types {self.results}")
         self.results, type_, result = (

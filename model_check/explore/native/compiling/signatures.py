@@ -10,12 +10,13 @@ import inspect
 import typing
 from collections.abc import Callable
 from types import UnionType
-from typing import NoReturn, Union
+from typing import Any, NoReturn, Union
 
 import numpy as np
 
 from ionian.model_check.explore.common.numbers import Numbers
 from ionian.model_check.explore.native.kernel_types import Array
+from ionian.model_check.explore.native.records import kind_of
 
 Signature = tuple[tuple[str, bool], ...]
 """For each parameter or result: the name of its NumPy type, and whether it is an array."""
@@ -28,6 +29,22 @@ class Annotations:
 
     def __init__(self) -> None:
         self._meanings: dict[tuple[str, object], set[Signature]] = {}
+        self._values: dict[tuple[str, object], object] = {}
+
+    def declared(self, function: _Function, name: str) -> object:
+        """The annotation of a parameter, or of `return`. None if it has none."""
+        written = function.__annotations__.get(name)
+        key = function.__code__.co_filename, written
+        if key not in self._values:
+            is_text = isinstance(written, str)
+            self._values[key] = eval(str(written), function.__globals__) if is_text else written
+        return self._values[key]
+
+    def kinds(self, function: _Function, name: str) -> list[Any]:
+        """The `kind_of` a parameter, or of each result."""
+        declared = self.declared(function, name)
+        is_tuple = typing.get_origin(declared) is tuple
+        return [kind_of(part) for part in (typing.get_args(declared) if is_tuple else [declared])]
 
     def check_arguments(self, function: _Function, given: Signature) -> None:
         """Raise TypeError unless the function declares that it takes such arguments."""
@@ -50,8 +67,7 @@ class Annotations:
         written = function.__annotations__[name]
         key = function.__code__.co_filename, written
         if key not in self._meanings:
-            value = eval(written, function.__globals__) if isinstance(written, str) else written
-            self._meanings[key] = _meaning(value)
+            self._meanings[key] = _meaning(self.declared(function, name))
         if found not in self._meanings[key]:
             _refuse(function, f"`{name}` is annotated as {written}, but gets {_written(found)}")
 
@@ -72,7 +88,7 @@ def _meaning(annotation: object) -> set[Signature]:
         return {(("int64", True),)}
     if origin is Array:
         return {((np.dtype(parts[0]).name, True),)}
-    if annotation in (int, bool, np.int64):
+    if annotation in (int, bool, np.int64) or kind_of(annotation):
         return {(("int64", False),)}
     return {(("uint64", False),)} if annotation is np.uint64 else set()
 

@@ -9,6 +9,13 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
+**An example.** Two nodes count from 0 to 2 on their own, and node a may send `go` at 2. A search
+over states has 9 states before that send. Here they are one box, ({0, 1, 2}, {0, 1, 2}) without
+messages, because counting is silent. Sending is an exit, and only a local state that has sent can
+follow it. So the second box is ({2}, {0, 1, 2}) with `go`, and whatever b does on receiving `go` is
+silent there, and joins b's set. If b could ignore `go` in all its local states, the message would
+be dead, sending it would be silent, and one box would be enough.
+
 **Applicability** follows from the IR (`prepare/reduction/locality.py`, `applicability.py`). Each
 action changes at most one node, and reads messages or other nodes, but not both. The messages are
 those of covering (`prepare/reduction/covering.py`): a state with more of them can do all that a

@@ -10,7 +10,7 @@ from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.symmetry import symmetric_sorts
 from ionian.model_check.explore.prepare.reduction.locality import Locality, NotLocal, Unsuited
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.explore.search.boxes.kernel.records import MOST_NODES, MOST_WORDS
+from ionian.model_check.explore.search.boxes.kernel.records import MAX_NODES, MAX_WORDS
 from ionian.spec.language import Protocol, ir
 
 MOST_FLAGS = 60
@@ -23,8 +23,8 @@ def locality_of(protocol: Protocol, options: Options) -> Locality:
         raise NotLocal("a constraint may hold in only part of a box")
     spec, layout = protocol.ir, Layout(protocol)
     locality = Locality.of(spec, message_sets(protocol, options))
-    if not 2 <= layout.size(locality.node) <= MOST_NODES:
-        raise NotLocal(f"boxes need 2 to {MOST_NODES} nodes")
+    if not 2 <= layout.size(locality.node) <= MAX_NODES:
+        raise NotLocal(f"boxes need 2 to {MAX_NODES} nodes")
     for slot in layout.tagged:
         if slot.variable.name not in locality.sent:
             found = f"`{slot.variable.name}` is a large set, but not one of messages"
@@ -33,7 +33,7 @@ def locality_of(protocol: Protocol, options: Options) -> Locality:
     leaving = sum(map(ir.may_leave_scope, spec.actions))
     if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MOST_FLAGS:
         raise NotLocal("the spec has too many actions and witnesses")
-    if layout.fixed_words >= MOST_WORDS or is_costly(protocol):
+    if layout.fixed_words >= MAX_WORDS or is_costly(protocol):
         raise NotLocal("a single state is too large")
     sorts = symmetric_sorts(layout) if options.symmetry else []
     if math.prod(math.factorial(layout.size(sort)) for sort in sorts) > MOST_ORDERS:

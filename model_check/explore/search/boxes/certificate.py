@@ -10,7 +10,7 @@ import numpy as np
 from ionian.model_check.explore.common.certificate import BoxEntry, Certificate
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Link, Long
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
 from ionian.model_check.explore.search.boxes.message_classes import answer_words
 from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.boxes.search import BoxSearch
@@ -33,7 +33,7 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
     sweep.worker_pool.members.clear()  # their memory is no longer needed
     worker.renew(worker.heap.capacity)
     rows = np.concatenate(sweep.kept)
-    is_listed = rows[:, Box.IS_COVERED] == 0
+    is_listed = rows[:, BoxRow.IS_COVERED] == 0
     rows = rows[is_listed]
     links = _Links(sweep, is_listed)
 
@@ -41,17 +41,17 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
     heap = worker.heap
     for start in range(0, len(rows), _ROWS_PER_CALL):
         heap.run(Command.EXPORT, effect_rows, rows=rows[start : start + _ROWS_PER_CALL])
-    values = heap.words[heap[Arena.PER_TASK + Arena.START] : heap[Arena.PER_TASK + Arena.NEXT]]
+    values = heap.words[heap.memory.per_task.start : heap.memory.per_task.next]
 
     size = BoxEntry.SETS + program.nodes
     lists = np.full((len(rows), 1 + size), size, np.int64)
     boxes = lists[:, 1:]
-    boxes[:, BoxEntry.SHARED] = rows[:, Box.SHARED]
-    boxes[:, BoxEntry.MESSAGES] = rows[:, Box.MESSAGE_SET]
+    boxes[:, BoxEntry.SHARED] = rows[:, BoxRow.SHARED]
+    boxes[:, BoxEntry.MESSAGES] = rows[:, BoxRow.MESSAGE_SET]
     boxes[:, BoxEntry.LINKS] = len(values) + links.positions[1:]
-    boxes[:, BoxEntry.SETS :] = rows[:, Box.SETS :]
+    boxes[:, BoxEntry.SETS :] = rows[:, BoxRow.SETS :]
     data = np.concatenate([values, links.data, lists.ravel()])
-    messages = tuple(heap.items(Long.MESSAGES)[1:])
+    messages = tuple(heap.message_words[1:])
     worker.renew(heap.capacity)
     return Certificate(
         message_sets=program.locality.sent,
@@ -68,12 +68,12 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
 def _number_messages(sweep: Sweep, heap: Heap) -> int:
     """Number the messages in an empty heap, replies first. Returns the rows that effects need."""
     program = sweep.worker_pool.engine.program
-    heap.words[At.JOINTS] = heap.new_list([])  # no numbers for permits
-    heap.words[Long.MESSAGES + Item.COUNT] = 1
+    heap.memory.joints = heap.new_list([])  # no numbers for permits
+    heap.memory.messages.count = 1
     for receipt in itertools.chain(*program.reduction.receipts.values()):
         for word in answer_words(program.layout, receipt):
             heap.run(Command.MESSAGE_OF, word)
-    effect_rows = heap[Long.MESSAGES + Item.COUNT]
+    effect_rows = len(heap.message_words)
     for word in sorted(sweep.worker_pool.messages - {0}):
         heap.run(Command.MESSAGE_OF, word)
     return effect_rows

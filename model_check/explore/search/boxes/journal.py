@@ -20,7 +20,7 @@ import numpy as np
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.saved_options import asked_of
 from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
-from ionian.model_check.explore.search.boxes.kernel.records import Box
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import Done, Page, Relaxation, Task
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
@@ -109,7 +109,7 @@ class Journal:
 
     def _read_tasks(self, nodes: int) -> Iterator[Done]:
         for tasks, boxes in zip(*map(self.checkpoints.files, ("tasks", "boxes")), strict=True):
-            rows = np.fromfile(boxes.path, np.int32, boxes.count).reshape(-1, Box.SETS + nodes)
+            rows = np.fromfile(boxes.path, np.int32, boxes.count).reshape(-1, BoxRow.SETS + nodes)
             for words in np.fromfile(tasks.path, np.int64, tasks.count).reshape(-1, _TASK_WORDS):
                 number, kinds, permits, beam, offers, states, new, leaving = words[:8].tolist()
                 counts, first_box = np.split(words[8:], 2)

@@ -13,7 +13,16 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, At, Box, Long, Short
+from ionian.model_check.explore.search.boxes.kernel.records import (
+    UNDECIDED,
+    Box,
+    BoxRow,
+    Label,
+    Local,
+    Move,
+    Set,
+    Shared,
+)
 from ionian.model_check.explore.search.boxes.store import Heap, Rows, numbers_in
 from ionian.model_check.explore.search.boxes.worker import EXACT, BoxWorker
 
@@ -22,13 +31,21 @@ _PROGRESS = 2
 
 
 @dataclass(frozen=True)
-class Visit:
-    """A saturated box. `exit` has the label and the sets by which it follows from `before`."""
+class Exit:
+    """A copy of a `Move`, which the next listing of exits would overwrite."""
 
-    box: int
+    label: Label
+    sets: list[Set[Local]]
+
+
+@dataclass(frozen=True)
+class Visit:
+    """A saturated box. It follows from `before` by an exit, unless it is the first."""
+
+    box: Box
     depth: int
     before: Visit | None
-    exit: list[int]
+    exit: Exit | None
 
 
 class PathSearch:
@@ -36,22 +53,22 @@ class PathSearch:
 
     def __init__(self, worker: BoxWorker, path: Rows, wanted: int, left_out: int = 0) -> None:
         self.heap = worker.begin(EXACT, wanted)
-        self.heap.words[At.LEFT_OUT] = left_out
-        self.first = worker.engine.first[path[0, Box.PARENT]]
+        self.heap.memory.left_out = left_out
+        self.first = worker.engine.first[path[0, BoxRow.PARENT]]
         self.script = list(self._labels(path))
         self.depths: dict[int, int] = {}
         self._label = functools.cache(self.heap.label)
 
     def find(self, flag: int, most: int) -> Visit | None:
         """A box with a flag; None if there is none near the path."""
-        heap, seen, turns = self.heap, set[tuple[int, ...]](), itertools.count(1)
-        waiting: list[tuple[int, int, int, Visit | None, list[int]]] = [(0, 0, 0, None, [])]
+        heap, seen, turns = self.heap, set[tuple[object, ...]](), itertools.count(1)
+        waiting: list[tuple[int, int, int, Visit | None, Exit | None]] = [(0, 0, 0, None, None)]
         while waiting and len(seen) < most:
             cost, _, position, before, step = heapq.heappop(waiting)
-            box = box_behind(heap, before.box, step) if before else heap.box_of(self.first)
+            box = box_behind(heap, before.box, step) if before and step else heap.box_of(self.first)
             visit = Visit(box, before.depth + 1 if before else 0, before, step)
-            flags = heap.run(Command.EXAMINE, box)
-            key = heap[box + Box.SHARED], heap.messages(box + Box.MESSAGES), *heap.sets(box)
+            flags = heap.run(Command.EXAMINE, box.address)
+            key = box.shared, heap.messages(box.messages), *heap.sets(box)
             if key in seen or flags & UNDECIDED:
                 continue
             seen.add(key)
@@ -64,20 +81,19 @@ class PathSearch:
                 heapq.heappush(waiting, (cost + change, next(turns), further, visit, step))
         return None
 
-    def _exits(self, box: int, position: int) -> Iterator[tuple[list[int], int]]:
+    def _exits(self, box: Box, position: int) -> Iterator[tuple[Exit, int]]:
         """The exits that stay near the path, each with the position that it reaches."""
         heap = self.heap
-        cover_mask = heap.messages(box + Box.MESSAGES + heap.capacity)
-        ahead = []
+        cover_mask = heap.messages(box.messages[heap.capacity :])
+        ahead: list[tuple[int, Shared | None, int]] = []
         for further, (shared, messages) in enumerate(self.script[position:], position + 1):
             if shared or messages & ~cover_mask:
                 ahead.append((further, shared, messages & ~cover_mask))
                 break
             if not messages:  # a joint step
-                ahead.append((further, 0, 0))
-        words, size = heap.items(Long.NEXT), 1 + heap.nodes
-        for at in range(0, len(words), size):
-            new, sent = self._label(words[at])
+                ahead.append((further, None, 0))
+        for move in heap.memory.next:
+            new, sent = self._label(move.label)
             fitting = (
                 further
                 for further, shared, messages in ahead
@@ -85,23 +101,28 @@ class PathSearch:
             )
             further = next(fitting, position)
             if further > position or not new:
-                yield words[at : at + size], further
+                yield Exit(move.label, list(move)), further
 
-    def _labels(self, path: Rows) -> Iterator[tuple[int, int]]:
+    def _labels(self, path: Rows) -> Iterator[tuple[Shared | None, int]]:
         """The labels of a path, in the names of its first state."""
         heap, orders = self.heap, self.heap.engine.program.orders
         back = orders[0]
         for number, row in enumerate(path):
             heap.run(Command.READ_ROW, number, rows=path)
             if number:
-                label = heap[Short.OFFER + Box.LABEL]
-                yield heap.label(heap.run(Command.RENAME_LABEL, label, orders.index(back)))
+                label = heap.memory.offer.label.address
+                renamed = heap.run(Command.RENAME_LABEL, label, orders.index(back))
+                yield heap.label(Label(heap.memory, renamed))
             back = tuple(
                 tuple(old[new.index(name)] for name in range(len(new)))
-                for old, new in zip(back, orders[row[Box.ORDER]], strict=True)
+                for old, new in zip(back, orders[row[BoxRow.ORDER]], strict=True)
             )
 
 
-def box_behind(heap: Heap, box: int, step: list[int]) -> int:
+def box_behind(heap: Heap, box: Box, step: Exit) -> Box:
     """The box after an exit, before it is saturated."""
-    return heap.run(Command.BOX_AFTER, box, heap.new_list(step))
+    move = Move(heap.memory, heap.allocate(Move.HEADER + heap.nodes) + Move.HEADER)
+    move.label = step.label
+    for node, members in enumerate(step.sets):
+        move[node] = members
+    return Box(heap.memory, heap.run(Command.BOX_AFTER, box.address, move.address))

@@ -14,39 +14,40 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.native.records import copy_items
 from ionian.model_check.explore.search.audit.reductions import includes
-from ionian.model_check.explore.search.boxes.kernel import records
 from ionian.model_check.explore.search.boxes.kernel.commands import OF_QUORUMS, Command
+from ionian.model_check.explore.search.boxes.kernel.heap import clear
 from ionian.model_check.explore.search.boxes.kernel.records import (
     STEP_VIEW,
     VIOLATION,
-    Box,
-    Closure,
-    Item,
-    Short,
-    Test,
+    Label,
+    Local,
+    Shared,
+    Steps,
+    Transition,
 )
-from ionian.model_check.explore.search.boxes.path_confirmation import Visit, box_behind
+from ionian.model_check.explore.search.boxes.path_confirmation import Exit, Visit, box_behind
 from ionian.model_check.explore.search.boxes.store import Heap, numbers_in
 from ionian.model_check.shared.running.evaluation import outcome, successors
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import State, Step
 
-_MOST_SUSPECTS = 2000
-Costs = dict[int, int]
+_MAX_SUSPECTS = 2000
+Costs = dict[Local, int]
 """For the local states of a node: about how many steps lead to each."""
 
 
 @dataclass(frozen=True)
 class _Move:
-    """A step of one node. `needs` and `sends` are sets of messages; `shared` is new, or 0."""
+    """A step of one node. `needs` and `sends` are sets of messages; `shared` is new, or None."""
 
-    source: int
-    target: int
+    source: Local
+    target: Local
     action: str
     needs: int
     sends: int
-    shared: int
+    shared: Shared | None
     cost: int
     flags: int
 
@@ -56,7 +57,7 @@ class _Stage:
     """The last move to each local state of a node. `sends` is a message that may not be needed."""
 
     node: int
-    ways: dict[int, _Move]
+    last_moves: dict[Local, _Move]
     is_one_move: bool
     sends: int = 0
 
@@ -65,9 +66,9 @@ class _Stage:
 class _JointStage:
     """A joint step, from a shared value and the local states of each node."""
 
-    shared: int
+    shared: Shared
     before: list[Costs]
-    label: int
+    label: Label
 
 
 class Unfolding:
@@ -79,10 +80,10 @@ class Unfolding:
         self.stages: list[_Stage | _JointStage] = []
         self.prices: dict[int, int] = {}
         self.box = heap.box_of(first)
-        self.start = [heap[self.box + Box.SHARED], *(heap[s] for s in heap.sets(self.box))]
-        self.costs = [{local: 0} for local in self.start[1:]]
+        self.first_shared, self.start = self.box.shared, [s[0] for s in heap.sets(self.box)]
+        self.costs = [{local: 0} for local in self.start]
         exits = []
-        while visit.before is not None:
+        while visit.before and visit.exit:
             exits.append(visit.exit)
             visit = visit.before
         self._saturate()
@@ -94,72 +95,72 @@ class Unfolding:
 
     def _saturate(self) -> None:
         heap, box = self.heap, self.box
-        while heap.run(Command.ADVANCE, box):
-            news = heap.messages(box + Box.MESSAGES)
-            news &= ~heap.messages(box + Box.MESSAGES + heap.capacity)
+        while heap.run(Command.ADVANCE, box.address):
+            news = heap.messages(box.messages)
+            news &= ~heap.messages(box.messages[heap.capacity :])
             for node in range(heap.nodes):
-                closure, moves = heap[box + Box.CLOSURES + node], self._moves(node)
+                closure, moves = box.closures[node], self._moves(node)
                 self.stages.append(_Stage(node, _spread(self.costs[node], moves), False))
-                eager = news & heap.messages(closure + Closure.BITS, heap[closure + Closure.WIDTH])
+                eager = news & heap.messages(closure.bits, closure.width)
                 news &= ~eager
                 for message in numbers_in(eager):
-                    costs, ways = self._after(node, moves, 0, 1 << message)
+                    costs, last_moves = self._after(node, moves, None, 1 << message)
                     self.prices[message] = min(costs.values()) - min(self.costs[node].values())
-                    self.stages.append(_Stage(node, ways, True, 1 << message))
+                    self.stages.append(_Stage(node, last_moves, True, 1 << message))
                     self.stages.append(_Stage(node, _spread(costs, moves), False, 1 << message))
 
-    def _leave(self, step: list[int]) -> None:
-        heap, (label, *after) = self.heap, step
+    def _leave(self, step: Exit) -> None:
+        heap, label, after = self.heap, step.label, step.sets
         before = heap.sets(self.box)
         for node in range(heap.nodes):
-            exits = heap.items(heap[heap[self.box + Box.CLOSURES + node] + Closure.EXITS])
-            own = dict(zip(exits[::2], exits[1::2], strict=True)).get(label)
+            own = {each.label: each.targets for each in self.box.closures[node].exits}.get(label)
             if after == [*before[:node], own, *before[node + 1 :]]:
-                self.costs[node], ways = self._after(node, self._moves(node), *heap.label(label))
-                self.stages.append(_Stage(node, ways, True))
+                self.costs[node], last_moves = self._after(
+                    node, self._moves(node), *heap.label(label)
+                )
+                self.stages.append(_Stage(node, last_moves, True))
                 break
         else:
-            self.stages.append(_JointStage(heap[self.box + Box.SHARED], self.costs, label))
+            self.stages.append(_JointStage(self.box.shared, self.costs, label))
         self.costs = [
-            {local: costs.get(local, 1 + min(costs.values())) for local in heap.items(members)}
+            {local: costs.get(local, 1 + min(costs.values())) for local in members}
             for costs, members in zip(self.costs, after, strict=True)
         ]
         self.box = box_behind(heap, self.box, step)
 
     def _after(
-        self, node: int, moves: Mapping[int, list[_Move]], shared: int, sends: int
-    ) -> tuple[Costs, dict[int, _Move]]:
+        self, node: int, moves: Mapping[Local, list[_Move]], shared: Shared | None, sends: int
+    ) -> tuple[Costs, dict[Local, _Move]]:
         """The local states after one move that has a label, and the cheapest such move to each."""
-        costs, ways = Costs(), dict[int, _Move]()
+        costs, last_moves = Costs(), dict[Local, _Move]()
         for move in itertools.chain(*moves.values()):
             cost = self.costs[node][move.source] + move.cost
             has_label = move.shared == shared and not sends & ~move.sends
             if has_label and cost < costs.get(move.target, math.inf):
-                costs[move.target], ways[move.target] = cost, move
-        return costs, ways
+                costs[move.target], last_moves[move.target] = cost, move
+        return costs, last_moves
 
-    def _moves(self, node: int) -> dict[int, list[_Move]]:
+    def _moves(self, node: int) -> dict[Local, list[_Move]]:
         """The moves of each local state of a node, in the current box."""
-        heap, closure = self.heap, self.heap[self.box + Box.CLOSURES + node]
-        width = heap[closure + Closure.WIDTH]
-        received = heap.items(closure + Closure.BITS + width, width) + [0] * (heap.capacity - width)
-        heap.words[Short.RECEIVED :][: heap.capacity] = received
-        members = heap.items(heap[closure + Closure.SET])
-        return {local: list(self._moves_of(local, received)) for local in members}
+        heap, closure = self.heap, self.box.closures[node]
+        clear(heap.memory.received, heap.capacity)
+        copy_items(heap.memory.received, closure.bits[closure.width :], closure.width)
+        received = heap.messages(heap.memory.received)
+        return {local: list(self._moves_of(local, received)) for local in closure.members}
 
-    def _moves_of(self, local: int, received: list[int]) -> Iterator[_Move]:
+    def _moves_of(self, local: Local, received: int) -> Iterator[_Move]:
         heap, actions = self.heap, sum(self.actions)
-        counted = heap.messages(Short.RECEIVED) & heap.messages(Short.COUNTED)
-        for which in (0, 1, OF_QUORUMS) if heap[records.At.COUNTED_KINDS] else (0, 1):
-            steps = heap.vector(
-                heap.run(Command.STEPS_OF, local, which, heap[self.box + Box.SHARED])
-            )
-            for word, mask, target, label, flags in steps.reshape(-1, records.Step.SIZE).tolist():
-                enabling = (mask & received[word]) % 2**64 << 64 * word
-                if enabling and target:
+        counted = received & heap.messages(heap.memory.counted)
+        for which in (0, 1, OF_QUORUMS) if heap.memory.counted_kinds else (0, 1):
+            found = heap.run(Command.STEPS_OF, local.address, which, self.box.shared.address)
+            steps = Steps(heap.memory, found)
+            for step in steps.start[: steps.count]:
+                enabling = int(step.mask) % 2**64 << 64 * int(step.word) & received
+                if enabling and (target := step.target):
+                    flags = int(step.flags)
                     price, message = min((self.prices.get(m, 0), m) for m in numbers_in(enabling))
                     needs = counted if which == OF_QUORUMS else 1 << message
-                    shared, sends = heap.label(label)
+                    shared, sends = heap.label(step.label)
                     action = self.actions[flags & actions]
                     yield _Move(local, target, action, needs, sends, shared, 1 + price, flags)
 
@@ -168,8 +169,8 @@ class Unfolding:
     def steps(self, checks: Checks) -> list[Step] | None:
         """The steps to a violation; None if CPython finds none where the loops did."""
         heap = self.heap
-        shared, messages = heap[self.box + Box.SHARED], heap.messages(self.box + Box.MESSAGES)
-        for ends in itertools.islice(self._suspects(), _MOST_SUSPECTS):
+        shared, messages = self.box.shared, heap.messages(self.box.messages)
+        for ends in itertools.islice(self._suspects(), _MAX_SUSPECTS):
             state = heap.state_of([shared, *ends], messages)
             if checks.state(state):
                 for message in numbers_in(messages):
@@ -184,7 +185,7 @@ class Unfolding:
                     return [*self._taken(self._back(ends, needed)), step]
         return None
 
-    def _suspects(self) -> Iterator[Sequence[int]]:
+    def _suspects(self) -> Iterator[Sequence[Local]]:
         """Local states for all nodes, in or after which the violation is likely."""
         heap = self.heap
         choices = [sorted(costs, key=costs.__getitem__) for costs in self.costs]
@@ -194,35 +195,36 @@ class Unfolding:
             for local in some:
                 if any(move.flags & VIOLATION for move in moves[local]):
                     yield [*cheapest[:node], local, *cheapest[node + 1 :]]
-        if test := heap[Short.VIOLATING]:
-            *views, transition = heap.items(Short.VIOLATING + 1, heap[test + Test.NODES] + 1)
-            seen = [(view, heap[test + Test.VIEW]) for view in views]
-            seen += [(heap[transition], STEP_VIEW)] if heap[test + Test.ON_STEP] else []
+        if test := heap.memory.violated:
+            picked = heap.memory.violating
+            seen = [(view, test.view) for view in picked[: test.nodes]]
+            if test.on_step:
+                seen.append((Transition(heap.memory, picked[test.nodes].address).before, STEP_VIEW))
             # The other nodes had their samples, which may be a part of the cause.
-            fitting = [[heap[members]] for members in heap.sets(self.box)]
+            fitting = [[members[0]] for members in heap.sets(self.box)]
             for view, number in seen:
                 node = heap.items(view)[-1]
-                fitting[node] = [
-                    x for x in choices[node] if heap[heap[x + Item.VIEWS] + number] == view
-                ]
+                fitting[node] = [x for x in choices[node] if x.views[number] == view]
             yield from itertools.product(*fitting)
         yield from itertools.product(*choices)
 
-    def _back(self, last: Sequence[int], needed: int) -> list[_Move]:
+    def _back(self, last: Sequence[Local], needed: int) -> list[_Move]:
         ends, moves = list(last), []
         for stage in reversed(self.stages):
             if isinstance(stage, _JointStage):
                 moves.append(self._joint_move(stage, ends))
                 continue
-            while (not stage.sends or stage.sends & needed) and ends[stage.node] in stage.ways:
-                moves.append(move := stage.ways[ends[stage.node]])
+            while (not stage.sends or stage.sends & needed) and ends[
+                stage.node
+            ] in stage.last_moves:
+                moves.append(move := stage.last_moves[ends[stage.node]])
                 ends[stage.node] = move.source
                 needed |= move.needs
                 if stage.is_one_move:
                     break
         return moves[::-1]
 
-    def _joint_move(self, stage: _JointStage, ends: list[int]) -> _Move:
+    def _joint_move(self, stage: _JointStage, ends: list[Local]) -> _Move:
         """Let CPython find a joint step to `ends`. They become the local states before it."""
         heap, (shared, sends) = self.heap, self.heap.label(stage.label)
         goal = heap.state_of([shared or stage.shared, *ends], sends)
@@ -237,7 +239,7 @@ class Unfolding:
         raise EngineError("internal error: CPython cannot take a joint step of the search")
 
     def _taken(self, moves: list[_Move]) -> list[Step]:
-        state, parts, steps = self.first, list(self.start), []
+        state, parts, steps = self.first, [self.first_shared, *self.start], []
         for move in moves:
             parts[0] = move.shared or parts[0]
             parts[1 + self.heap.items(move.target)[-1]] = move.target
@@ -259,15 +261,15 @@ class Unfolding:
         return None
 
 
-def _spread(costs: Costs, moves: Mapping[int, list[_Move]]) -> dict[int, _Move]:
+def _spread(costs: Costs, moves: Mapping[Local, list[_Move]]) -> dict[Local, _Move]:
     """Lower the costs by moves that keep the shared value. Returns the last move of each path."""
-    ways = {}
-    waiting = sorted((cost, local) for local, cost in costs.items() if local in moves)
+    last_moves = {}
+    waiting = sorted((cost, x.address, x) for x, cost in costs.items() if x in moves)
     while waiting:
-        cost, local = heapq.heappop(waiting)
+        cost, _, local = heapq.heappop(waiting)
         for move in moves[local] if cost == costs[local] else ():
             stays = not move.shared and move.target in moves
             if stays and cost + move.cost < costs.get(move.target, math.inf):
-                costs[move.target], ways[move.target] = cost + move.cost, move
-                heapq.heappush(waiting, (cost + move.cost, move.target))
-    return ways
+                costs[move.target], last_moves[move.target] = cost + move.cost, move
+                heapq.heappush(waiting, (cost + move.cost, move.target.address, move.target))
+    return last_moves

@@ -6,6 +6,7 @@ import functools
 import itertools
 import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any
 
 import numpy as np
 import numpy.typing as npt
@@ -20,19 +21,25 @@ from ionian.model_check.explore.native.compiling.compiler import (
     compiled,
 )
 from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import Items, List
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.kernel import commands
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.heap import MOST_HEAP
+from ionian.model_check.explore.search.boxes.kernel.heap import MAX_HEAP, allocate
 from ionian.model_check.explore.search.boxes.kernel.records import (
-    MOST_WORDS,
+    MAX_WORDS,
     UNDECIDED,
-    Arena,
-    At,
     Box,
+    BoxRow,
     Failure,
-    Item,
-    Long,
+    Joint,
+    Label,
+    Local,
+    Memory,
+    Set,
+    Shared,
+    Test,
     Vector,
 )
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
@@ -106,120 +113,131 @@ class BoxEngine(Engine):
 
 
 class Heap:
-    """The memory of one worker. `heap[address]` is a word."""
+    """The memory of one worker."""
 
     def __init__(self, engine: BoxEngine, catalog_id: int, capacity: int) -> None:
         self.engine, self.nodes, self.capacity = engine, engine.program.nodes, capacity
-        self.words = words = reserved(MOST_HEAP, Long.END)
-        size = (len(words) - Long.END) // 2
-        for arena, start in ((Arena.PERMANENT, Long.END), (Arena.PER_TASK, Long.END + size)):
-            words[arena : arena + 3] = start, start, start + size // 3
-        words[At.NODES], words[At.FIXED] = self.nodes, engine.layout.fixed_words
-        words[At.CAPACITY], words[At.WIDTH], words[At.PERMITS] = capacity, 1, 1
-        words[At.BOX_SIZE], words[At.CATALOG_ID] = Box.MESSAGES + 2 * capacity, catalog_id
+        self.words = reserved(MAX_HEAP, Memory.SIZE)
+        self.memory = memory = Memory(self.words)
+        memory.size, size = len(self.words), (len(self.words) - Memory.SIZE) // 2
+        for arena, start in (memory.permanent, Memory.SIZE), (memory.per_task, Memory.SIZE + size):
+            arena.start, arena.next, arena.limit = start, start, start + size // 3
+        memory.nodes, memory.fixed = self.nodes, engine.layout.fixed_words
+        memory.capacity, memory.width, memory.permits = capacity, 1, 1
+        memory.box_size, memory.catalog_id = Box.SIZE + 2 * capacity, catalog_id
         self._describe_rows()
         self._describe_tests()
         self.link()
 
-    def __getitem__(self, address: int) -> int:
-        return self.words.item(address)
+    @property
+    def message_words(self) -> list[int]:
+        """The word of each message, by its number."""
+        return self.items(self.memory.messages)
 
     def link(self) -> None:
         """Point the loops to the program, which is optimized once it has been called often."""
-        seconds, self.words[At.QUESTIONS] = self[At.QUESTIONS] * _SECONDS_PER_ANSWER, 0
-        self.words[At.PROGRAM] = address_of(self.engine.code.answer, _ANSWER, seconds)
+        seconds, self.memory.questions = self.memory.questions * _SECONDS_PER_ANSWER, 0
+        self.memory.program = address_of(self.engine.code.answer, _ANSWER, seconds)
 
     def run(
         self, command: int, first: int = 0, second: int = 0, third: int = 0, rows: Rows = NO_ROWS
     ) -> int:
         """Run a `Command`. After an exception, the heap is unusable."""
         result = self.engine.loops(self.words, rows.ravel(), command, first, second, third)
-        match self[At.FAILURE]:
+        match self.memory.failure:
             case 0:
                 return int(result)
             case Failure.NO_MEMORY:
                 raise MemoryError
-            case Failure.MANY_MESSAGES if self.capacity < MOST_WORDS:
+            case Failure.MANY_MESSAGES if self.capacity < MAX_WORDS:
                 raise ManyMessages
             case Failure.MANY_MESSAGES:
-                raise NotLocal(f"there are more than {64 * MOST_WORDS:,} different messages")
+                raise NotLocal(f"there are more than {64 * MAX_WORDS:,} different messages")
         raise NotLocal("a box has too many local states")
 
-    def new_list(self, items: Sequence[int] | Words) -> int:
-        """The address of a new list."""
-        at = self._allocate(1 + len(items)) + 1
-        self.words[at + Item.COUNT], self.words[at : at + len(items)] = len(items), items
-        return at
+    def new_list(self, items: Sequence[Any] | Words) -> List[Any]:
+        """A new list of numbers or records."""
+        new = List[Any](self.memory, self.allocate(1 + len(items)) + 1)
+        new.count = len(items)
+        self.words[new.address :][: len(items)] = list(map(int, items))
+        return new
 
-    def items(self, at: int, count: int | None = None) -> list[int]:
-        """The contents of a list or a record, or a given number of words."""
-        end = at + (self[at + Item.COUNT] if count is None else count)
-        found: list[int] = self.words[at:end].tolist()
+    def allocate(self, count: int) -> int:
+        """The address of some new zeros."""
+        return int(allocate(self.memory, self.memory.permanent, count))
+
+    def items(self, items: List[Word]) -> list[int]:
+        """The numbers of a list."""
+        found: list[int] = self.words[items.address : items.address + items.count].tolist()
         return found
 
-    def vector(self, at: int) -> Words:
+    def vector(self, vector: Vector[Items[Word]]) -> Words:
         """The contents of a vector, until it grows."""
-        return self.words[self[at + Vector.START] :][: self[at + Vector.COUNT]]
+        return self.words[vector.start.address :][: vector.count]
 
-    def rows(self, vector: int) -> Rows:
+    def rows(self, vector: Vector[Items[Word]]) -> Rows:
         """A copy of the rows in a vector."""
-        return self.vector(vector).astype(np.int32).reshape(-1, Box.SETS + self.nodes)
+        return self.vector(vector).astype(np.int32).reshape(-1, BoxRow.SETS + self.nodes)
 
-    def messages(self, at: int, width: int | None = None) -> int:
+    def messages(self, bits: Items[Word], width: int | None = None) -> int:
         """A set of messages, as the bits of one number."""
-        words = self.words[at : at + (width or self.capacity)]
+        words = self.words[bits.address : bits.address + (width or self.capacity)]
         return int.from_bytes(words.astype("<i8").tobytes(), "little")
 
-    def label(self, label: int) -> tuple[int, int]:
-        """The new shared value or 0, and the messages."""
-        shared, *messages = self.items(label) if label else [0]
-        return shared, sum(1 << message for message in messages)
+    def label(self, label: Label) -> tuple[Shared | None, int]:
+        """The new shared value, and the messages."""
+        if not label:
+            return None, 0
+        return label.shared or None, sum(1 << message for message in self.items(label)[1:])
 
-    def sets(self, box: int) -> list[int]:
+    def sets(self, box: Box) -> list[Set[Local]]:
         """The set of each node."""
-        return self.items(box + Box.SETS, self.nodes)
+        return list(box.sets[: self.nodes])
 
-    def box_of(self, state: State) -> int:
+    def box_of(self, state: State) -> Box:
         """A new box with one state."""
-        row = self.engine.layout.pack(state)
-        return self.run(Command.BOX_OF_STATE, self.new_list(row), len(row))
+        row = self.new_list(self.engine.layout.pack(state))
+        return Box(self.memory, self.run(Command.BOX_OF_STATE, row.address))
 
-    def state_of(self, parts: Iterable[int], messages: int) -> State:
+    def state_of(self, parts: Iterable[List[Word]], messages: int) -> State:
         """The state with a shared value, a local state of each node, and some messages."""
-        values = (self.items(part, self.engine.layout.fixed_words) for part in parts)
-        row = [sum(words) for words in zip(*values, strict=True)]
+        row = [sum(words) for words in zip(*map(self.items, parts), strict=True)][:-1]
         for message in numbers_in(messages):
-            if (word := self[Long.MESSAGES + message]) < 0:
+            if (word := int(self.memory.messages[message])) < 0:
                 row[~word >> 6] |= 1 << (~word & 63)
             else:
                 row.append(word)
         return self.engine.layout.unpack_state(row)
 
-    def _allocate(self, count: int) -> int:
-        self.words[Arena.PERMANENT + Arena.NEXT] += count
-        return self[Arena.PERMANENT + Arena.NEXT] - count
-
-    def _new_lists(self, lists: Iterable[Sequence[int]]) -> int:
+    def _new_lists(self, lists: Iterable[Sequence[Any]]) -> List[Any]:
         return self.new_list([self.new_list(items) for items in lists])
 
     def _describe_rows(self) -> None:
-        engine, words, program = self.engine, self.words, self.engine.program
+        engine, memory, program = self.engine, self.memory, self.engine.program
         locality, notes = program.locality, engine.notes_of_its_own()
         engine.clear(notes)
-        words[At.NOTES] = self.new_list(notes)
-        words[At.BASE] = self.new_list(engine.base & ~np.array(engine.mask(locality.sent)))
-        words[At.MESSAGE_MASK] = self.new_list(engine.mask(locality.sent))
-        words[At.SHARED_MASK] = self.new_list(engine.mask(locality.shared))
-        words[At.NODE_MASKS] = self._new_lists(map(engine.mask_of_node, range(self.nodes)))
-        words[At.ORDERS] = self._new_lists(list(itertools.chain(*o)) for o in program.orders)
-        words[At.MESSAGE_IMAGES] = self._allocate(64 * self.capacity * len(program.orders))
+        memory.notes = self.new_list(notes)
+        memory.base = self.new_list(engine.base & ~np.array(engine.mask(locality.sent)))
+        memory.message_mask = self.new_list(engine.mask(locality.sent))
+        memory.shared_mask = self.new_list(engine.mask(locality.shared))
+        memory.node_masks = self._new_lists(map(engine.mask_of_node, range(self.nodes)))
+        memory.orders = self._new_lists(list(itertools.chain(*o)) for o in program.orders)
+        images = self.allocate(64 * self.capacity * len(program.orders))
+        memory.message_images = Items[Word](memory, images)
         receipts = (owned.action for owned in locality.actions if owned.receives)
-        words[At.HAS_SHARED_RECEIPTS] = any(map(locality.touches_shared, receipts))
-        words[At.COUNTED_KINDS] = program.counted_kinds
-        words[Long.MESSAGES + Item.COUNT] = 1 + len(locality.joint)
+        memory.has_shared_receipts = any(map(locality.touches_shared, receipts))
+        memory.counted_kinds = program.counted_kinds
+        memory.messages.count = 1 + len(locality.joint)
+
+    def _new_test(self, number: int, flags: int, view: int, group: TestGroup) -> Test:
+        test = Test(self.memory, self.allocate(Test.SIZE))
+        test.number, test.flags, test.view, test.nodes = number, flags, view, group.nodes
+        test.reads_shared, test.on_step = group.reads_shared, group.on_step
+        test.reads_messages = group.reads_messages
+        return test
 
     def _describe_tests(self) -> None:
-        words, program = self.words, self.engine.program
+        memory, program = self.memory, self.engine.program
         receipts = itertools.chain(*program.reduction.receipts.values())
         cells = frozenset(name for receipt in receipts for name, _ in receipt.cells)
         wide = TestGroup(0, False, True, [p for t in program.tests if t.on_step for p in t.members])
@@ -230,27 +248,21 @@ class Heap:
                 views.append(names)
             return views.index(names)
 
-        words[At.WIDE_STEP_FLAGS] = wide.flags
-        words[At.TESTS] = self._new_lists(
-            (number, t.flags, view(t.view), t.nodes, t.reads_shared, t.on_step, t.reads_messages)
-            for number, t in enumerate(program.tests)
-        )
+        memory.wide_step_flags = wide.flags
+        tests = [self._new_test(i, t.flags, view(t.view), t) for i, t in enumerate(program.tests)]
+        memory.tests = self.new_list(tests)
         joints = []
         for permit, owned in enumerate(program.locality.joint, 1):
-            seen = view(owned.foreign)
-            is_enabled = (
-                -program.joint_group(permit),
-                UNDECIDED,
-                seen,
-                self.nodes,
-                True,
-                False,
-                False,
-            )
-            test = 0 if owned.owner else self.new_list(is_enabled)
-            joints.append((permit, seen, owned.relaxed is not None, test))
-        words[At.JOINTS] = self._new_lists(joints)
-        words[At.VIEW_MASKS] = self._new_lists(map(self.engine.mask, views))
+            joints.append(joint := Joint(memory, self.allocate(Joint.SIZE)))
+            joint.permit, joint.view = permit, view(owned.foreign)
+            joint.is_relaxed = owned.relaxed is not None
+            if not owned.owner:
+                whole = TestGroup(self.nodes, reads_shared=True, on_step=False)
+                joint.test = self._new_test(
+                    -program.joint_group(permit), UNDECIDED, joint.view, whole
+                )
+        memory.joints = self.new_list(joints)
+        memory.view_masks = self._new_lists(map(self.engine.mask, views))
 
 
 def numbers_in(bits: int) -> Iterator[int]:

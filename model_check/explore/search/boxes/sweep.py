@@ -10,7 +10,7 @@ from dataclasses import dataclass
 import numpy as np
 
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
-from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, VIOLATION, Box
+from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, VIOLATION, BoxRow
 from ionian.model_check.explore.search.boxes.store import Rows
 from ionian.model_check.explore.search.boxes.worker import Done, Relaxation, Task
 from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
@@ -69,7 +69,7 @@ class Sweep:
         for number, shared in enumerate(values, len(self.kept)):
             earlier, given = self.uncovered(shared), np.concatenate(self._waiting.pop(shared))
             # Shallow boxes cover more, and give shorter runs.
-            given = given[np.argsort(given[:, Box.DEPTH], kind="stable")[:most_rows]]
+            given = given[np.argsort(given[:, BoxRow.DEPTH], kind="stable")[:most_rows]]
             rows = np.concatenate([*earlier, given])
             tasks.append(Task(number, self.relaxation, wanted, len(rows) - len(given), rows))
         self._waiting.clear()
@@ -82,20 +82,20 @@ class Sweep:
             self.boxes += len(done.kept)
             self.offers += done.offers
             self.states += done.states
-            self.depth = int(done.kept[:, Box.DEPTH].max(initial=self.depth))
+            self.depth = int(done.kept[:, BoxRow.DEPTH].max(initial=self.depth))
             self._deliver(done.sent)
         self._note_flags(results)
 
     def uncovered(self, shared: bytes) -> list[Rows]:
         """The boxes of a shared value that were expanded."""
         kept = (self.kept[number] for number in self.tasks_of.get(shared, ()))
-        return [rows[rows[:, Box.IS_COVERED] == 0] for rows in kept]
+        return [rows[rows[:, BoxRow.IS_COVERED] == 0] for rows in kept]
 
     def path(self, flagged: FlaggedBox) -> Rows:
         """The path from an initial state to a flagged box."""
         rows = [self.kept[flagged.task][flagged.box]]
-        while rows[-1][Box.SOURCE] >= 0:
-            rows.append(self.kept[rows[-1][Box.SOURCE]][rows[-1][Box.PARENT]])
+        while rows[-1][BoxRow.SOURCE] >= 0:
+            rows.append(self.kept[rows[-1][BoxRow.SOURCE]][rows[-1][BoxRow.PARENT]])
         return np.array(rows[::-1])
 
     def _deliver(self, rows: Rows) -> None:
@@ -103,8 +103,8 @@ class Sweep:
         if not len(rows):
             return
         catalog, places = (
-            self.worker_pool.own.catalog(int(rows[0, Box.CATALOG_ID])),
-            rows[:, Box.SHARED],
+            self.worker_pool.own.catalog(int(rows[0, BoxRow.CATALOG_ID])),
+            rows[:, BoxRow.SHARED],
         )
         fixed = self.worker_pool.engine.layout.fixed_words
         cuts = np.flatnonzero(places[1:] != places[:-1]) + 1
@@ -120,5 +120,7 @@ class Sweep:
             known = self.flagged_boxes[1 << bit]
             if len(known) < _FLAGGED_BOXES:
                 firsts = ((done, int(done.first_box[bit])) for done in results if done.counts[bit])
-                new = (FlaggedBox(int(d.kept[box, Box.DEPTH]), d.number, box) for d, box in firsts)
+                new = (
+                    FlaggedBox(int(d.kept[box, BoxRow.DEPTH]), d.number, box) for d, box in firsts
+                )
                 known += sorted(new)[:_FLAGGED_BOXES]

@@ -11,16 +11,10 @@ from typing import TypeVar
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.heap import MOST_HEAP
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    At,
-    Box,
-    Link,
-    Long,
-    Short,
-    Vector,
-)
+from ionian.model_check.explore.search.boxes.kernel.heap import MAX_HEAP
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
 from ionian.model_check.explore.search.boxes.store import (
     FIRST_CAPACITY,
     BoxEngine,
@@ -126,8 +120,8 @@ class BoxWorker:
                 done.append(self._result(self.waiting.popleft()))
             if time.perf_counter() > end:
                 break
-        boxes = self.heap[Vector.BOXES + Vector.COUNT] - self.heap[At.EARLIER]
-        boxes = max(0, boxes) * self._has_begun
+        task = self.heap.memory.task
+        boxes = max(0, int(task.boxes.count - task.earlier)) * self._has_begun
         return Report(self.page(), done, boxes, memory.held(), [*self._messages_so_far()])
 
     def first_rows(self) -> Rows:
@@ -135,16 +129,16 @@ class BoxWorker:
         heap = self.begin(EXACT, 0)
         for number, state in enumerate(self.engine.first):
             box = heap.box_of(state)
-            heap.words[box + Box.SOURCE], heap.words[box + Box.PARENT] = -1, number
-            heap.run(Command.SEND, box)
-        return heap.rows(Vector.SENT)
+            box.source, box.parent = -1, number
+            heap.run(Command.SEND, box.address)
+        return heap.rows(heap.memory.task.sent)
 
     def begin(self, relaxation: Relaxation, wanted: int, number: int = 0, earlier: int = 0) -> Heap:
         """Empty the per-task arena, for a task or for other work."""
         if relaxation != self._relaxation:
             self.heap.run(Command.RELAX, relaxation.kinds, relaxation.permits)
             self._relaxation = relaxation
-        self.heap.words[[At.LEFT_OUT, At.MOST_BOXES]] = 0, relaxation.beam or MOST_HEAP
+        self.heap.memory.left_out, self.heap.memory.max_boxes = 0, relaxation.beam or MAX_HEAP
         self.heap.run(Command.BEGIN, number, earlier, wanted)
         return self.heap
 
@@ -166,7 +160,7 @@ class BoxWorker:
 
     def catalog(self, catalog_id: int) -> Words:
         """This worker's copy of a catalog."""
-        return self.heap.vector(Long.CATALOGS + Vector.SIZE * catalog_id)
+        return self.heap.vector(self.heap.memory.catalogs[catalog_id])
 
     def read(self, pages: Iterable[Page]) -> None:
         """Add pages to the catalogs."""
@@ -183,7 +177,7 @@ class BoxWorker:
         return Page(self.catalog_id, words)
 
     def _messages_so_far(self) -> set[int]:
-        self._messages.update(self.heap.items(Long.MESSAGES))
+        self._messages.update(self.heap.message_words)
         return self._messages
 
     def _advance(self) -> int:
@@ -195,15 +189,16 @@ class BoxWorker:
 
     def _result(self, task: Task) -> Done:
         heap, self._has_begun = self.heap, False
-        sent, links = heap.rows(Vector.SENT), heap.vector(Vector.LINKS).reshape(-1, Link.SIZE)
+        ended = heap.memory.task
+        sent, links = heap.rows(ended.sent), heap.vector(ended.links).reshape(-1, Link.SIZE)
         return Done(
             task.number,
             task.relaxation,
-            heap[At.OFFERS],
-            heap[At.STATES],
-            heap.words[Short.COUNTS :][:64].copy(),
-            heap.words[Short.FIRST_BOX :][:64].copy(),
-            heap.rows(Vector.KEPT),
-            sent[np.argsort(sent[:, Box.SHARED], kind="stable")],
+            int(ended.offers),
+            int(ended.states),
+            np.array(array_of(ended.counts, 64)),
+            np.array(array_of(ended.first_box, 64)),
+            heap.rows(ended.kept),
+            sent[np.argsort(sent[:, BoxRow.SHARED], kind="stable")],
             links.astype(np.int32) if self.engine.options.certify else None,
         )

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.common.contract import Stopped, WorkerLost
 from ionian.model_check.explore.search.boxes.journal import Journal
-from ionian.model_check.explore.search.boxes.kernel.records import MOST_CATALOGS, Long
+from ionian.model_check.explore.search.boxes.kernel.records import MAX_CATALOGS
 from ionian.model_check.explore.search.boxes.store import BoxEngine
 from ionian.model_check.explore.search.boxes.worker import (
     SLICE_SECONDS,
@@ -29,7 +29,7 @@ StartWorkers = Callable[[BoxEngine, int], Sequence[Work]]
 
 FEW_ROWS = 128
 """A round with fewer rows is not worth a second thread, whose memo tables start empty."""
-_MOST_STARTS = 3
+_MAX_STARTS = 3
 
 
 @dataclass(eq=False)
@@ -61,7 +61,7 @@ class WorkerPool:
         self.start_seconds = 0.0
         self.first_rows = self._own.with_room(self._own.first_rows)
         self._note(self._own.page(), [])
-        self.messages = set(self._own.heap.items(Long.MESSAGES))
+        self.messages = set(self._own.heap.message_words)
         """The words of all messages that the workers have met."""
 
     @property
@@ -137,8 +137,8 @@ class WorkerPool:
         while not self.start_workers and len(self.members) < threads:
             self._add(BoxWorker(self.engine, self._next_catalog_id).work)
         while self.start_workers and not self.members:
-            if self._starts == _MOST_STARTS:
-                raise Stopped(f"all workers were lost, {_MOST_STARTS} times")
+            if self._starts == _MAX_STARTS:
+                raise Stopped(f"all workers were lost, {_MAX_STARTS} times")
             self._starts += 1
             began = time.perf_counter()
             with suppress(WorkerLost):
@@ -147,8 +147,8 @@ class WorkerPool:
             self.start_seconds += time.perf_counter() - began
 
     def _add(self, work: Work) -> None:
-        if self._next_catalog_id >= MOST_CATALOGS:
-            raise Stopped(f"a search can have {MOST_CATALOGS:,} workers in all")
+        if self._next_catalog_id >= MAX_CATALOGS:
+            raise Stopped(f"a search can have {MAX_CATALOGS:,} workers in all")
         self.members.append(_Member(work, self._next_catalog_id))
         self._next_catalog_id += 1
 

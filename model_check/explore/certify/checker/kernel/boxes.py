@@ -7,173 +7,164 @@ of the box. If it holds there, its conjuncts for the chosen nodes hold in all of
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.closure import check_closure
-from ionian.model_check.explore.certify.checker.kernel.inclusion import find_absent, is_contained
-from ionian.model_check.explore.certify.checker.kernel.loading import (
-    Box,
-    box_size,
+from ionian.model_check.explore.common.certificate import BoxEntry
+from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.records import NULL, Items, List, PackedList
+
+from .closure import check_closure
+from .inclusion import find_absent, is_contained
+from .loading import (
+    clear_messages,
     grouped,
     load_box,
     load_links,
     local_in,
     masked,
     messages_of,
-    set_of,
     shared_in,
+    singleton,
 )
-from ionian.model_check.explore.certify.checker.kernel.memory import (
-    NOTE,
-    At,
-    Failure,
-    Kind,
-    Scratch,
-    add_bit,
-    append,
-    copy,
-    end,
-    fail,
-    intern,
-    length,
-    pair,
-    recall,
-    remember,
-    zeros,
-)
-from ionian.model_check.explore.certify.checker.kernel.rows import check_state, list_messages
-from ionian.model_check.explore.certify.checker.kernel.steps import Context, Obligation, build_row
-from ionian.model_check.explore.common.certificate import BoxEntry
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from .memory import Kind, add_bit, append, copy, fail, intern, pair, recall, remember, zeros
+from .records import Bits, Context, Failure, Interned, LocalSet, Memory, Obligation, Part, Row
+from .rows import check_state, list_messages
+from .steps import build_row
 
-_MOST_COMBINATIONS = 1 << 22
+_MAX_COMBINATIONS = 1 << 22
 
 
 def check_boxes(
-    H: Array[Word],
+    words: Array[Word],
     data: Array[Word],
     entries: Array[Word],
     initial_links: Word,
     low: Word,
     high: Word,
 ) -> None:
-    """Check some of the boxes. Number -1 means the initial state in `Scratch.ROW`."""
+    """Check some of the boxes. Number -1 means the initial state in `H.row`."""
+    H = Memory(words)
     for number in range(low, high):
-        zeros(H, Scratch.BOXES, 0)
+        H.boxes.count = 0
         if number < 0:
             load_links(H, data, entries, initial_links)
-            if not H[At.FAILURE] and not contains_row(H):
+            if not H.failure and not contains_row(H):
                 fail(H, Failure.NOT_CONTAINED)
             continue
         load_box(H, data, entries[number], 0)
-        if H[At.FAILURE]:
+        if H.failure:
             return
         load_links(H, data, entries, data[entries[number] + BoxEntry.LINKS])
-        find_absent(H, Scratch.ABSENT, Scratch.BOXES + Box.SETS, messages_of(H, Scratch.BOXES))
-        for i in range(H[At.OBLIGATIONS], end(H, H[At.OBLIGATIONS])):
-            if not H[At.FAILURE]:
-                check_obligation(H, H[i])
+        find_absent(H, H.absent, H.box.sets, messages_of(H, H.box))
+        for obligation in H.obligations:
+            if not H.failure:
+                check_obligation(H, obligation)
 
 
-def contains_row(H: Array[Word]) -> bool:
-    """Whether one of `Scratch.BOXES` contains the state `Scratch.ROW`."""
-    wanted = zeros(H, Scratch.WANTED, box_size(H))
-    H[wanted + Box.SHARED] = shared_in(H, Scratch.ROW)
-    for node in range(H[At.NODES]):
-        local = local_in(H, Scratch.ROW, node)
-        if H[local + NOTE] == 0:
+def contains_row(H: Memory) -> bool:
+    """Whether one of `H.boxes` contains the state `H.row`."""
+    H.wanted.shared = shared_in(H, H.row)
+    for node in range(H.nodes):
+        local = local_in(H, H.row, node)
+        if not local.effects:
             return False
-        append(H, zeros(H, Scratch.MEMBERS, 0), local)
-        H[wanted + Box.SETS + node] = set_of(H, Scratch.MEMBERS)
-    list_messages(H, Scratch.SENT, Scratch.ROW)
-    for i in range(Scratch.SENT, end(H, Scratch.SENT)):
-        add_bit(H, messages_of(H, wanted), H[i])
-    return is_contained(H, wanted)
+        H.wanted.sets[node] = singleton(H, local)
+    messages = clear_messages(H, H.wanted)
+    list_messages(H, H.sent, H.row)
+    for message in H.sent:
+        add_bit(messages, message)
+    return is_contained(H, H.wanted)
 
 
-def check_obligation(H: Array[Word], obligation: Word) -> None:
+def check_obligation(H: Memory, obligation: Obligation) -> None:
     """Check some steps or properties in all states of the current box."""
-    combinations, mover = 1, H[obligation + Obligation.MOVER]
-    partitions = begin_context(H, Scratch.PARTITIONS, obligation) + Context.VIEWS
-    for node in range(H[At.NODES]):
-        members, view = H[Scratch.BOXES + Box.SETS + node], H[obligation + Obligation.VIEWS + node]
-        H[Scratch.PARTS + node] = members
-        if view != 0:
-            H[partitions + node] = partition_of(H, members, view)
-            combinations *= length(H, H[partitions + node]) // 2
-        if combinations > _MOST_COMBINATIONS:
+    combinations = 1
+    # In place of each view, this context has the address of the node's partition.
+    partitions = begin_context(H, H.partitions, obligation).views
+    for node in range(H.nodes):
+        H.parts[node] = H.box.sets[node]
+        if obligation.views[node]:
+            partition = partition_of(H, H.parts[node], obligation.views[node])
+            partitions[node] = partition.address
+            combinations *= partition.count // Part.SIZE
+        if combinations > _MAX_COMBINATIONS:
             fail(H, Failure.TOO_LARGE)
             return
-    needs_only_views = mover < 0 and H[obligation + Obligation.ALL_OF] == 0
-    if needs_only_views and not is_new(H, intern(H, Kind.PARTITIONS, Scratch.PARTITIONS)):
+    needs_only_views = obligation.mover < 0 and not obligation.all_of
+    if needs_only_views and not is_new(intern(H, Kind.PARTITIONS, H.partitions)):
         return
     for number in range(combinations):
-        context = choose_parts(H, obligation, partitions, number)
-        if H[At.FAILURE]:
+        interned = choose_parts(H, obligation, partitions, number)
+        context = Context(H, interned.address)
+        if H.failure:
             return
-        if mover >= 0:
-            check_closure(H, context, mover)
-        elif is_new(H, context):
-            build_row(H, context, 0)
-            check_state(H, H[obligation + Obligation.GROUP])
+        if obligation.mover >= 0:
+            check_closure(H, context, obligation.mover)
+        elif is_new(interned):
+            build_row(H, context, NULL)
+            check_state(H, obligation.group)
 
 
-def is_new(H: Array[Word], value: Word) -> bool:
-    """Whether this is the first call for an interned value."""
-    H[value + NOTE] += 1
-    return H[value + NOTE] == 1
+def is_new(value: Interned) -> bool:
+    """Whether this is the first call for a value."""
+    value.note += 1
+    return value.note == 1
 
 
-def begin_context(H: Array[Word], scratch: Word, obligation: Word) -> Word:
+def begin_context(H: Memory, scratch: List[Word], obligation: Obligation) -> Context:
     """A context in the current box, still without views and messages."""
-    context = zeros(H, scratch, Context.VIEWS + H[At.NODES])
-    H[context + Context.OBLIGATION] = obligation
-    if H[obligation + Obligation.SHARED]:
-        H[context + Context.SHARED] = H[Scratch.BOXES + Box.SHARED]
+    context = Context(H, zeros(scratch, Context.SIZE + H.nodes).address)
+    context.obligation = obligation
+    if obligation.reads_shared:
+        context.shared = H.box.shared
     return context
 
 
-def choose_parts(H: Array[Word], obligation: Word, partitions: Word, number: Word) -> Word:
-    """Put a combination of parts into `Scratch.PARTS`, and return its context."""
-    context = begin_context(H, Scratch.CONTEXT, obligation)
-    for node in range(H[At.NODES]):
-        partition = H[partitions + node]
-        if partition != 0:
-            parts = length(H, partition) // 2
-            chosen = partition + 2 * (number % parts)
-            number //= parts
-            H[context + Context.VIEWS + node], H[Scratch.PARTS + node] = H[chosen], H[chosen + 1]
-    if H[obligation + Obligation.ALL_OF] != 0:
-        H[context + Context.MESSAGES] = possible_messages(H, H[obligation + Obligation.ALL_OF])
-    return intern(H, Kind.CONTEXT, context)
+def choose_parts(
+    H: Memory, obligation: Obligation, partitions: Items[Word], number: Word
+) -> Interned:
+    """Put a combination of parts into `H.parts`, and return its interned context."""
+    context = begin_context(H, H.context, obligation)
+    for node in range(H.nodes):
+        partition = PackedList[Part](H, partitions[node])
+        if partition:
+            count = partition.count // Part.SIZE
+            part = partition[number % count]
+            number //= count
+            context.views[node], H.parts[node] = part.key, part.members
+    if obligation.all_of:
+        context.messages = possible_messages(H, obligation.all_of)
+    return intern(H, Kind.CONTEXT, H.context)
 
 
-def partition_of(H: Array[Word], members: Word, view: Word) -> Word:
-    """A list of pairs: a value of the view, and the set of the members that have it."""
-    found = recall(H, Kind.PARTITION, pair(members, view))
-    if found != 0:
-        return found
-    pairs = zeros(H, Scratch.PAIRS, 0)
-    for i in range(members, end(H, members)):
-        append(H, pairs, pair(intern(H, Kind.LIST, masked(H, H[i], view)), H[i]))
-    return remember(H, Kind.PARTITION, pair(members, view), grouped(H, pairs))
+def partition_of(H: Memory, members: LocalSet, view: Row) -> PackedList[Part]:
+    """The members of a set, grouped by their value of a view."""
+    key = pair(members.address, view.address)
+    found = recall(H, Kind.PARTITION, key)
+    if not found:
+        H.pairs.count = 0
+        for local in members:
+            seen = intern(H, Kind.LIST, masked(H, local, view))
+            append(H, H.pairs, pair(seen.address, local.address))
+        found = remember(H, Kind.PARTITION, key, grouped(H, H.pairs))
+    return PackedList[Part](H, found)
 
 
-def possible_messages(H: Array[Word], among: Word) -> Word:
-    """Some messages, without those that are live but unsent in all states of `Scratch.PARTS`."""
-    possible = copy(H, Scratch.BITS, H, among, H[At.WIDTH])
-    for node in range(H[At.NODES]):
-        live = always_live(H, H[Scratch.PARTS + node])
-        for j in range(H[At.WIDTH]):
-            H[possible + j] &= H[messages_of(H, Scratch.BOXES) + j] | ~H[live + j]
+def possible_messages(H: Memory, among: Bits) -> Bits:
+    """Some messages, without those that are live but unsent in all states of `H.parts`."""
+    possible, sent = copy(H.bits, among, H.width), messages_of(H, H.box)
+    for members in H.parts[: H.nodes]:
+        live = always_live(H, members)
+        for j in range(H.width):
+            possible[j] &= sent[j] | ~live[j]
     return intern(H, Kind.LIST, possible)
 
 
-def always_live(H: Array[Word], members: Word) -> Word:
+def always_live(H: Memory, members: LocalSet) -> Bits:
     """The messages that are live in each local state of a set."""
-    found = recall(H, Kind.ALWAYS_LIVE, members)
-    if found != 0:
-        return found
-    live = copy(H, Scratch.KEY, H, H[members + NOTE], H[At.WIDTH])
-    for i in range(members, end(H, members)):
-        for j in range(H[At.WIDTH]):
-            H[live + j] &= H[H[H[i] + NOTE] + j]
-    return remember(H, Kind.ALWAYS_LIVE, members, intern(H, Kind.LIST, live))
+    found = recall(H, Kind.ALWAYS_LIVE, members.address)
+    if not found:
+        live = copy(H.key, members.effects, H.width)
+        for local in members:
+            for j in range(H.width):
+                live[j] &= local.effects[j]
+        found = remember(H, Kind.ALWAYS_LIVE, members.address, intern(H, Kind.LIST, live).address)
+    return Bits(H, found)

@@ -8,92 +8,81 @@ Then each message that is absent in t is absent in s, by induction on the defini
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.loading import Box, box_size, messages_of
-from ionian.model_check.explore.certify.checker.kernel.memory import (
-    NOTE,
-    At,
-    Kind,
-    Scratch,
-    add_bit,
-    end,
-    length,
-    pair,
-    recall,
-    remember,
-    zeros,
-)
 from ionian.model_check.explore.native.compiling.runtime import lowest_bit
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import Items, List
+
+from .loading import messages_of
+from .memory import Kind, add_bit, pair, recall, remember, zeros
+from .records import Bits, Box, Local, LocalSet, Memory
 
 
-def is_member(H: Array[Word], local: Word, members: Word) -> bool:
+def is_member(local: Local, members: LocalSet) -> bool:
     """Whether a set has a local state, by binary search."""
-    count = length(H, members)
+    rest, count = members[0:], members.count
     while count > 1:
         half = count >> 1
-        members += half * int(H[members + half] <= local)
+        rest = rest[half * int(rest[half].address <= local.address) :]
         count -= half
-    return H[members] == local
+    return rest[0] == local
 
 
-def is_subset(H: Array[Word], some: Word, members: Word) -> bool:
+def is_subset(H: Memory, some: LocalSet, members: LocalSet) -> bool:
     """Whether a set of local states is within another one."""
-    if some == members or recall(H, Kind.SUBSET, pair(some, members)):
+    if some == members or recall(H, Kind.SUBSET, pair(some.address, members.address)):
         return True
-    for i in range(some, end(H, some)):
-        if not is_member(H, H[i], members):
+    for local in some:
+        if not is_member(local, members):
             return False
-    remember(H, Kind.SUBSET, pair(some, members), True)
+    remember(H, Kind.SUBSET, pair(some.address, members.address), True)
     return True
 
 
-def find_absent(H: Array[Word], scratch: Word, sets: Word, messages: Word) -> Word:
+def find_absent(H: Memory, scratch: List[Word], sets: Items[LocalSet], messages: Bits) -> Bits:
     """A superset of the absent messages of each combination of some sets, one for each node."""
-    width, rows = H[At.WIDTH], H[At.EFFECT_ROWS]
-    absent, done = zeros(H, scratch, width), zeros(H, Scratch.KEY, width)
+    width, rows = H.width, H.effect_rows
+    absent, done = zeros(scratch, width), zeros(H.key, width)
     row = 0
     while row < rows:
-        for node in range(H[At.NODES]):
-            causes = H[H[sets + node] + NOTE] + row * width
+        for members in sets[: H.nodes]:
+            causes = members.effects[row * width :]
             for j in range(width):
-                H[absent + j] |= H[causes + j] & ~H[messages + j]
-        add_bit(H, done, row)
+                absent[j] |= causes[j] & ~messages[j]
+        add_bit(done, row)
         row = least_outside(H, absent, done)
     return absent
 
 
-def least_outside(H: Array[Word], messages: Word, others: Word) -> Word:
+def least_outside(H: Memory, messages: Bits, others: Bits) -> Word:
     """The least message of a set that another set lacks; beyond all messages if there is none."""
-    for j in range(H[At.WIDTH]):
-        if H[messages + j] & ~H[others + j] != 0:
-            return j << 6 | lowest_bit(H[messages + j] & ~H[others + j])
-    return H[At.WIDTH] << 6
+    for j in range(H.width):
+        if messages[j] & ~others[j] != 0:
+            return j << 6 | lowest_bit(messages[j] & ~others[j])
+    return H.width << 6
 
 
-def intersect(H: Array[Word], messages: Word, others: Word) -> bool:
+def intersect(H: Memory, messages: Bits, others: Bits) -> bool:
     """Whether two sets of messages have one in common."""
     common = 0
-    for j in range(H[At.WIDTH]):
-        common |= H[messages + j] & H[others + j]
+    for j in range(H.width):
+        common |= messages[j] & others[j]
     return common != 0
 
 
-def contains(H: Array[Word], box: Word, wanted: Word) -> bool:
+def contains(H: Memory, box: Box, wanted: Box) -> bool:
     """Whether a box has the values of another one, and none of the other's messages is absent."""
-    if H[box + Box.SHARED] != H[wanted + Box.SHARED]:
+    if box.shared != wanted.shared:
         return False
-    for node in range(H[At.NODES]):
-        if not is_subset(H, H[wanted + Box.SETS + node], H[box + Box.SETS + node]):
+    for node in range(H.nodes):
+        if not is_subset(H, wanted.sets[node], box.sets[node]):
             return False
-    absent = find_absent(H, Scratch.BITS, wanted + Box.SETS, messages_of(H, box))
+    absent = find_absent(H, H.bits, wanted.sets, messages_of(H, box))
     return not intersect(H, messages_of(H, wanted), absent)
 
 
-def is_contained(H: Array[Word], wanted: Word) -> bool:
-    """Whether one of `Scratch.BOXES` contains a box."""
-    box = Scratch.BOXES
-    while box < end(H, Scratch.BOXES):
+def is_contained(H: Memory, wanted: Box) -> bool:
+    """Whether one of `H.boxes` contains a box."""
+    for box in H.boxes:
         if contains(H, box, wanted):
             return True
-        box += box_size(H)
     return False

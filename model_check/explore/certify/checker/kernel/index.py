@@ -8,15 +8,17 @@ of the elements of the first renamed sort. A slot of `index` has a signature and
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.memory import At, Question, Scratch, length
-from ionian.model_check.explore.certify.checker.kernel.rows import ask
 from ionian.model_check.explore.native.compiling.orders import matching
-from ionian.model_check.explore.native.compiling.runtime import part_of, prefetch
+from ionian.model_check.explore.native.compiling.runtime import prefetch
 from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.records import array_of
+
+from .records import Memory, Question, Row
+from .rows import ask
 
 
-def signature_of(H: Array[Word], core: Word) -> Word:
-    """The signature of a row. `At.TIES` gets the ties of its order."""
+def signature_of(H: Memory, core: Row) -> Word:
+    """The signature of a row. `H.ties` gets the ties of its order."""
     return ask(H, Question.SIGNATURE, core, 0, 0) | 1 << 32
 
 
@@ -59,11 +61,11 @@ def prefetch_states(data: Array[Word], index: Array[Word], signature: Word) -> N
         slot = next_slot(index, slot)
 
 
-def renamings_between(H: Array[Word], order: Word, other: Word) -> tuple[Word, Word]:
+def renamings_between(H: Memory, order: Word, other: Word) -> tuple[Word, Word]:
     """The range of the renamings that turn one order into another."""
-    names = part_of(H, Scratch.KEY, H[At.FIRST_SORT])
+    names = array_of(H.key, H.first_sort)
     matching(order, other, names)
-    first, count = 0, length(H, H[At.RENAMINGS])
+    first, count = 0, H.renamings.count
     for i in range(names.size - 1):
         count //= names.size - i
         for j in range(i + 1, names.size):

@@ -1,213 +1,204 @@
-"""Reads renamed boxes from the certificate, as interned values.
-
-- A shared value or a local state is a row with zeros for all other variables. A local state ends
-  with the number of its node.
-- A set of local states is a sorted list. Its effects are the union of those of its members.
-"""
+"""Reads renamed boxes from the certificate, as interned values."""
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.memory import (
+from ionian.model_check.explore.common.certificate import BoxEntry
+from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.records import Items, List
+
+from .memory import (
     ADDRESS_BITS,
-    MOST_WORDS,
-    NOTE,
-    At,
-    Failure,
+    MAX_WORDS,
     Kind,
-    Scratch,
     add_bit,
     append,
     copy,
-    end,
     fail,
     intern,
-    length,
     list_at,
     pair,
+    read,
     recall,
     remember,
     sort_unique,
     zeros,
 )
-from ionian.model_check.explore.certify.checker.kernel.rows import (
-    add_renamed,
-    message_images,
-    rename,
-)
-from ionian.model_check.explore.common.certificate import BoxEntry
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from .records import ROOM, Bits, Box, Effects, Failure, Local, LocalSet, Memory, Row
+from .rows import add_renamed, message_images, rename
 
 
-class Box:
-    """The fields of a box in `Scratch.BOXES`. Its set of messages follows the nodes' sets."""
-
-    SHARED, SETS = range(2)
-
-
-def box_size(H: Array[Word]) -> Word:
+def box_size(H: Memory) -> Word:
     """The number of words of a box."""
-    return Box.SETS + H[At.NODES] + H[At.WIDTH]
+    return Box.SIZE + H.nodes + H.width
 
 
-def messages_of(H: Array[Word], box: Word) -> Word:
+def messages_of(H: Memory, box: Box) -> Bits:
     """The set of messages of a box."""
-    return box + Box.SETS + H[At.NODES]
+    return Bits(H, box.sets[H.nodes :].address)
 
 
-def masked(H: Array[Word], row: Word, mask: Word) -> Word:
+def masked(H: Memory, row: Items[Word], mask: Row) -> Row:
     """Some bits of a row, as a scratch list."""
-    H[Scratch.KEY - 1] = H[At.FIXED]
-    for j in range(H[At.FIXED]):
-        H[Scratch.KEY + j] = H[row + j] & H[mask + j]
-    return Scratch.KEY
+    H.key.count = H.fixed
+    for j in range(H.fixed):
+        H.key[j] = row[j] & mask[j]
+    return H.key
 
 
-def shared_in(H: Array[Word], row: Word) -> Word:
+def shared_in(H: Memory, row: Items[Word]) -> Row:
     """The shared value of a row."""
-    return intern(H, Kind.LIST, masked(H, row, H[At.SHARED_MASK]))
+    return intern(H, Kind.LIST, masked(H, row, H.shared_mask))
 
 
-def local_in(H: Array[Word], row: Word, node: Word) -> Word:
+def local_in(H: Memory, row: Items[Word], node: Word) -> Local:
     """The local state of a node in a row."""
-    bits = masked(H, row, H[H[At.NODE_MASKS] + node])
+    bits = masked(H, row, H.node_masks[node])
     append(H, bits, node)
-    return intern(H, Kind.LOCAL, bits)
+    return Local(H, intern(H, Kind.LOCAL, bits).address)
 
 
-def union(H: Array[Word], effects: Word, others: Word) -> Word:
+def union(H: Memory, effects: Effects, others: Effects) -> Effects:
     """The union of two matrices of effects."""
     if effects == others:
         return effects
-    found = recall(H, Kind.UNION, pair(effects, others))
-    if found != 0:
-        return found
-    both = copy(H, Scratch.KEY, H, effects, length(H, effects))
-    for j in range(length(H, both)):
-        H[both + j] |= H[others + j]
-    return remember(H, Kind.UNION, pair(effects, others), intern(H, Kind.LIST, both))
+    key = pair(effects.address, others.address)
+    found = recall(H, Kind.UNION, key)
+    if not found:
+        both = copy(H.key, effects, effects.count)
+        for j in range(both.count):
+            both[j] |= others[j]
+        found = remember(H, Kind.UNION, key, intern(H, Kind.LIST, both).address)
+    return Effects(H, found)
 
 
-def set_of(H: Array[Word], members: Word) -> Word:
+def set_of(H: Memory, members: List[Local]) -> LocalSet:
     """The set of the local states in a sorted list, which is not empty."""
-    found = intern(H, Kind.SET, members)
-    if H[found + NOTE] == 0:
-        effects = H[H[found] + NOTE]
-        for i in range(found, end(H, found)):
-            effects = union(H, effects, H[H[i] + NOTE])
-        H[found + NOTE] = effects
+    found = LocalSet(H, intern(H, Kind.SET, List[Word](H, members.address)).address)
+    if not found.effects:
+        effects = found[0].effects
+        for local in found:
+            effects = union(H, effects, local.effects)
+        found.effects = effects
     return found
 
 
-def grouped(H: Array[Word], pairs: Word) -> Word:
-    """Group a scratch list of `pair(key, local)`: each key is followed by its set."""
-    sort_unique(H, pairs)
-    groups, members = zeros(H, Scratch.WANTED, 0), zeros(H, Scratch.MEMBERS, 0)
-    for i in range(pairs, end(H, pairs)):
-        key = H[i] >> ADDRESS_BITS
-        append(H, members, H[i] & MOST_WORDS - 1)
-        if i + 1 == end(H, pairs) or H[i + 1] >> ADDRESS_BITS != key:
-            append(H, groups, key)
-            append(H, groups, set_of(H, members))
-            zeros(H, members, 0)
-    return intern(H, Kind.LIST, groups)
+def singleton(H: Memory, local: Local) -> LocalSet:
+    """The set of one local state."""
+    H.members[0], H.members.count = local, 1
+    return set_of(H, H.members)
 
 
-def load_effects(H: Array[Word], data: Array[Word], position: Word, renaming: Word) -> Word:
+def grouped(H: Memory, pairs: List[Word]) -> Word:
+    """Group a scratch list of `pair(key, local)`. Returns the address of a `PackedList[Part]`."""
+    sort_unique(pairs)
+    H.image.count = H.members.count = 0
+    for i in range(pairs.count):
+        key = pairs[i] >> ADDRESS_BITS
+        append(H, H.members, Local(H, pairs[i] & MAX_WORDS - 1))
+        if i + 1 == pairs.count or pairs[i + 1] >> ADDRESS_BITS != key:
+            append(H, H.image, key)
+            append(H, H.image, set_of(H, H.members).address)
+            H.members.count = 0
+    return intern(H, Kind.LIST, H.image).address
+
+
+def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -> Effects:
     """A renamed matrix of effects."""
-    rows, width, key = H[At.EFFECT_ROWS], H[At.WIDTH], pair(position, renaming)
+    rows, width, key = H.effect_rows, H.width, pair(position, renaming)
     found = recall(H, Kind.LOADED_EFFECTS, key)
-    if found != 0 or not list_at(H, data, position, rows * width):
-        return found
-    effects = zeros(H, Scratch.BITS, rows * width)
+    if found or not list_at(H, data, position, rows * width):
+        return Effects(H, found)
+    effects = zeros(H.bits, rows * width)
     for reply in range(rows):
-        image = H[message_images(H, renaming) + reply]
+        image = message_images(H, renaming)[reply]
         if image >= rows:
             fail(H, Failure.MALFORMED)
-            return 0
-        add_renamed(H, effects + image * width, data, position + reply * width, renaming)
-    add_bit(H, effects, 0)
+            return Effects(H, 0)
+        add_renamed(H, effects[image * width :], data, position + reply * width, renaming)
+    add_bit(effects, 0)
     # A live message may cause any reply. So effects that shrink do so row by row.
     for j in range(width, rows * width):
-        H[effects + j] |= H[effects + j % width]
-    return remember(H, Kind.LOADED_EFFECTS, key, intern(H, Kind.LIST, effects))
+        effects[j] |= effects[j % width]
+    return Effects(H, remember(H, Kind.LOADED_EFFECTS, key, intern(H, Kind.LIST, effects).address))
 
 
-def load_row(H: Array[Word], data: Array[Word], start: Word, renaming: Word) -> Word:
+def load_row(H: Memory, data: Array[Word], start: Word, renaming: Word) -> Row:
     """Some renamed fixed words, as a scratch list."""
-    return rename(H, copy(H, Scratch.ORIGINAL, data, start, H[At.FIXED]), renaming)
+    return rename(H, read(H.original, data, start, H.fixed), renaming)
 
 
-def load_local(
-    H: Array[Word], data: Array[Word], position: Word, renaming: Word, node: Word
-) -> Word:
+def load_local(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> Local:
     """A local state that belongs to `node` after a renaming."""
-    key = pair(position, renaming * H[At.NODES] + node)
-    local = recall(H, Kind.LOADED_LOCAL, key)
-    if local != 0 or not list_at(H, data, position, 1 + H[At.FIXED]):
+    key = pair(position, renaming * H.nodes + node)
+    local = Local(H, recall(H, Kind.LOADED_LOCAL, key))
+    if local or not list_at(H, data, position, 1 + H.fixed):
         return local
     effects = load_effects(H, data, data[position], renaming)
     local = local_in(H, load_row(H, data, position + 1, renaming), node)
     # A local state has the same effects in every box, also in a renamed one.
-    if H[local + NOTE] != 0 and H[local + NOTE] != effects:
+    if local.effects and local.effects != effects:
         fail(H, Failure.EFFECTS)
-    H[local + NOTE] = effects
-    return remember(H, Kind.LOADED_LOCAL, key, local)
+    local.effects = effects
+    remember(H, Kind.LOADED_LOCAL, key, local.address)
+    return local
 
 
-def load_set(H: Array[Word], data: Array[Word], position: Word, renaming: Word, node: Word) -> Word:
+def load_set(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> LocalSet:
     """A set of local states that belongs to `node` after a renaming."""
-    key = pair(position, renaming * H[At.NODES] + node)
+    key = pair(position, renaming * H.nodes + node)
     found = recall(H, Kind.LOADED_SET, key)
-    if found != 0 or not list_at(H, data, position, 1):
-        return found
-    members = zeros(H, Scratch.MEMBERS, 0)
-    for i in range(position, end(data, position)):
-        append(H, members, load_local(H, data, data[i], renaming, node))
-    sort_unique(H, members)
-    return 0 if H[At.FAILURE] else remember(H, Kind.LOADED_SET, key, set_of(H, members))
+    if not found and list_at(H, data, position, 1):
+        H.members.count = 0
+        for i in range(position, position + data[position - 1]):
+            append(H, H.members, load_local(H, data, data[i], renaming, node))
+        sort_unique(List[Word](H, H.members.address))
+        if not H.failure:
+            found = remember(H, Kind.LOADED_SET, key, set_of(H, H.members).address)
+    return LocalSet(H, found)
 
 
-def load_shared(H: Array[Word], data: Array[Word], position: Word, renaming: Word) -> Word:
+def load_shared(H: Memory, data: Array[Word], position: Word, renaming: Word) -> Row:
     """A renamed shared value."""
     found = recall(H, Kind.LOADED_SHARED, pair(position, renaming))
-    if found != 0 or not list_at(H, data, position, H[At.FIXED]):
-        return found
-    shared = shared_in(H, load_row(H, data, position, renaming))
-    return remember(H, Kind.LOADED_SHARED, pair(position, renaming), shared)
+    if not found and list_at(H, data, position, H.fixed):
+        shared = shared_in(H, load_row(H, data, position, renaming))
+        found = remember(H, Kind.LOADED_SHARED, pair(position, renaming), shared.address)
+    return Row(H, found)
 
 
-def new_box(H: Array[Word]) -> Word:
-    """Append a box to `Scratch.BOXES`. Message 0 enables the steps that need no message."""
-    for _ in range(box_size(H)):
-        append(H, Scratch.BOXES, 0)
-    box = end(H, Scratch.BOXES) - box_size(H)
-    add_bit(H, messages_of(H, box), 0)
-    return box
+def clear_messages(H: Memory, box: Box) -> Bits:
+    """Empty the set of messages of a box, and return it."""
+    messages = messages_of(H, box)
+    for j in range(H.width):
+        messages[j] = 0
+    return messages
 
 
-def load_box(H: Array[Word], data: Array[Word], entry: Word, renaming: Word) -> None:
-    """Append a renamed box of the certificate to `Scratch.BOXES`."""
-    if not list_at(H, data, entry, BoxEntry.SETS + H[At.NODES]):
+def load_box(H: Memory, data: Array[Word], entry: Word, renaming: Word) -> None:
+    """Append a renamed box of the certificate to `H.boxes`."""
+    if (H.boxes.count + 1) * box_size(H) > ROOM:
+        fail(H, Failure.TOO_LARGE)
+    if not list_at(H, data, entry, BoxEntry.SETS + H.nodes):
         return
-    box = new_box(H)
-    H[box + Box.SHARED] = load_shared(H, data, data[entry + BoxEntry.SHARED], renaming)
-    for old in range(H[At.NODES]):
-        node = H[H[H[At.RENAMINGS] + renaming] + old]
-        H[box + Box.SETS + node] = load_set(
-            H, data, data[entry + BoxEntry.SETS + old], renaming, node
-        )
-    if list_at(H, data, data[entry + BoxEntry.MESSAGES], H[At.WIDTH]):
-        add_renamed(H, messages_of(H, box), data, data[entry + BoxEntry.MESSAGES], renaming)
+    box = Box(H, H.box.address + H.boxes.count * box_size(H))
+    append(H, H.boxes, box)
+    box.shared = load_shared(H, data, data[entry + BoxEntry.SHARED], renaming)
+    for old in range(H.nodes):
+        node = H.renamings[renaming][old]
+        box.sets[node] = load_set(H, data, data[entry + BoxEntry.SETS + old], renaming, node)
+    messages = clear_messages(H, box)
+    add_bit(messages, 0)  # it enables the steps that need no message
+    if list_at(H, data, data[entry + BoxEntry.MESSAGES], H.width):
+        add_renamed(H, messages, data, data[entry + BoxEntry.MESSAGES], renaming)
 
 
-def load_links(H: Array[Word], data: Array[Word], entries: Array[Word], links: Word) -> None:
+def load_links(H: Memory, data: Array[Word], entries: Array[Word], links: Word) -> None:
     """Append the boxes that a list of links names. Each is checked in its own turn."""
     if not list_at(H, data, links, 0):
         return
-    for link in range(links, end(data, links) - 1, 2):
+    for link in range(links, links + data[links - 1] - 1, 2):
         number, renaming = data[link], data[link + 1]
-        exists = number < entries.size and renaming < length(H, H[At.RENAMINGS])
-        if exists and min(number, renaming) >= 0:
+        if min(number, renaming) >= 0 and number < entries.size and renaming < H.renamings.count:
             load_box(H, data, entries[number], renaming)
         else:
             fail(H, Failure.MALFORMED)

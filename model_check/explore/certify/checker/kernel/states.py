@@ -1,12 +1,17 @@
 """Checks a certificate that lists states. The *core* of a state is its row without messages.
 
-Successors wait in `Scratch.WANTED`, and are looked up in batches, so that the processor can fetch
-their memory meanwhile.
+Successors wait in `H.queue`, and are looked up in batches, so that the processor can fetch their
+memory meanwhile.
 """
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.index import (
+from ionian.model_check.explore.native.compiling.orders import NO_ORDER, next_order
+from ionian.model_check.explore.native.compiling.runtime import part_of, prefetch
+from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.records import Items, List, array_of
+
+from .index import (
     add_to_index,
     are_alike,
     first_slot,
@@ -16,25 +21,9 @@ from ionian.model_check.explore.certify.checker.kernel.index import (
     renamings_between,
     signature_of,
 )
-from ionian.model_check.explore.certify.checker.kernel.memory import (
-    ROOM,
-    At,
-    Failure,
-    Question,
-    Scratch,
-    add_bit,
-    append,
-    begins_with,
-    copy,
-    end,
-    equals,
-    fail,
-    hash_of,
-    length,
-    list_at,
-    zeros,
-)
-from ionian.model_check.explore.certify.checker.kernel.rows import (
+from .memory import add_bit, append, begins_with, copy, equals, fail, hash_of, list_at, read, zeros
+from .records import ROOM, Failure, Memory, Question, Recent, Row, Wanted
+from .rows import (
     add_messages,
     add_renamed,
     ask,
@@ -46,22 +35,13 @@ from ionian.model_check.explore.certify.checker.kernel.rows import (
     rename,
     successor,
 )
-from ionian.model_check.explore.native.compiling.orders import NO_ORDER, next_order
-from ionian.model_check.explore.native.compiling.runtime import prefetch
-from ionian.model_check.explore.native.kernel_types import Array, Word
 
 _BATCH_WORDS = 512
-_RECENT_STATES, _RECENT_WORDS = 2048, 40
-
-
-class Wanted:
-    """The fields of a waiting state. STATE is a list, in the format of a listed state."""
-
-    SIGNATURE, TIES, LENGTH, STATE = range(4)
+_RECENT_STATES = 2048
 
 
 def index_states(
-    H: Array[Word],
+    words: Array[Word],
     data: Array[Word],
     entries: Array[Word],
     index: Array[Word],
@@ -69,135 +49,130 @@ def index_states(
     high: Word,
 ) -> None:
     """Add some of the listed states to the index."""
+    H = Memory(words)
     for number in range(low, high):
-        if list_at(H, data, entries[number], H[At.WIDTH] + H[At.FIXED]):
-            add_to_index(
-                index,
-                signature_of(H, core_of(H, Scratch.CORE, data, entries[number])),
-                entries[number],
-            )
+        position = entries[number]
+        if list_at(H, data, position, H.width + H.fixed):
+            add_to_index(index, signature_of(H, core_of(H, H.core, data, position)), position)
 
 
 def check_states(
-    H: Array[Word],
+    words: Array[Word],
     data: Array[Word],
     entries: Array[Word],
     index: Array[Word],
     low: Word,
     high: Word,
 ) -> None:
-    """Check some of the indexed states. Number -1 means the initial state in `Scratch.ROW`."""
+    """Check some of the indexed states. Number -1 means the initial state in `H.row`."""
+    H = Memory(words)
     for number in range(low, high):
         if number < 0:
-            zeros(H, Scratch.BITS, H[At.WIDTH])
-            list_messages(H, Scratch.SENT, Scratch.ROW)
-            want(H, index, Scratch.ROW, end(H, Scratch.ROW))
+            zeros(H.bits, H.width)
+            list_messages(H, H.sent, H.row)
+            want(H, index, H.row, H.row.count)
         else:
-            core_of(H, Scratch.ROW, data, entries[number])
-            add_messages(H, copy(H, Scratch.BITS, data, entries[number], H[At.WIDTH]))
+            core_of(H, H.row, data, entries[number])
+            add_messages(H, read(H.bits, data, entries[number], H.width))
             check_state(H, 0)
             check_successors(H, index)
-        if length(H, Scratch.WANTED) > _BATCH_WORDS or number == high - 1:
+        if H.waiting.count > _BATCH_WORDS or number == high - 1:
             look_up_wanted(H, data, index)
 
 
-def core_of(H: Array[Word], scratch: Word, source: Array[Word], state: Word) -> Word:
-    """Copy the core of a state to a scratch list."""
-    return copy(H, scratch, source, state + H[At.WIDTH], length(source, state) - H[At.WIDTH])
+def core_of(H: Memory, core: Row, data: Array[Word], position: Word) -> Row:
+    """Copy the core of a listed state to a scratch row."""
+    return read(core, data, position + H.width, data[position - 1] - H.width)
 
 
-def check_successors(H: Array[Word], index: Array[Word]) -> None:
-    """Check each step of `Scratch.ROW`, whose messages are `Scratch.BITS`."""
+def check_successors(H: Memory, index: Array[Word]) -> None:
+    """Check each step of `H.row`, whose messages are `H.bits`."""
     has_stuttered = False
-    for k in range(ask(H, Question.SUCCESSORS, Scratch.ROW, 0, 0)):
-        start, stop = successor(H, k), successor(H, k + 1)
-        has_same_length = stop - start == length(H, Scratch.ROW)
-        if has_same_length and H[At.OTHER_TAGS] == 0:
-            stop = start + H[At.FIXED]  # the tail can only grow, so it has nothing new
-        if not (has_same_length and begins_with(H, Scratch.ROW, H, start, stop - start)):
-            check_step(H, k)
-            list_new_messages(H, Scratch.SENT, start, stop, Scratch.ROW)
-            want(H, index, start, stop)
+    for k in range(ask(H, Question.SUCCESSORS, H.row, 0, 0)):
+        after, size = successor(H, k)
+        has_same_size = size == H.row.count
+        # A tail with only messages can only grow. If it has not, it has nothing new.
+        compared = H.fixed if has_same_size and H.other_tags == 0 else size
+        if not (has_same_size and begins_with(H.row, array_of(after, compared))):
+            check_step(H, after, size)
+            list_new_messages(H, H.sent, after, compared, H.row)
+            want(H, index, after, compared)
         elif not has_stuttered:
-            check_step(H, k)
+            check_step(H, after, size)
             has_stuttered = True
 
 
-def want(H: Array[Word], index: Array[Word], start: Word, stop: Word) -> None:
-    """Queue the core of a row for lookup, with the messages `Scratch.BITS` and `Scratch.SENT`."""
-    wanted, width = end(H, Scratch.WANTED), H[At.WIDTH]
-    state = wanted + Wanted.STATE
-    if state + width + stop - start > Scratch.WANTED + ROOM:
+def want(H: Memory, index: Array[Word], row: Items[Word], size: Word) -> None:
+    """Queue the core of a row for lookup, with the messages `H.bits` and `H.sent`."""
+    width, mask = H.width, H.message_mask
+    if H.waiting.count + Wanted.SIZE + width + size > ROOM:
         fail(H, Failure.TOO_LARGE)
         return
-    H[wanted + Wanted.LENGTH] = width + H[At.FIXED]
+    wanted = Wanted(H, H.waiting[H.waiting.count :].address)
+    state = wanted.state
+    state.count = width + H.fixed
     for j in range(width):
-        H[state + j] = H[Scratch.BITS + j]
-    for i in range(Scratch.SENT, end(H, Scratch.SENT)):
-        add_bit(H, state, H[i])
-    mask = H[At.MESSAGE_MASK]
-    for j in range(H[At.FIXED]):
-        H[state + width + j] = H[start + j] & ~H[mask + j]
-    for i in range(start + H[At.FIXED], stop):
-        if not is_message(H, H[i]):
-            append(H, state, H[i])
+        state[j] = H.bits[j]
+    for message in H.sent:
+        add_bit(state, message)
+    for j in range(H.fixed):
+        state[width + j] = row[j] & ~mask[j]
+    for word in row[H.fixed : size]:
+        if not is_message(H, word):
+            append(H, state, word)
     if not is_recent(H, state):
-        H[wanted + Wanted.SIGNATURE] = signature_of(H, core_of(H, Scratch.CORE, H, state))
-        H[wanted + Wanted.TIES] = H[At.TIES]
-        prefetch(index, first_slot(index, H[wanted + Wanted.SIGNATURE]))
-        H[Scratch.WANTED - 1] = end(H, state) - Scratch.WANTED
+        wanted.signature = signature_of(H, copy(H.core, state[width:], state.count - width))
+        wanted.ties = H.ties
+        prefetch(index, first_slot(index, wanted.signature))
+        H.waiting.count += Wanted.SIZE + state.count
+        append(H, H.queue, wanted)
 
 
-def is_recent(H: Array[Word], state: Word) -> bool:
+def is_recent(H: Memory, state: List[Word]) -> bool:
     """Whether an equal state was queued before, and is still in a small cache."""
-    count = length(H, state)
-    if count >= _RECENT_WORDS:
+    if state.count >= Recent.SIZE:
         return False
-    slot = Scratch.RECENT + (hash_of(H, state, count) & _RECENT_STATES - 1) * _RECENT_WORDS
-    if equals(H, slot, H, state, count):
+    cached = H.recent[hash_of(state) & _RECENT_STATES - 1].state
+    if equals(cached, array_of(state, state.count)):
         return True
-    copy(H, slot, H, state, count)
+    copy(cached, state, state.count)
     return False
 
 
-def look_up_wanted(H: Array[Word], data: Array[Word], index: Array[Word]) -> None:
+def look_up_wanted(H: Memory, data: Array[Word], index: Array[Word]) -> None:
     """Some listed state must contain each waiting one."""
-    wanted = Scratch.WANTED
-    while wanted < end(H, Scratch.WANTED):
-        prefetch_states(data, index, H[wanted + Wanted.SIGNATURE])
-        wanted = end(H, wanted + Wanted.STATE)
-    wanted = Scratch.WANTED
-    while wanted < end(H, Scratch.WANTED):
+    for wanted in H.queue:
+        prefetch_states(data, index, wanted.signature)
+    for wanted in H.queue:
         if not is_listed(H, data, index, wanted):
             fail(H, Failure.NOT_CONTAINED)
-        wanted = end(H, wanted + Wanted.STATE)
-    zeros(H, Scratch.WANTED, 0)
+    H.queue.count = H.waiting.count = 0
 
 
-def is_listed(H: Array[Word], data: Array[Word], index: Array[Word], wanted: Word) -> bool:
+def is_listed(H: Memory, data: Array[Word], index: Array[Word], wanted: Wanted) -> bool:
     """Whether one of the index's suggestions is right."""
-    signature = H[wanted + Wanted.SIGNATURE]
+    signature = wanted.signature
     slot = first_slot(index, signature)
     while index[slot] != 0:
         order = order_in(signature) if are_alike(index[slot], signature) else NO_ORDER
         while order != NO_ORDER:
             first, last = renamings_between(H, order, order_in(index[slot]))
             for renaming in range(first, last):
-                if contains(H, data, index[slot + 1], wanted + Wanted.STATE, renaming):
+                if contains(H, data, index[slot + 1], wanted.state, renaming):
                     return True
-            order = next_order(order, H[wanted + Wanted.TIES])
+            order = next_order(order, wanted.ties)
         slot = next_slot(index, slot)
     return False
 
 
-def contains(H: Array[Word], data: Array[Word], listed: Word, state: Word, renaming: Word) -> bool:
+def contains(H: Memory, data: Array[Word], listed: Word, state: List[Word], renaming: Word) -> bool:
     """Whether a listed state contains a renaming of another state."""
-    width, messages = H[At.WIDTH], state
+    width, messages = H.width, state
     if renaming != 0:
-        messages = zeros(H, Scratch.MEMBERS, width)
-        add_renamed(H, messages, H, state, renaming)
+        messages = zeros(H.received, width)
+        add_renamed(H, messages, array_of(state, width), 0, renaming)
     for j in range(width):
-        if H[messages + j] & ~data[listed + j] != 0:
+        if messages[j] & ~data[listed + j] != 0:
             return False
-    core = rename(H, core_of(H, Scratch.CORE, H, state), renaming)
-    return equals(H, core, data, listed + width, length(data, listed) - width)
+    core = rename(H, copy(H.core, state[width:], state.count - width), renaming)
+    return equals(core, part_of(data, listed + width, data[listed - 1] - width))

@@ -1,176 +1,127 @@
 """Finds the steps of one local state, and checks their properties and effects.
 
-The current box is the first of `Scratch.BOXES`, and `Scratch.PARTS` has a subset of each of its
-sets. The *context* is all that a step reads, except the moving node and one message. It is the same
-throughout the parts, so the spec is asked only once for each context, local state and message.
-
-The *label* of a step lists the messages that it sends, followed by the new shared value or 0.
+`H.parts` has a subset of each set of the current box, `H.box`. The context is the same throughout
+these parts, so the spec is asked only once for each context, local state and message.
 """
 
 from __future__ import annotations
 
-from ionian.model_check.explore.certify.checker.kernel.loading import (
-    Box,
-    local_in,
-    shared_in,
-    union,
-)
-from ionian.model_check.explore.certify.checker.kernel.memory import (
-    NOTE,
-    At,
-    Failure,
-    Kind,
-    Question,
-    Scratch,
-    add_bit,
-    allocate,
-    append,
-    copy,
-    end,
-    fail,
-    has_bit,
-    intern,
-    length,
-    pair,
-    recall,
-    remember,
-)
-from ionian.model_check.explore.certify.checker.kernel.rows import (
-    add_message,
-    add_messages,
-    ask,
-    check_step,
-    list_new_messages,
-    successor,
-)
 from ionian.model_check.explore.native.compiling.runtime import lowest_bit
-from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, List
+
+from .loading import local_in, shared_in, union
+from .memory import Kind, allocate, append, copy, fail, has_bit, intern, pair, recall, remember
+from .records import (
+    Bits,
+    Context,
+    Failure,
+    Label,
+    Local,
+    Memory,
+    Obligation,
+    Question,
+    Row,
+    Step,
+    Steps,
+)
+from .rows import add_message, add_messages, ask, check_step, list_new_messages, successor
 
 
-class Obligation:
-    """The fields of a group of the program, applied to particular nodes (`../locality.py`).
-
-    MOVER is -1 for properties. ONE_OF and ALL_OF are sets of messages, and VIEWS + n is a mask of
-    node n's bits. ALL_OF and a view are 0 if they are empty.
-    """
-
-    GROUP, MOVER, SHARED, ONE_OF, ALL_OF, VIEWS = range(6)
-
-
-class Context:
-    """The fields of a context. MESSAGES are those of ALL_OF that a state may have."""
-
-    OBLIGATION, SHARED, MESSAGES, VIEWS = range(4)
+def build_row(H: Memory, context: Context, local: Local) -> None:
+    """Make `H.row` a state of the parts, in which the moving node has a given local state."""
+    copy(H.row, H.box.shared, H.fixed)
+    for node in range(H.nodes):
+        chosen = local if node == context.obligation.mover else H.parts[node][0]
+        for j in range(H.fixed):
+            H.row[j] |= chosen[j]
+    if context.messages:
+        add_messages(H, context.messages)
 
 
-class Step:
-    """A step in a linked list. Each message in MASK, a part of word WORD of a set, enables it."""
-
-    NEXT, WORD, MASK, LABEL, TARGET, SIZE = range(6)
-
-
-def build_row(H: Array[Word], context: Word, local: Word) -> None:
-    """Make `Scratch.ROW` a state of the parts, in which the moving node has a given local state."""
-    mover = H[H[context + Context.OBLIGATION] + Obligation.MOVER]
-    copy(H, Scratch.ROW, H, H[Scratch.BOXES + Box.SHARED], H[At.FIXED])
-    for node in range(H[At.NODES]):
-        chosen = local if node == mover else H[H[Scratch.PARTS + node]]
-        for j in range(H[At.FIXED]):
-            H[Scratch.ROW + j] |= H[chosen + j]
-    if H[context + Context.MESSAGES] != 0:
-        add_messages(H, H[context + Context.MESSAGES])
-
-
-def steps_of(H: Array[Word], context: Word, local: Word, messages: Word) -> Word:
+def steps_of(H: Memory, context: Context, local: Local, messages: List[Word]) -> Step:
     """The first step of a local state, in a list with all that some messages enable."""
-    width = length(H, messages)
-    head = recall(H, Kind.STEPS, pair(context, local))
-    if head == 0:
-        head = remember(H, Kind.STEPS, pair(context, local), allocate(H, 1 + width))
-        one_of = H[H[context + Context.OBLIGATION] + Obligation.ONE_OF]
+    key = pair(context.address, local.address)
+    steps = Steps(H, recall(H, Kind.STEPS, key))
+    if not steps:
+        steps = Steps(H, remember(H, Kind.STEPS, key, allocate(H, Steps.SIZE + messages.count)))
         # A state may have any message that is not live, so each of these must be harmless.
-        receive_all(H, context, local, one_of, H[local + NOTE], 0)
-    tried = head + 1
-    receive_all(H, context, local, messages, tried, head)
-    for j in range(width):
-        H[tried + j] |= H[messages + j]
-    return H[head]
+        receive_all(H, context, local, context.obligation.one_of, local.effects, NULL)
+    receive_all(H, context, local, messages, steps.tried, steps)
+    for j in range(messages.count):
+        steps.tried[j] |= messages[j]
+    return steps.first
 
 
 def receive_all(
-    H: Array[Word], context: Word, local: Word, messages: Word, excluded: Word, head: Word
+    H: Memory, context: Context, local: Local, messages: List[Word], excluded: Bits, steps: Steps
 ) -> None:
     """Let a local state receive each of some messages, except the excluded ones."""
     size = 0
-    for j in range(length(H, messages)):
-        bits = H[messages + j] & ~H[excluded + j]
+    for j in range(messages.count):
+        bits = messages[j] & ~excluded[j]
         while bits != 0:
             if size == 0:
                 build_row(H, context, local)
-                size = length(H, Scratch.ROW)
-                copy(H, Scratch.CORE, H, Scratch.ROW, size)
+                size = copy(H.core, H.row, H.row.count).count
             message = j << 6 | lowest_bit(bits)
             bits &= bits - 1
-            add_message(H, copy(H, Scratch.ROW, H, Scratch.CORE, size), message)
-            receive(H, H[context + Context.OBLIGATION], local, message, head)
+            add_message(H, copy(H.row, H.core, size), message)
+            receive(H, context.obligation, local, message, steps)
 
 
-def receive(H: Array[Word], obligation: Word, local: Word, message: Word, head: Word) -> None:
-    """Check the steps of `Scratch.ROW`. Add them to the list at `head`, unless that is 0."""
-    group, mover = H[obligation + Obligation.GROUP], H[obligation + Obligation.MOVER]
-    own_bits = H[H[At.NODE_MASKS] + mover]
-    for k in range(ask(H, Question.SUCCESSORS, Scratch.ROW, group, mover)):
-        after = successor(H, k)
-        target = local_in(H, after, mover) if differs(H, after, own_bits) else local
-        shared = shared_in(H, after) if differs(H, after, H[At.SHARED_MASK]) else 0
-        list_new_messages(H, Scratch.SENT, after, successor(H, k + 1), Scratch.ROW)
+def receive(H: Memory, obligation: Obligation, local: Local, message: Word, steps: Steps) -> None:
+    """Check the steps of `H.row`, and add them to `steps` unless that is NULL."""
+    mover = obligation.mover
+    for k in range(ask(H, Question.SUCCESSORS, H.row, obligation.group, mover)):
+        after, size = successor(H, k)
+        target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
+        shared = shared_in(H, after).address if differs(H, after, H.shared_mask) else 0
+        list_new_messages(H, H.sent, after, size, H.row)
         changes = target != local or shared != 0
         if changes:  # any other step is a stutter for the properties
-            check_step(H, k)
+            check_step(H, after, size)
         check_effects(H, local, message, target, changes)
-        if head != 0 and not H[At.FAILURE] and (changes or length(H, Scratch.SENT) != 0):
-            append(H, Scratch.SENT, shared)
-            add_step(H, head, message, intern(H, Kind.LIST, Scratch.SENT), target)
+        if steps and not H.failure and (changes or H.sent.count != 0):
+            append(H, H.sent, shared)
+            add_step(H, steps, message, Label(H, intern(H, Kind.LIST, H.sent).address), target)
 
 
-def differs(H: Array[Word], after: Word, mask: Word) -> bool:
-    """Whether a successor differs from `Scratch.ROW` in some bits."""
+def differs(H: Memory, after: Items[Word], mask: Row) -> bool:
+    """Whether a successor differs from `H.row` in some bits."""
     difference = 0
-    for j in range(H[At.FIXED]):
-        difference |= (H[after + j] ^ H[Scratch.ROW + j]) & H[mask + j]
+    for j in range(H.fixed):
+        difference |= (after[j] ^ H.row[j]) & mask[j]
     return difference != 0
 
 
-def check_effects(H: Array[Word], local: Word, message: Word, target: Word, changes: bool) -> None:
+def check_effects(H: Memory, local: Local, message: Word, target: Local, changes: bool) -> None:
     """Effects must not grow, and a message that is not live may only cause the replies they name.
 
     Such a reply is not absent, unless the message is absent too or belongs to the box. So only
     the messages of the box can lead out of it.
     """
-    effects = H[local + NOTE]
-    if H[target + NOTE] == 0:
+    effects = local.effects
+    if not target.effects:
         fail(H, Failure.NOT_CONTAINED)
-    elif union(H, effects, H[target + NOTE]) != effects:
+    elif union(H, effects, target.effects) != effects:
         fail(H, Failure.EFFECTS)
-    if has_bit(H, effects, message):
+    if has_bit(effects, message):
         return
     if changes:
         fail(H, Failure.EFFECTS)
-    for i in range(Scratch.SENT, end(H, Scratch.SENT)):
-        if H[i] >= H[At.EFFECT_ROWS] or not has_bit(H, effects + H[i] * H[At.WIDTH], message):
+    for reply in H.sent:
+        if reply >= H.effect_rows or not has_bit(effects[reply * H.width :], message):
             fail(H, Failure.EFFECTS)
 
 
-def add_step(H: Array[Word], head: Word, message: Word, label: Word, target: Word) -> None:
+def add_step(H: Memory, steps: Steps, message: Word, label: Label, target: Local) -> None:
     """Record that a message enables a step."""
-    step, word = H[head], message >> 6
-    while step != 0:
-        is_alike = H[step + Step.LABEL] == label and H[step + Step.TARGET] == target
-        if is_alike and H[step + Step.WORD] == word:
-            break
-        step = H[step + Step.NEXT]
-    if step == 0:
-        step = allocate(H, Step.SIZE)
-        H[step + Step.NEXT], H[head] = H[head], step
-        H[step + Step.WORD], H[step + Step.LABEL], H[step + Step.TARGET] = word, label, target
-    add_bit(H, step + Step.MASK, message & 63)
+    step, word = steps.first, message >> 6
+    while step and not (step.label == label and step.target == target and step.word == word):
+        step = step.next
+    if not step:
+        step = Step(H, allocate(H, Step.SIZE))
+        step.next, steps.first = steps.first, step
+        step.word, step.label, step.target = word, label, target
+    step.mask |= Word(1) << (message & 63)

@@ -1,11 +1,10 @@
 """The loops of the search over boxes, in Ionian's compiled Python (`compiling/lowering.py`).
 
 They are independent of the spec and the scope, so they are compiled once. They call the spec's own
-program on single rows, and memoize its results. All data is in one array of words, the heap `H`. A
-record is an address in it, and `H[box + Box.DEPTH]` is a field.
+program on single rows, and memoize its results. All records are in one heap, `H`.
 
 **Results never depend on addresses,** or on the numbers that a heap gives to messages. These follow
-from the tasks that a worker has had before. Wherever an order matters, it is that of `Item.HASH`,
+from the tasks that a worker has had before. Wherever an order matters, it is that of `Item.hash`,
 which depends on contents alone. Equality never depends on a hash alone.
 
 Each module uses only those before it:

@@ -1,195 +1,193 @@
 """Serializes boxes as rows that other heaps can read, and deserializes them.
 
 Each heap appends the values of its rows to a *catalog*, each value once. A row refers to them by
-their offsets, and to the catalog by its id. An entry has two words before its contents: the value
-in this heap, or 0 until it is read; and its length. The entry of a message set lists labels, each
-with up to 64 of the messages.
+their offsets, and to the catalog by its id. The `value` of an entry is its address in this heap, or
+0 until it is read. The entry of a message set lists labels, each with up to 64 of the messages.
 """
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
+from typing import Any
+
+from ionian.model_check.explore.native.compiling.runtime import lowest_bit
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.search.boxes.kernel.heap import (
-    add_bit,
-    clear,
-    end_of,
-    extend,
-    intern,
-    push,
-)
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    Arena,
-    At,
+from ionian.model_check.explore.native.records import List, copy_items
+
+from .heap import add_bit, clear, extend, intern, push
+from .records import (
+    Bits,
     Box,
-    Cell,
+    BoxRow,
+    Entry,
     Item,
-    Long,
-    Short,
-    Table,
+    Label,
+    Local,
+    Memory,
+    Set,
+    Shared,
+    V,
     Vector,
+    Words,
 )
-from ionian.model_check.explore.search.boxes.kernel.values import (
-    begin_label,
-    end_label,
-    kept_label,
-    local_of,
-    message_of,
-    node_of,
-    set_of,
-    shared_of,
-)
+from .values import begin_label, end_label, kept_label, local_of, message_of, set_of, shared_of
 
 
-def catalog_of(catalog_id: Word) -> Word:
-    """The vector with a catalog."""
-    return Long.CATALOGS + Vector.SIZE * catalog_id
+def entry_at(H: Memory, catalog: Words, place: Word) -> Entry:
+    """An entry of a catalog."""
+    return Entry(H, catalog[place:].address)
 
 
-def add_pages(H: Array[Word], catalog_id: Word, count: Word) -> None:
+def add_pages(H: Memory, catalog: Vector[Words], count: Word) -> None:
     """Forget what the last words of a catalog meant in the heap that they come from."""
-    end = H[catalog_of(catalog_id) + Vector.START] + H[catalog_of(catalog_id) + Vector.COUNT]
-    entry = end - count + Cell.FIELDS
-    while entry <= end:
-        H[entry + Cell.VALUE] = 0
-        entry = end_of(H, entry) + Cell.FIELDS
+    place = catalog.count - count + Entry.HEADER
+    while place <= catalog.count:
+        entry = entry_at(H, catalog.start, place)
+        entry.value = 0
+        place += entry.count + Entry.HEADER
 
 
-def new_entry(H: Array[Word], value: Word, count: Word) -> Word:
-    """The address of a value's new entry. It is valid until the next entry is made."""
-    catalog = catalog_of(H[At.CATALOG_ID])
-    entry = extend(H, Arena.PERMANENT, catalog, Cell.FIELDS + count) + Cell.FIELDS
-    H[entry + Cell.VALUE], H[entry + Item.COUNT] = value, count
-    H[value + Item.WRITTEN] = entry - H[catalog + Vector.START]
+def new_entry(H: Memory, value: Item[Any], count: Word) -> Entry:
+    """A value's new entry. It is valid until the next entry is made."""
+    catalog = H.catalogs[H.catalog_id]
+    value.written = catalog.count + Entry.HEADER
+    extend(H, H.permanent, catalog, Entry.HEADER + count, 1)
+    entry = entry_at(H, catalog.start, value.written)
+    entry.value, entry.count = value.address, count
     return entry
 
 
-def write_plain(H: Array[Word], value: Word) -> Word:
+def write_plain(H: Memory, value: Item[Word]) -> Word:
     """The place of a local state or a shared value in the catalog."""
-    if H[value + Item.WRITTEN] == 0:
-        copy_words(H, new_entry(H, value, H[At.FIXED] + 1), H, value, H[At.FIXED] + 1)
-    return H[value + Item.WRITTEN]
+    if value.written == 0:
+        copy_items(new_entry(H, value, value.count), value, value.count)
+    return value.written
 
 
-def write_list(H: Array[Word], value: Word, parts: Word) -> None:
+def write_list(H: Memory, value: Item[Any], parts: List[V]) -> None:
     """Make the entry of a value whose parts have entries."""
-    entry = new_entry(H, value, H[parts + Item.COUNT])
-    for i in range(H[parts + Item.COUNT]):
-        H[entry + i] = H[H[parts + i] + Item.WRITTEN]
+    entry = new_entry(H, value, parts.count)
+    for i in range(parts.count):
+        entry[i] = parts[i].written
 
 
-def write_set(H: Array[Word], members: Word) -> Word:
+def write_set(H: Memory, members: Set[Local]) -> Word:
     """The place of a set of local states."""
-    if H[members + Item.WRITTEN] == 0:
-        for i in range(members, end_of(H, members)):
-            write_plain(H, H[i])
+    if members.written == 0:
+        for local in members:
+            write_plain(H, local)
         write_list(H, members, members)
-    return H[members + Item.WRITTEN]
+    return members.written
 
 
-def write_label(H: Array[Word], label: Word) -> Word:
+def write_label(H: Memory, label: Label) -> Word:
     """The place of a label."""
-    if H[label + Item.WRITTEN] == 0:
-        shared = write_plain(H, H[label]) if H[label] != 0 else 0
-        entry = new_entry(H, label, H[label + Item.COUNT])
-        H[entry] = shared
-        for i in range(1, H[label + Item.COUNT]):
-            H[entry + i] = H[Long.MESSAGES + H[label + i]]
-    return H[label + Item.WRITTEN]
+    if label.written == 0:
+        shared = write_plain(H, label.shared) if label.shared else 0
+        entry = new_entry(H, label, label.count)
+        entry[0] = shared
+        for i in range(1, label.count):
+            entry[i] = H.messages[label[i]]
+    return label.written
 
 
-def message_set_of(H: Array[Word], messages: Word) -> Word:
+def message_set_of(H: Memory, messages: Bits) -> Item[Word]:
     """A set of messages as a value."""
-    count = H[At.WIDTH]
-    while count > 0 and H[messages + count - 1] == 0:
+    count = H.width
+    while count > 0 and messages[count - 1] == 0:
         count -= 1
-    return intern(H, Table.MESSAGE_SET, messages, count, -Item.WRITTEN)
+    return Item[Word](H, intern(H, H.message_sets, messages, count, Item.HEADER))
 
 
-def write_message_set(H: Array[Word], message_set: Word) -> Word:
+def write_message_set(H: Memory, message_set: Item[Word]) -> Word:
     """The place of a set of messages."""
-    if H[message_set + Item.WRITTEN] == 0:
-        H[Long.MAPPED + Item.COUNT] = 0
-        for j in range(H[message_set + Item.COUNT]):
+    if message_set.written == 0:
+        labels = List[Label](H, H.mapped.address)
+        labels.count = 0
+        for j in range(message_set.count):
             begin_label(H, 0)
-            bits = H[message_set + j]
+            bits = message_set[j]
             while bits != 0:
-                push(H, Long.LABEL, j << 6 | lowest_bit(bits))
+                push(H, H.label, j << 6 | lowest_bit(bits))
                 bits &= bits - 1
             label = end_label(H)
-            if label != 0:
+            if label:
                 write_label(H, label)
-                push(H, Long.MAPPED, label)
-        write_list(H, message_set, Long.MAPPED)
-    return H[message_set + Item.WRITTEN]
+                push(H, labels, label)
+        write_list(H, message_set, labels)
+    return message_set.written
 
 
-def write_row(H: Array[Word], vector: Word, box: Word) -> None:
+def write_row(H: Memory, rows: Vector[Words], box: Box) -> None:
     """Append the row of a box to a vector. Of a covered box, only its origin still matters."""
-    row = extend(H, Arena.PER_TASK, vector, Box.SETS + H[At.NODES])
-    copy_words(H, row, H, box, Box.SHARED)
-    H[row + Box.CATALOG_ID] = H[At.CATALOG_ID]
-    H[row + Box.SHARED] = write_plain(H, H[box + Box.SHARED])
-    H[row + Box.LABEL] = write_label(H, H[box + Box.LABEL])
-    if not H[box + Box.IS_COVERED]:
-        H[row + Box.MESSAGE_SET] = write_message_set(H, message_set_of(H, box + Box.MESSAGES))
-        for node in range(H[At.NODES]):
-            H[row + Box.SETS + node] = write_set(H, H[box + Box.SETS + node])
+    row = Words(H, extend(H, H.per_task, rows, BoxRow.SETS + H.nodes, 1))
+    row[BoxRow.SOURCE], row[BoxRow.PARENT], row[BoxRow.ORDER] = box.source, box.parent, box.order
+    row[BoxRow.DEPTH], row[BoxRow.IS_COVERED] = box.depth, box.is_covered
+    row[BoxRow.CATALOG_ID] = H.catalog_id
+    row[BoxRow.SHARED] = write_plain(H, box.shared)
+    row[BoxRow.LABEL] = write_label(H, box.label)
+    if not box.is_covered:
+        row[BoxRow.MESSAGE_SET] = write_message_set(H, message_set_of(H, box.messages))
+        for node in range(H.nodes):
+            row[BoxRow.SETS + node] = write_set(H, box.sets[node])
 
 
-def read_shared(H: Array[Word], entry: Word) -> Word:
-    """The shared value of an entry."""
-    if H[entry + Cell.VALUE] == 0:
-        H[entry + Cell.VALUE] = shared_of(H, entry)
-    return H[entry + Cell.VALUE]
+def read_shared(H: Memory, catalog: Words, place: Word) -> Shared:
+    """The shared value at a place of a catalog."""
+    entry = entry_at(H, catalog, place)
+    if entry.value == 0:
+        entry.value = shared_of(H, entry).address
+    return Shared(H, entry.value)
 
 
-def read_set(H: Array[Word], start: Word, entry: Word) -> Word:
-    """The set of an entry, in the catalog that begins at `start`."""
-    if H[entry + Cell.VALUE] == 0:
-        H[Long.MAPPED + Item.COUNT] = 0
-        for i in range(entry, end_of(H, entry)):
-            local = start + H[i]
-            if H[local + Cell.VALUE] == 0:
-                H[local + Cell.VALUE] = local_of(H, local, node_of(H, local))
-            push(H, Long.MAPPED, H[local + Cell.VALUE])
-        H[entry + Cell.VALUE] = set_of(H, Long.MAPPED)
-    return H[entry + Cell.VALUE]
+def read_set(H: Memory, catalog: Words, place: Word) -> Set[Local]:
+    """The set at a place."""
+    entry = entry_at(H, catalog, place)
+    if entry.value == 0:
+        H.mapped.count = 0
+        for part in entry:
+            local = entry_at(H, catalog, part)
+            if local.value == 0:
+                local.value = local_of(H, local, local[H.fixed]).address
+            push(H, H.mapped, Local(H, local.value))
+        entry.value = set_of(H, H.mapped).address
+    return Set[Local](H, entry.value)
 
 
-def read_label(H: Array[Word], start: Word, entry: Word) -> Word:
-    """The label of an entry."""
-    if H[entry + Cell.VALUE] == 0:
-        begin_label(H, read_shared(H, start + H[entry]) if H[entry] != 0 else 0)
-        for i in range(entry + 1, end_of(H, entry)):
-            push(H, Long.LABEL, message_of(H, H[i]))
-        H[entry + Cell.VALUE] = kept_label(H)
-    return H[entry + Cell.VALUE]
+def read_label(H: Memory, catalog: Words, place: Word) -> Label:
+    """The label at a place."""
+    entry = entry_at(H, catalog, place)
+    if entry.value == 0:
+        begin_label(H, read_shared(H, catalog, entry[0]).address if entry[0] != 0 else 0)
+        for word in entry[1:]:
+            push(H, H.label, message_of(H, word))
+        entry.value = kept_label(H).address
+    return Label(H, entry.value)
 
 
-def read_message_set(H: Array[Word], start: Word, entry: Word) -> Word:
-    """The set of messages of an entry."""
-    if H[entry + Cell.VALUE] == 0:
-        clear(H, Short.IMAGE, H[At.CAPACITY])
-        for i in range(entry, end_of(H, entry)):
-            label = read_label(H, start, start + H[i])
-            for k in range(label + 1, end_of(H, label)):
-                add_bit(H, Short.IMAGE, H[k])
-        H[entry + Cell.VALUE] = message_set_of(H, Short.IMAGE)
-    return H[entry + Cell.VALUE]
+def read_message_set(H: Memory, catalog: Words, place: Word) -> Item[Word]:
+    """The set of messages at a place."""
+    entry = entry_at(H, catalog, place)
+    if entry.value == 0:
+        clear(H.image, H.capacity)
+        for part in entry:
+            for message in read_label(H, catalog, part)[1:]:
+                add_bit(H.image, message)
+        entry.value = message_set_of(H, H.image).address
+    return Item[Word](H, entry.value)
 
 
-def read_row(H: Array[Word], rows: Array[Int32], number: Word) -> None:
-    """Make `Short.OFFER` the box of a row."""
-    box, row = Short.OFFER, number * (Box.SETS + H[At.NODES])
-    start = H[catalog_of(rows[row + Box.CATALOG_ID]) + Vector.START]
-    clear(H, box, H[At.BOX_SIZE])
-    for field in range(Box.SHARED):
-        H[box + field] = rows[row + field]
-    H[box + Box.SHARED] = read_shared(H, start + rows[row + Box.SHARED])
-    H[box + Box.LABEL] = read_label(H, start, start + rows[row + Box.LABEL])
-    if not H[box + Box.IS_COVERED]:
-        message_set = read_message_set(H, start, start + rows[row + Box.MESSAGE_SET])
-        copy_words(H, box + Box.MESSAGES, H, message_set, H[message_set + Item.COUNT])
-        for node in range(H[At.NODES]):
-            H[box + Box.SETS + node] = read_set(H, start, start + rows[row + Box.SETS + node])
+def read_row(H: Memory, rows: Array[Int32], number: Word) -> None:
+    """Make `H.offer` the box of a row."""
+    box, row = H.offer, number * (BoxRow.SETS + H.nodes)
+    catalog = H.catalogs[rows[row + BoxRow.CATALOG_ID]].start
+    clear(H.words[box.address :], H.box_size)
+    box.source, box.parent = rows[row + BoxRow.SOURCE], rows[row + BoxRow.PARENT]
+    box.order, box.depth = rows[row + BoxRow.ORDER], rows[row + BoxRow.DEPTH]
+    box.is_covered = rows[row + BoxRow.IS_COVERED] != 0
+    box.shared = read_shared(H, catalog, rows[row + BoxRow.SHARED])
+    box.label = read_label(H, catalog, rows[row + BoxRow.LABEL])
+    if not box.is_covered:
+        message_set = read_message_set(H, catalog, rows[row + BoxRow.MESSAGE_SET])
+        copy_items(box.messages, message_set, message_set.count)
+        for node in range(H.nodes):
+            box.sets[node] = read_set(H, catalog, rows[row + BoxRow.SETS + node])

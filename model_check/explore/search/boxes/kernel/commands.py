@@ -2,31 +2,19 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.search.boxes.kernel.catalog import add_pages, catalog_of, read_row
-from ionian.model_check.explore.search.boxes.kernel.closure import advance, saturate
-from ionian.model_check.explore.search.boxes.kernel.export import export_rows
-from ionian.model_check.explore.search.boxes.kernel.heap import (
-    add_bit,
-    allocate,
-    clear,
-    end_of,
-    extend,
-    push,
-)
-from ionian.model_check.explore.search.boxes.kernel.properties import flags_of
-from ionian.model_check.explore.search.boxes.kernel.quorum_steps import quorum_steps_of
-from ionian.model_check.explore.search.boxes.kernel.records import Arena, At, Box, Item, Long, Short
-from ionian.model_check.explore.search.boxes.kernel.steps import steps_of, turn_to
-from ionian.model_check.explore.search.boxes.kernel.task import (
-    begin,
-    list_exits,
-    send,
-    take_exit,
-    work,
-)
-from ionian.model_check.explore.search.boxes.kernel.values import (
+from ionian.model_check.explore.native.records import List
+
+from .catalog import add_pages, read_row
+from .closure import advance, saturate
+from .export import export_rows
+from .heap import add_bit, allocate, clear, copy_box, extend, push
+from .properties import flags_of
+from .quorum_steps import quorum_steps_of
+from .records import Box, Label, Local, Memory, Move, Shared
+from .steps import steps_of, turn_to
+from .task import begin, list_exits, send, take_exit, work
+from .values import (
     begin_label,
     first_message,
     kept_label,
@@ -53,9 +41,10 @@ class Command:
 
 
 def run(
-    H: Array[Word], rows: Array[Int32], command: Word, first: Word, second: Word, third: Word
+    words: Array[Word], rows: Array[Int32], command: Word, first: Word, second: Word, third: Word
 ) -> Word:
-    """Run a command. Returns its result, or 0."""
+    """Run a command. Records are passed by their addresses. Returns the result, or 0."""
+    H = Memory(words)
     if command == Command.BEGIN:
         begin(H, first, second, third)
     elif command == Command.WORK:
@@ -63,29 +52,29 @@ def run(
     elif command == Command.RELAX:
         relax(H, first, second)
     elif command == Command.GROW_CATALOG:
-        return extend(H, Arena.PERMANENT, catalog_of(first), second)
+        return extend(H, H.permanent, H.catalogs[first], second, 1)
     elif command == Command.ADD_PAGES:
-        add_pages(H, first, second)
+        add_pages(H, H.catalogs[first], second)
     elif command == Command.BOX_OF_STATE:
-        return box_of_state(H, first, second)
+        return box_of_state(H, List[Word](H, first)).address
     elif command == Command.SEND:
-        send(H, first)
+        send(H, Box(H, first))
     elif command == Command.READ_ROW:
         read_row(H, rows, first)
     elif command == Command.BOX_AFTER:
-        return box_after(H, first, second)
+        return box_after(H, Box(H, first), Move(H, second)).address
     elif command == Command.ADVANCE:
-        turn_to(H, H[first + Box.SHARED])
-        return advance(H, first)
+        turn_to(H, Box(H, first).shared)
+        return advance(H, Box(H, first))
     elif command == Command.EXAMINE:
-        return examine(H, first)
+        return examine(H, Box(H, first))
     elif command == Command.STEPS_OF:
-        turn_to(H, third)
+        turn_to(H, Shared(H, third))
         if second == OF_QUORUMS:
-            return quorum_steps_of(H, first)
-        return steps_of(H, first, second, Short.RECEIVED)
+            return quorum_steps_of(H, Local(H, first)).address
+        return steps_of(H, Local(H, first), second, H.received).address
     elif command == Command.RENAME_LABEL:
-        return rename_label(H, first, second)
+        return rename_label(H, Label(H, first), second).address
     elif command == Command.MESSAGE_OF:
         return message_of(H, first)
     elif command == Command.EXPORT:
@@ -93,47 +82,46 @@ def run(
     return 0
 
 
-def relax(H: Array[Word], kinds: Word, permits: Word) -> None:
+def relax(H: Memory, kinds: Word, permits: Word) -> None:
     """Set the relaxed kinds of messages, and the joint actions that drop their guards."""
-    H[At.RELAXED_KINDS], H[At.PERMITS] = kinds, permits | 1
-    clear(H, Short.RELAXED, H[At.CAPACITY])
-    for message in range(first_message(H), H[Long.MESSAGES + Item.COUNT]):
+    H.relaxed_kinds, H.permits = kinds, permits | 1
+    clear(H.relaxed, H.capacity)
+    for message in range(first_message(H), H.messages.count):
         note_if_relaxed(H, message)
 
 
-def box_of_state(H: Array[Word], row: Word, size: Word) -> Word:
+def box_of_state(H: Memory, row: List[Word]) -> Box:
     """A new box with one state."""
-    box = allocate(H, Arena.PER_TASK, H[At.BOX_SIZE])
+    box = Box(H, allocate(H, H.per_task, H.box_size))
     begin_label(H, 0)
-    H[box + Box.SHARED], H[box + Box.LABEL] = shared_of(H, row), kept_label(H)
-    orders_of(H, H[box + Box.SHARED])
-    for node in range(H[At.NODES]):
-        H[Long.MAPPED], H[Long.MAPPED + Item.COUNT] = local_of(H, row, node), 1
-        H[box + Box.SETS + node] = set_of(H, Long.MAPPED)
-    list_words(H, row, size)
-    for i in range(Long.WORDS, end_of(H, Long.WORDS)):
-        add_bit(H, box + Box.MESSAGES, message_of(H, H[i]))
+    box.shared, box.label = shared_of(H, row), kept_label(H)
+    orders_of(H, box.shared)
+    for node in range(H.nodes):
+        H.mapped[0], H.mapped.count = local_of(H, row, node), 1
+        box.sets[node] = set_of(H, H.mapped)
+    for word in list_words(H, row, row.count):
+        add_bit(box.messages, message_of(H, word))
     return box
 
 
-def box_after(H: Array[Word], box: Word, at: Word) -> Word:
+def box_after(H: Memory, box: Box, move: Move) -> Box:
     """A new box, after an exit."""
-    take_exit(H, box, at)
-    after = allocate(H, Arena.PER_TASK, H[At.BOX_SIZE])
-    copy_words(H, after, H, Short.OFFER, H[At.BOX_SIZE])
+    take_exit(H, box, move)
+    after = Box(H, allocate(H, H.per_task, H.box_size))
+    copy_box(H, after, H.offer, H.box_size)
     return after
 
 
-def examine(H: Array[Word], box: Word) -> Word:
+def examine(H: Memory, box: Box) -> Word:
     """Saturate a box, and list its exits. Returns all its flags."""
-    turn_to(H, H[box + Box.SHARED])
+    turn_to(H, box.shared)
     saturate(H, box)
-    return 0 if H[At.FAILURE] else flags_of(H, box) | list_exits(H, box)
+    return 0 if H.failure else flags_of(H, box) | list_exits(H, box)
 
 
-def rename_label(H: Array[Word], label: Word, order: Word) -> Word:
+def rename_label(H: Memory, label: Label, order: Word) -> Label:
     """A renamed label."""
-    begin_label(H, shared_image(H, H[label], order) if H[label] != 0 else 0)
-    for i in range(label + 1, end_of(H, label)):
-        push(H, Long.LABEL, H[message_images(H, order) + H[i]])
+    begin_label(H, shared_image(H, label.shared, order).address if label.shared else 0)
+    for message in label[1:]:
+        push(H, H.label, message_images(H, order)[message])
     return kept_label(H)

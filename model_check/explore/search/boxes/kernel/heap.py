@@ -2,109 +2,103 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, mix
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    MOST_ITEMS,
-    Arena,
-    At,
-    Cell,
-    Failure,
-    Item,
-    Short,
-    Table,
-    Vector,
-)
+from typing import Any
+
+from ionian.model_check.explore.native.compiling.runtime import mix
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import Items, List, T, copy_items
+
+from .records import MAX_ITEMS, Arena, Bits, Box, Entry, Failure, Memory, Table, V, Vector, Words
 
 _ADDRESS_BITS = 33
-MOST_HEAP = 1 << _ADDRESS_BITS
+MAX_HEAP = 1 << _ADDRESS_BITS
 _ODD = Word(0x5851F42D4C957F2D)
 
 
-def allocate(H: Array[Word], arena: Word, count: Word) -> Word:
+def allocate(H: Memory, arena: Arena, count: Word) -> Word:
     """Allocate zeroed words. Beyond its limit, an arena has room to finish the current step."""
-    at = H[arena + Arena.NEXT]
-    H[arena + Arena.NEXT] = at + count
-    if at + count > H[arena + Arena.LIMIT]:
-        H[At.FAILURE] = Failure.NO_MEMORY
-    if arena == Arena.PER_TASK:
-        clear(H, at, count)
+    at = arena.next
+    arena.next = at + count
+    if at + count > arena.limit:
+        H.failure = Failure.NO_MEMORY
+    if arena == H.per_task:
+        clear(H.words[at:], count)
     return at
 
 
-def clear(H: Array[Word], at: Word, count: Word) -> None:
+def clear(items: Items[Any], count: Word) -> None:
     """Fill some words with zeros."""
-    for i in range(at, at + count):
-        H[i] = 0
+    for i in range(count):
+        items[i] = 0
 
 
-def new_list(H: Array[Word], arena: Word, count: Word) -> Word:
+def new_list(H: Memory, arena: Arena, count: Word) -> List[Word]:
     """A list of zeros."""
-    at = allocate(H, arena, count + 1) + 1
-    H[at + Item.COUNT] = count
-    return at
+    new = List[Word](H, allocate(H, arena, count + 1) + 1)
+    new.count = count
+    return new
 
 
-def end_of(H: Array[Word], items: Word) -> Word:
-    """The address after the contents of a list or a record."""
-    return items + H[items + Item.COUNT]
-
-
-def push(H: Array[Word], items: Word, value: Word) -> None:
-    """Append to a list of `Long`."""
-    count = H[items + Item.COUNT]
-    if count == MOST_ITEMS:
-        H[At.FAILURE] = Failure.TOO_LARGE
+def push(H: Memory, items: List[T], value: T) -> None:
+    """Append to a scratch list."""
+    count = items.count
+    if count == MAX_ITEMS:
+        H.failure = Failure.TOO_LARGE
         return
-    H[items + count] = value
-    H[items + Item.COUNT] = count + 1
+    items[count] = value
+    items.count = count + 1
 
 
-def extend(H: Array[Word], arena: Word, vector: Word, more: Word) -> Word:
-    """Append zeros to a vector. Returns their address."""
-    count = H[vector + Vector.COUNT]
-    if count + more > H[vector + Vector.ROOM]:
-        H[vector + Vector.ROOM] = 2 * count + more
-        larger = allocate(H, arena, 2 * count + more)
-        copy_words(H, larger, H, H[vector + Vector.START], count)
-        H[vector + Vector.START] = larger
-    H[vector + Vector.COUNT] = count + more
-    return H[vector + Vector.START] + count
+def extend(H: Memory, arena: Arena, vector: Vector[Any], more: Word, size: Word) -> Word:
+    """Append zeroed elements of some size to a vector. Returns their address."""
+    count = vector.count
+    if count + more > vector.room:
+        vector.room = 2 * count + more
+        larger = allocate(H, arena, vector.room * size)
+        copy_items(H.words[larger:], H.words[vector.start.address :], count * size)
+        vector.start = larger
+    vector.count = count + more
+    return Word(vector.start.address) + count * size
 
 
-def is_too_much(H: Array[Word], work: Word) -> bool:
+def copy_box(H: Memory, target: Box, source: Box, count: Word) -> None:
+    """Copy the first words of a box."""
+    copy_items(H.words[target.address :], H.words[source.address :], count)
+
+
+def is_too_much(H: Memory, work: Word) -> bool:
     """Give up before a loop that would take seconds, since nothing can interrupt it."""
     if work > 1 << 30:
-        H[At.FAILURE] = Failure.TOO_LARGE
-    return H[At.FAILURE] != 0
+        H.failure = Failure.TOO_LARGE
+    return H.failure != 0
 
 
-def sort_by_hash(H: Array[Word], items: Word) -> None:
+def sort_by_hash(H: Memory, items: List[V]) -> None:
     """Put a short list of values into the order that is the same in every heap."""
-    if is_too_much(H, H[items + Item.COUNT] * H[items + Item.COUNT]):
+    if is_too_much(H, items.count * items.count):
         return
-    for i in range(items + 1, end_of(H, items)):
-        item, at = H[i], i
-        while at > items and H[H[at - 1] + Item.HASH] > H[item + Item.HASH]:
-            H[at] = H[at - 1]
+    for i in range(1, items.count):
+        item, at = items[i], i
+        while at > 0 and items[at - 1].hash > item.hash:
+            items[at] = items[at - 1]
             at -= 1
-        H[at] = item
+        items[at] = item
 
 
-def new_stamp(H: Array[Word]) -> Word:
+def new_stamp(H: Memory) -> Word:
     """A number that no mark has yet."""
-    H[At.STAMP] += 1
-    return H[At.STAMP]
+    H.stamp += 1
+    return H.stamp
 
 
-def add_bit(H: Array[Word], bits: Word, number: Word) -> None:
+def add_bit(bits: Bits, number: Word) -> None:
     """Add to a set of bits."""
-    H[bits + (number >> 6)] |= Word(1) << (number & 63)
+    bits[number >> 6] |= Word(1) << (number & 63)
 
 
-def has_bit(H: Array[Word], bits: Word, number: Word) -> Word:
+def has_bit(bits: Bits, number: Word) -> Word:
     """Whether a set of bits has a number."""
-    return H[bits + (number >> 6)] >> (number & 63) & 1
+    return bits[number >> 6] >> (number & 63) & 1
 
 
 def hashed(before: Word, word: Word) -> Word:
@@ -112,62 +106,66 @@ def hashed(before: Word, word: Word) -> Word:
     return Word(mix(before * _ODD + word)) | 1
 
 
-def intern(H: Array[Word], table: Word, at: Word, count: Word, fields: Word) -> Word:
-    """The unique record of a table with these contents. The fields of a new one are zeros."""
-    if 2 * H[table + Table.COUNT] >= H[table + Table.MASK]:
+def intern(H: Memory, table: Table, words: Words, count: Word, header: Word) -> Word:
+    """The address of the one list of a table with these words. A new one has a header of zeros."""
+    if 2 * table.count >= table.mask:
         grow_table(H, table)
     tag = count
-    for i in range(at, at + count):
-        tag = (tag ^ tag >> 29 ^ H[i]) * _ODD
+    for word in words[:count]:
+        tag = (tag ^ tag >> 29 ^ word) * _ODD
     tag = (tag ^ tag >> 32) * _ODD >> 34 & (1 << 30) - 1
-    slots, mask = H[table + Table.SLOTS], H[table + Table.MASK]
+    slots, mask = table.slots, table.mask
     place = tag & mask
-    while H[slots + place] != 0:
-        record = H[slots + place] & MOST_HEAP - 1
-        if H[slots + place] >> _ADDRESS_BITS == tag and has_contents(H, record, at, count):
-            return record
+    while slots[place] != 0:
+        found = List[Word](H, slots[place] & MAX_HEAP - 1)
+        if slots[place] >> _ADDRESS_BITS == tag and has_contents(found, words, count):
+            return found.address
         place = place + 1 & mask
-    record = allocate(H, arena_of(table), fields + count) + fields
-    H[record + Item.COUNT] = count
-    copy_words(H, record, H, at, count)
-    H[slots + place] = tag << _ADDRESS_BITS | record
-    H[table + Table.COUNT] += 1
-    return record
+    found = List[Word](H, allocate(H, arena_of(H, table), header + count) + header)
+    found.count = count
+    copy_items(found, words, count)
+    slots[place] = tag << _ADDRESS_BITS | found.address
+    table.count += 1
+    return found.address
 
 
-def has_contents(H: Array[Word], record: Word, at: Word, count: Word) -> bool:
-    """Whether a record consists of these words."""
-    difference = H[record + Item.COUNT] ^ count
+def has_contents(items: List[Word], words: Words, count: Word) -> bool:
+    """Whether a list consists of these words."""
+    difference = items.count ^ count
     for i in range(count):
-        difference |= H[record + i] ^ H[at + i]
+        difference |= items[i] ^ words[i]
     return difference == 0
 
 
-def arena_of(table: Word) -> Word:
+def arena_of(H: Memory, table: Table) -> Arena:
     """The arena that holds the records of a table."""
-    return Arena.PERMANENT if table < Table.PER_TASK else Arena.PER_TASK
+    return H.permanent if table.address < H.task.address else H.per_task
 
 
-def grow_table(H: Array[Word], table: Word) -> None:
+def grow_table(H: Memory, table: Table) -> None:
     """Double the slots of a table."""
-    old, old_mask = H[table + Table.SLOTS], H[table + Table.MASK]
-    mask = max(255, 2 * old_mask + 1)
-    slots = allocate(H, arena_of(table), mask + 1)
-    for i in range(old, old + old_mask + 1):
-        if H[i] != 0:
-            place = H[i] >> _ADDRESS_BITS & mask
-            while H[slots + place] != 0:
+    mask = max(255, 2 * table.mask + 1)
+    slots = Words(H, allocate(H, arena_of(H, table), mask + 1))
+    for slot in table.slots[: table.mask + 1]:
+        if slot != 0:
+            place = slot >> _ADDRESS_BITS & mask
+            while slots[place] != 0:
                 place = place + 1 & mask
-            H[slots + place] = H[i]
-    H[table + Table.SLOTS], H[table + Table.MASK] = slots, mask
+            slots[place] = slot
+    table.slots, table.mask = slots, mask
 
 
-def memo(H: Array[Word], table: Word, count: Word) -> Word:
-    """The address of the memoized result for `Short.KEY`. It is initially 0."""
-    return intern(H, table, Short.KEY, count, Cell.FIELDS) + Cell.VALUE
+def put_key(H: Memory, start: Word, values: Items[Any], count: Word) -> None:
+    """Write some numbers or records into `H.key`."""
+    copy_items(H.key[start:], values, count)
 
 
-def memo_of(H: Array[Word], table: Word, first: Word, second: Word, third: Word) -> Word:
-    """The address of the memoized result for a key of three words."""
-    H[Short.KEY], H[Short.KEY + 1], H[Short.KEY + 2] = first, second, third
+def memo(H: Memory, table: Table, count: Word) -> Word:
+    """The address of the `Cell` for the first words of `H.key`. Its value is initially 0."""
+    return intern(H, table, H.key, count, Entry.HEADER) - Entry.HEADER
+
+
+def memo_of(H: Memory, table: Table, first: Word, second: Word, third: Word) -> Word:
+    """The address of the `Cell` for a key of three words."""
+    H.key[0], H.key[1], H.key[2] = first, second, third
     return memo(H, table, 3)

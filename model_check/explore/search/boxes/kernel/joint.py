@@ -6,54 +6,48 @@ nodes keep only the local states whose views allowed the step. Nothing is approx
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, count_bits, lowest_bit
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.boxes.kernel.closure import (
-    add_exit,
-    add_transition,
-    begin_exits,
-    end_exits,
-)
-from ionian.model_check.explore.search.boxes.kernel.heap import (
+from typing import Any
+
+from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, copy_items
+
+from .closure import add_exit, add_transition, begin_exits, end_exits
+from .heap import (
     add_bit,
     allocate,
     clear,
-    end_of,
     hashed,
     is_too_much,
     memo,
     memo_of,
-    new_list,
     new_stamp,
     push,
+    put_key,
     sort_by_hash,
 )
-from ionian.model_check.explore.search.boxes.kernel.properties import (
-    combinations,
-    flags_of_steps,
-    run_test,
-)
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    MOST_NODES,
-    MOST_VIEWS,
-    Arena,
-    At,
+from .properties import combinations, flags_of_steps, run_test
+from .records import (
+    MAX_ITEMS,
+    MAX_VIEWS,
     Box,
     Cell,
     Closure,
     Failure,
-    Item,
     Joint,
     JointStep,
-    Long,
+    JointSteps,
+    Label,
+    Local,
+    Memory,
+    Move,
     Question,
-    Short,
-    Step,
+    Set,
     Table,
-    Vector,
+    Words,
 )
-from ionian.model_check.explore.search.boxes.kernel.steps import label_of, steps_of, target_of
-from ionian.model_check.explore.search.boxes.kernel.values import (
+from .steps import label_of, steps_of, target_of
+from .values import (
     ask,
     first_message,
     kept_label,
@@ -69,67 +63,81 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
 _WORK_OF_A_STEP = 100
 
 
-def list_joint_steps(H: Array[Word], box: Word) -> Word:
-    """Fill `Long.JOINT` with records of a label and the sets after it. Returns their flags."""
-    flags, joints = 0, H[At.JOINTS]
-    H[Long.JOINT + Item.COUNT] = 0
-    for i in range(joints, end_of(H, joints)):
-        joint, test = H[i], H[H[i] + Joint.TEST]
-        if (H[At.PERMITS] | H[At.LEFT_OUT]) >> H[joint + Joint.PERMIT] & 1:
+def new_move(H: Memory, label: Label, sets: Items[Set[Local]]) -> Move:
+    """A move that lasts until the exits of the next box are listed."""
+    move = Move(H, H.moves[H.moves.count + Move.HEADER :].address)
+    if H.moves.count < 3 * MAX_ITEMS:
+        H.moves.count += Move.HEADER + H.nodes
+    else:
+        H.failure = Failure.TOO_LARGE
+    move.label, move.count = label, H.nodes
+    for node in range(H.nodes):
+        move[node] = sets[node]
+    return move
+
+
+def list_joint_steps(H: Memory, box: Box) -> Word:
+    """Fill `H.joint` with the moves of the joint steps. Returns their flags."""
+    flags = H.joint.count = 0
+    for joint in H.joints:
+        if (H.permits | H.left_out) >> joint.permit & 1:
             continue
-        if test != 0 and run_test(H, test, box, -1, 0) == 0:
+        if joint.test and run_test(H, joint.test, box, -1, NULL) == 0:
             continue
-        for node in range(1 if test != 0 else H[At.NODES]):
-            candidates = candidates_of(H, joint, H[box + Box.SETS + node])
-            if candidates != 0:
-                flags |= add_joint_steps(
-                    H, joint, box, node, joint_steps_of(H, joint, box, node, candidates)
-                )
-    sort_by_hash(H, Long.JOINT)
+        for node in range(1 if joint.test else H.nodes):
+            candidates = candidates_of(H, joint, box.sets[node])
+            if candidates:
+                steps = joint_steps_of(H, joint, box, node, candidates)
+                flags |= add_joint_steps(H, joint, box, node, steps)
+    sort_by_hash(H, H.joint)
     return flags
 
 
-def candidates_of(H: Array[Word], joint: Word, members: Word) -> Word:
-    """The local states of a set that pass the action's guards on their own node."""
-    if not H[joint + Joint.IS_RELAXED]:
+def candidates_of(H: Memory, joint: Joint, members: Set[Local]) -> Set[Local]:
+    """The local states of a set that pass the action's guards on their own node, or NULL."""
+    if not joint.is_relaxed:
         return members
-    known = memo_of(H, Table.CANDIDATES, joint, H[At.SHARED], members)
-    if H[known] == 0:
-        clear(H, Short.RECEIVED, H[At.CAPACITY])
-        add_bit(H, Short.RECEIVED, H[joint + Joint.PERMIT])
-        H[Long.MEMBERS + Item.COUNT] = 0
-        for i in range(members, end_of(H, members)):
+    table = H.task.candidates
+    known = Cell[Word](H, memo_of(H, table, joint.address, H.shared.address, members.address))
+    if known.value == 0:
+        clear(H.received, H.capacity)
+        add_bit(H.received, joint.permit)
+        H.members.count = 0
+        for local in members:
             for is_shared in range(2):
-                steps = steps_of(H, H[i], is_shared, Short.RECEIVED)
-                start = H[steps + Vector.START]
-                for step in range(start, start + H[steps + Vector.COUNT], Step.SIZE):
-                    if H[step + Step.MASK] & H[Short.RECEIVED + H[step + Step.WORD]] != 0:
-                        push(H, Long.MEMBERS, H[i])
-        H[known] = 1 + plain_set_of(H, Long.MEMBERS)
-    return H[known] - 1
+                steps = steps_of(H, local, is_shared, H.received)
+                for step in steps.start[: steps.count]:
+                    if step.mask & H.received[step.word] != 0:
+                        push(H, H.members, local)
+        known.value = 1 + plain_set_of(H, H.members).address
+    return Set[Local](H, known.value - 1)
 
 
-def joint_steps_of(H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word) -> Word:
-    """A list with the flags of a node's joint steps, and then their records of `JointStep`."""
-    nodes, view = H[At.NODES], H[joint + Joint.VIEW]
-    for i in range(nodes - 1):
-        H[Short.CHOSEN + i] = views_of(H, H[box + Box.SETS + other_than(node, i)], view)
-        if H[H[Short.CHOSEN + i] + Item.COUNT] > MOST_VIEWS:
-            H[At.FAILURE] = Failure.TOO_LARGE
-    known = joint_memo(H, Table.JOINT_STEPS, joint, candidates, Short.CHOSEN)
-    if H[known] == 0:
-        H[Long.JOINT_STEPS], H[Long.JOINT_STEPS + Item.COUNT] = 0, 1
-        count = combinations(H, Short.CHOSEN, nodes - 1)
+def joint_steps_of(
+    H: Memory, joint: Joint, box: Box, node: Word, candidates: Set[Local]
+) -> JointSteps:
+    """The joint steps of a node."""
+    others, found = H.nodes - 1, H.joint_steps
+    for i in range(others):
+        H.chosen[i] = views_of(H, box.sets[other_than(node, i)], joint.view)
+        if H.chosen[i].count > MAX_VIEWS:
+            H.failure = Failure.TOO_LARGE
+    known = Cell[JointSteps](H, joint_memo(H, H.task.joint_steps, joint, candidates, H.chosen))
+    if not known.value:
+        found.flags = found.count = 0
+        count = combinations(H, others)
         for number in range(count):
-            if not is_too_much(H, _WORK_OF_A_STEP * count * H[candidates + Item.COUNT]):
+            if not is_too_much(H, _WORK_OF_A_STEP * count * candidates.count):
                 try_views(H, joint, box, node, candidates, number)
-        if H[At.FAILURE]:
-            H[Long.JOINT_STEPS + Item.COUNT] = 1
-        for i in range(nodes - 1):
-            merge_joint_steps(H, JointStep.MASKS + i)
-        H[known] = new_list(H, Arena.PER_TASK, H[Long.JOINT_STEPS + Item.COUNT])
-        copy_words(H, H[known], H, Long.JOINT_STEPS, H[Long.JOINT_STEPS + Item.COUNT])
-    return H[known]
+        if H.failure:
+            found.count = 0
+        for i in range(others):
+            merge_joint_steps(H, JointStep.SIZE + i)
+        at = allocate(H, H.per_task, JointSteps.HEADER + found.count)
+        known.value = JointSteps(H, at + JointSteps.HEADER)
+        known.value.flags, known.value.count = found.flags, found.count
+        copy_items(known.value, found, found.count)
+    return known.value
 
 
 def other_than(node: Word, number: Word) -> Word:
@@ -137,114 +145,118 @@ def other_than(node: Word, number: Word) -> Word:
     return number if number < node else number + 1
 
 
-def joint_memo(H: Array[Word], table: Word, joint: Word, candidates: Word, others: Word) -> Word:
-    """Where to remember the steps of some candidates, given a value for each other node."""
-    H[Short.KEY], H[Short.KEY + 1], H[Short.KEY + 2] = joint, H[At.SHARED], candidates
-    copy_words(H, Short.KEY + 3, H, others, H[At.NODES] - 1)
-    return memo(H, table, 2 + H[At.NODES])
+def joint_memo(
+    H: Memory, table: Table, joint: Joint, candidates: Set[Local], others: Items[Any]
+) -> Word:
+    """The address of the cell for some candidates' steps, given a value of each other node."""
+    H.key[0], H.key[1], H.key[2] = joint.address, H.shared.address, candidates.address
+    put_key(H, 3, others, H.nodes - 1)
+    return memo(H, table, 2 + H.nodes)
 
 
 def try_views(
-    H: Array[Word], joint: Word, box: Word, node: Word, candidates: Word, number: Word
+    H: Memory, joint: Joint, box: Box, node: Word, candidates: Set[Local], number: Word
 ) -> None:
-    """Add to `Long.JOINT_STEPS` the steps for one combination of the views in `Short.CHOSEN`."""
-    picked, masks = Short.CHOSEN + MOST_NODES, Short.CHOSEN + 2 * MOST_NODES
-    for i in range(H[At.NODES] - 1):
-        views = H[Short.CHOSEN + i]
-        position = number % H[views + Item.COUNT]
-        H[picked + i], H[masks + i] = H[views + position], 1 << position
-        number //= H[views + Item.COUNT]
-    known = joint_memo(H, Table.OUTCOMES, joint, candidates, picked)
-    if H[known] == 0:
+    """Add to `H.joint_steps` the steps for one combination of the views in `H.chosen`."""
+    others, found = H.nodes - 1, H.joint_steps
+    for i in range(others):
+        views = H.chosen[i]
+        position = number % views.count
+        H.picked[i], H.masks[i] = views[position], 1 << position
+        number //= views.count
+    known = Cell[Closure](H, joint_memo(H, H.task.outcomes, joint, candidates, H.picked))
+    if not known.value:
         place_samples(H, box)
-        for i in range(H[At.NODES] - 1):
-            members = H[box + Box.SETS + other_than(node, i)]
-            place_local(H, Short.ROW, with_view(H, members, H[joint + Joint.VIEW], H[picked + i]))
-        H[known] = take_joint_steps(H, joint, node, candidates)
-    if H[At.FAILURE]:
+        for i in range(others):
+            members = box.sets[other_than(node, i)]
+            place_local(H, H.row, with_view(H, members, joint.view, H.picked[i]))
+        known.value = take_joint_steps(H, joint, node, candidates)
+    if H.failure:
         return
-    H[Long.JOINT_STEPS] |= H[H[known] + Closure.FLAGS]
-    exits = H[H[known] + Closure.EXITS]
-    for at in range(exits, end_of(H, exits), 2):
-        push(H, Long.JOINT_STEPS, H[at])
-        push(H, Long.JOINT_STEPS, H[at + 1])
-        push(H, Long.JOINT_STEPS, H[H[known] + Closure.TRANSITIONS])
-        for i in range(H[At.NODES] - 1):
-            push(H, Long.JOINT_STEPS, H[masks + i])
+    found.flags |= known.value.flags
+    for exits in known.value.exits:
+        if found.count + JointStep.SIZE + others > MAX_ITEMS:
+            H.failure = Failure.TOO_LARGE
+            return
+        new = JointStep(H, found[found.count :].address)
+        found.count += JointStep.SIZE + others
+        new.label, new.targets, new.transitions = (
+            exits.label,
+            exits.targets,
+            known.value.transitions,
+        )
+        for i in range(others):
+            new.masks[i] = H.masks[i]
 
 
-def take_joint_steps(H: Array[Word], joint: Word, node: Word, candidates: Word) -> Word:
-    """The steps of some local states, with the other nodes as in `Short.ROW`."""
+def take_joint_steps(H: Memory, joint: Joint, node: Word, candidates: Set[Local]) -> Closure:
+    """The steps of some local states, with the other nodes as in `H.row`."""
     stamp, flags = begin_exits(H), 0
-    for i in range(candidates, end_of(H, candidates)):
-        place_local(H, Short.ROW, H[i])
-        flags |= ask(H, Question.STEPS, 2 * (first_message(H) + H[joint + Joint.PERMIT]), node, 0)
-        for k in range(H[Long.FLAGS + Item.COUNT]):
-            flags |= H[Long.FLAGS + k]
+    for local in candidates:
+        place_local(H, H.row, local)
+        flags |= ask(H, Question.STEPS, 2 * (first_message(H) + joint.permit), node, 0)
+        for k in range(H.flags.count):
+            flags |= H.flags[k]
             target, label = target_of(H, k, node), label_of(H, k, node, 1, 0)
-            if H[At.OPEN] & H[At.WIDE_STEP_FLAGS]:
-                add_transition(H, H[i], target, label)
-            if label != 0 or target != H[i]:
-                add_exit(H, label or kept_label(H), target, 0, stamp)
-    return 0 if H[At.FAILURE] else end_exits(H, 0, flags)
+            if H.open & H.wide_step_flags:
+                add_transition(H, local, target, label)
+            if label or target != local:
+                add_exit(H, label if label else kept_label(H), target, 0, stamp)
+    return Closure(H, 0) if H.failure else end_exits(H, NULL, flags)
 
 
-def merge_joint_steps(H: Array[Word], field: Word) -> None:
-    """Merge the joint steps that differ only in the views of one node."""
-    size, stamp = JointStep.MASKS + H[At.NODES] - 1, new_stamp(H)
-    joint_step = end = Long.JOINT_STEPS + 1
-    while joint_step < end_of(H, Long.JOINT_STEPS):
-        copy_words(H, Short.KEY, H, joint_step, size)
-        H[Short.KEY + field], H[Short.KEY + size] = 0, stamp
-        first, mask = memo(H, Table.MERGED, size + 1), H[joint_step + field]
-        if H[first] == 0:
-            H[first] = end
-            copy_words(H, end, H, Short.KEY, size)
+def merge_joint_steps(H: Memory, field: Word) -> None:
+    """Merge the joint steps that differ only in one word, which has the views of one node."""
+    steps, size, stamp = H.joint_steps, JointStep.SIZE + H.nodes - 1, new_stamp(H)
+    at = end = 0
+    while at < steps.count:
+        put_key(H, 0, steps[at:], size)
+        H.key[field], H.key[size] = 0, stamp
+        first, mask = Cell[Words](H, memo(H, H.task.merged, size + 1)), steps[at + field]
+        if not first.value:
+            first.value = steps[end:]
+            copy_items(first.value, H.key, size)
             end += size
-        H[H[first] + field] |= mask
-        joint_step += size
-    H[Long.JOINT_STEPS + Item.COUNT] = end - Long.JOINT_STEPS
+        first.value[field] |= mask
+        at += size
+    steps.count = end
 
 
-def add_joint_steps(H: Array[Word], joint: Word, box: Word, node: Word, joint_steps: Word) -> Word:
-    """Add the boxes after some joint steps to `Long.JOINT`. Returns the flags of these steps."""
-    flags, nodes, joint_step = H[joint_steps], H[At.NODES], joint_steps + 1
-    sets = Short.PART + Box.SETS
-    H[Short.PART + Box.SHARED] = H[At.SHARED]
-    while joint_step < end_of(H, joint_steps):
-        H[sets + node] = H[joint_step + JointStep.TARGETS]
-        for i in range(nodes - 1):
+def add_joint_steps(H: Memory, joint: Joint, box: Box, node: Word, steps: JointSteps) -> Word:
+    """Add the moves of some joint steps to `H.joint`. Returns the flags of these steps."""
+    flags, at, after = steps.flags, 0, H.part
+    after.shared = H.shared
+    while at < steps.count:
+        step = JointStep(H, steps[at:].address)
+        at += JointStep.SIZE + H.nodes - 1
+        after.sets[node] = step.targets
+        for i in range(H.nodes - 1):
             other = other_than(node, i)
-            members = H[box + Box.SETS + other]
-            H[sets + other] = narrowed(
-                H, members, H[joint + Joint.VIEW], H[joint_step + JointStep.MASKS + i]
-            )
-        flags |= flags_of_steps(H, Short.PART, node, H[joint_step + JointStep.TRANSITIONS])
-        found = allocate(H, Arena.PER_TASK, Cell.FIELDS + 1 + nodes) + Cell.FIELDS
-        H[found] = H[joint_step + JointStep.LABEL]
-        copy_words(H, found + 1, H, sets, nodes)
-        for i in range(found, found + 1 + nodes):
-            H[found + Item.HASH] = hashed(H[found + Item.HASH], H[H[i] + Item.HASH])
-        push(H, Long.JOINT, found)
-        joint_step += JointStep.MASKS + nodes - 1
+            after.sets[other] = narrowed(H, box.sets[other], joint.view, step.masks[i])
+        flags |= flags_of_steps(H, after, node, step.transitions)
+        move = new_move(H, step.label, after.sets)
+        move.hash = hashed(0, step.label.hash)
+        for members in move:
+            move.hash = hashed(move.hash, members.hash)
+        push(H, H.joint, move)
     return flags
 
 
-def narrowed(H: Array[Word], members: Word, view: Word, mask: Word) -> Word:
+def narrowed(H: Memory, members: Set[Local], view: Word, mask: Word) -> Set[Local]:
     """The local states of a set whose views are in a mask."""
     views = views_of(H, members, view)
-    if count_bits(mask) == H[views + Item.COUNT]:
+    if count_bits(mask) == views.count:
         return members
-    known = memo_of(H, Table.PARTS, members, view, mask)
-    if H[known] == 0:
+    known = Cell[Set[Local]](H, memo_of(H, H.task.parts, members.address, view, mask))
+    if not known.value:
         stamp = new_stamp(H)
         while mask != 0:
-            H[H[views + lowest_bit(mask)] + Item.MARK] = stamp
+            views[lowest_bit(mask)].mark = stamp
             mask &= mask - 1
-        H[Long.MEMBERS + Item.COUNT] = 0
-        for i in range(members, end_of(H, members)):
-            if H[view_of(H, H[i], view) + Item.MARK] == stamp:
-                push(H, Long.MEMBERS, H[i])
-        keeps_sample = H[Long.MEMBERS] == H[members]
-        H[known] = set_of(H, Long.MEMBERS) if keeps_sample else plain_set_of(H, Long.MEMBERS)
-    return H[known]
+        H.members.count = 0
+        for local in members:
+            if view_of(H, local, view).mark == stamp:
+                push(H, H.members, local)
+        keeps_sample = H.members[0] == members[0]
+        known.value = set_of(H, H.members) if keeps_sample else plain_set_of(H, H.members)
+    return known.value

@@ -7,157 +7,141 @@ of the box. Only the absence of a flag is remembered, since a sample may be the 
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import (
-    copy_words,
-    count_bits,
-    lowest_bit,
-)
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.boxes.kernel.heap import end_of, memo
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    MOST_ITEMS,
-    MOST_NODES,
+from typing import Any
+
+from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, copy_items
+
+from .heap import memo, put_key
+from .records import (
+    MAX_ITEMS,
+    MAX_NODES,
     UNDECIDED,
     VIOLATION,
-    At,
     Box,
-    Closure,
+    Cell,
     Failure,
-    Item,
-    Long,
+    Memory,
     Question,
-    Short,
-    Table,
+    Set,
     Test,
+    Transition,
 )
-from ionian.model_check.explore.search.boxes.kernel.values import (
-    ask,
-    place,
-    place_all,
-    place_local,
-    place_samples,
-    views_of,
-)
+from .values import ask, place, place_all, place_local, place_samples, views_of
 
 
-def flags_of(H: Array[Word], box: Word) -> Word:
+def flags_of(H: Memory, box: Box) -> Word:
     """The flags of a saturated box, apart from those of its joint steps."""
-    flags, tests = 0, H[At.TESTS]
-    for i in range(tests, end_of(H, tests)):
-        if not H[H[i] + Test.ON_STEP]:
-            flags |= run_test(H, H[i], box, -1, 0)
-    for node in range(H[At.NODES]):
-        closure = H[box + Box.CLOSURES + node]
-        flags |= H[closure + Closure.FLAGS]
-        flags |= flags_of_steps(H, box, node, H[closure + Closure.TRANSITIONS])
+    flags = 0
+    for test in H.tests:
+        if not test.on_step:
+            flags |= run_test(H, test, box, -1, NULL)
+    for node in range(H.nodes):
+        closure = box.closures[node]
+        flags |= closure.flags | flags_of_steps(H, box, node, closure.transitions)
     return flags
 
 
-def flags_of_steps(H: Array[Word], box: Word, mover: Word, transitions: Word) -> Word:
+def flags_of_steps(H: Memory, box: Box, mover: Word, transitions: Set[Transition]) -> Word:
     """The flags of the wide tests, for some steps of one node."""
-    flags, tests = 0, H[At.TESTS]
-    if transitions != 0:
-        for i in range(tests, end_of(H, tests)):
-            if H[H[i] + Test.ON_STEP]:
-                flags |= run_test(H, H[i], box, mover, transitions)
+    flags = 0
+    if transitions:
+        for test in H.tests:
+            if test.on_step:
+                flags |= run_test(H, test, box, mover, transitions)
     return flags
 
 
-def run_test(H: Array[Word], test: Word, box: Word, mover: Word, transitions: Word) -> Word:
+def run_test(H: Memory, test: Test, box: Box, mover: Word, transitions: Set[Transition]) -> Word:
     """The flags of one test, for each choice of nodes. `mover` is -1 for a test of states."""
-    wanted, flags, nodes = H[test + Test.FLAGS] & H[At.OPEN], 0, H[At.NODES]
+    wanted, flags = test.flags & H.open, 0
     if wanted == 0:
         return 0
     own = 1 << mover if mover >= 0 else 0
-    for chosen in range(1 << nodes):
-        if count_bits(chosen) != H[test + Test.NODES] or chosen & own != 0:
+    for chosen in range(1 << H.nodes):
+        if count_bits(chosen) != test.nodes or chosen & own != 0:
             continue
         count, rest = 0, chosen
         while rest != 0:
-            members = H[box + Box.SETS + lowest_bit(rest)]
-            H[Short.CHOSEN + count] = views_of(H, members, H[test + Test.VIEW])
+            H.chosen[count] = views_of(H, box.sets[lowest_bit(rest)], test.view)
             rest &= rest - 1
             count += 1
         if mover >= 0:
-            H[Short.CHOSEN + count] = transitions
+            H.chosen[count] = transitions
             count += 1
-        absent = absent_flags(H, box, test, Short.CHOSEN, count)
-        if wanted & ~H[absent] != 0:
+        absent = absent_flags(H, box, test, H.chosen, count)
+        if wanted & ~absent.value != 0:
             flags |= try_combinations(H, test, box, count, wanted)
-            note_absent(H, absent, wanted, flags)
+            note_absent(absent, wanted, flags)
     return flags
 
 
-def absent_flags(H: Array[Word], box: Word, test: Word, values: Word, count: Word) -> Word:
+def absent_flags(H: Memory, box: Box, test: Test, values: Items[Any], count: Word) -> Cell[Word]:
     """Where to remember the flags that some views, or sets of views, do not cause."""
-    reads_shared = H[test + Test.READS_SHARED]
-    H[Short.KEY], H[Short.KEY + 1] = test, H[At.SHARED] if reads_shared else 0
+    reads_shared = test.reads_shared
+    H.key[0], H.key[1] = test.address, H.shared.address if reads_shared else 0
     for i in range(count):
-        H[Short.KEY + 2 + i] = H[values + i]
-    if H[test + Test.READS_MESSAGES]:
-        copy_words(H, Short.KEY + 2 + count, H, box + Box.MESSAGES, H[At.WIDTH])
-        return memo(H, Table.TESTED_NOW, 2 + count + H[At.WIDTH])
-    return memo(H, Table.TESTED_NOW if reads_shared else Table.TESTED, 2 + count)
+        H.key[2 + i] = values[i]
+    if test.reads_messages:
+        put_key(H, 2 + count, box.messages, H.width)
+        return Cell[Word](H, memo(H, H.task.tested, 2 + count + H.width))
+    return Cell[Word](H, memo(H, H.task.tested if reads_shared else H.tested, 2 + count))
 
 
-def note_absent(H: Array[Word], absent: Word, wanted: Word, found: Word) -> None:
+def note_absent(absent: Cell[Word], wanted: Word, found: Word) -> None:
     """Memoize the result of a test. After the flag UNDECIDED, nothing is certain."""
     if found & UNDECIDED == 0:
-        H[absent] |= wanted & ~found
+        absent.value |= wanted & ~found
 
 
-def combinations(H: Array[Word], sets: Word, count: Word) -> Word:
-    """The number of ways to pick a member from each of some sets; 0 if they are too many."""
+def combinations(H: Memory, count: Word) -> Word:
+    """The number of ways to pick a member from each of the sets `H.chosen`; 0 if too many."""
     total = 1
-    for i in range(sets, sets + count):
-        total *= H[H[i] + Item.COUNT]
-        if total > MOST_ITEMS:
-            H[At.FAILURE] = Failure.TOO_LARGE
+    for members in H.chosen[:count]:
+        total *= members.count
+        if total > MAX_ITEMS:
+            H.failure = Failure.TOO_LARGE
             return 0
     return total
 
 
-def try_combinations(H: Array[Word], test: Word, box: Word, count: Word, wanted: Word) -> Word:
-    """The flags of all combinations of the sets in `Short.CHOSEN`."""
-    flags, picked = 0, Short.CHOSEN + MOST_NODES
-    for number in range(combinations(H, Short.CHOSEN, count)):
+def try_combinations(H: Memory, test: Test, box: Box, count: Word, wanted: Word) -> Word:
+    """The flags of all combinations of the sets in `H.chosen`."""
+    flags = 0
+    for number in range(combinations(H, count)):
         rest = number
         for i in range(count):
-            members = H[Short.CHOSEN + i]
-            H[picked + i] = H[members + rest % H[members + Item.COUNT]]
-            rest //= H[members + Item.COUNT]
-        absent = absent_flags(H, box, test, picked, count)
-        if wanted & ~H[absent] != 0:
-            found = evaluate(H, test, box, picked, wanted)
-            note_absent(H, absent, wanted, found)
+            members = H.chosen[i]
+            H.picked[i] = members[rest % members.count]
+            rest //= members.count
+        absent = absent_flags(H, box, test, H.picked, count)
+        if wanted & ~absent.value != 0:
+            found = evaluate(H, test, box, wanted)
+            note_absent(absent, wanted, found)
             flags |= found
     return flags
 
 
-def place_messages(H: Array[Word], box: Word) -> Word:
-    """Make `Long.WHOLE` the row `Short.ROW` with a box's messages. Returns its tail's length."""
-    copy_words(H, Long.WHOLE, H, Short.ROW, H[At.FIXED])
-    return place_all(H, Long.WHOLE, box + Box.MESSAGES)
-
-
-def evaluate(H: Array[Word], test: Word, box: Word, picked: Word, wanted: Word) -> Word:
-    """The flags of one combination. The views of the first violation go to `Short.VIOLATING`."""
+def evaluate(H: Memory, test: Test, box: Box, wanted: Word) -> Word:
+    """The flags of the views `H.picked`. For a test of steps, the last of them is a transition."""
     place_samples(H, box)
-    for i in range(H[test + Test.NODES]):
-        place_local(H, Short.ROW, H[picked + i])
-    copy_words(H, Short.AFTER, H, Short.ROW, H[At.FIXED])
-    if H[test + Test.ON_STEP]:
-        transition = H[picked + H[test + Test.NODES]]
-        place_local(H, Short.ROW, H[transition])
-        place_local(H, Short.AFTER, H[transition + 1])
-        if H[transition + 2] != 0:
-            place(H, Short.AFTER, H[transition + 2], H[At.SHARED_MASK])
-    if H[test + Test.READS_MESSAGES]:
-        tail = place_messages(H, box)
-        flags = ask(H, Question.TEST_WITH_MESSAGES, H[test + Test.NUMBER], wanted, tail)
+    for view in H.picked[: test.nodes]:
+        place_local(H, H.row, view)
+    copy_items(H.after, H.row, H.fixed)
+    if test.on_step:
+        transition = Transition(H, H.picked[test.nodes].address)
+        place_local(H, H.row, transition.before)
+        place_local(H, H.after, transition.after)
+        if transition.shared:
+            place(H, H.after, transition.shared, H.shared_mask)
+    if test.reads_messages:
+        copy_items(H.whole, H.row, H.fixed)
+        tail = place_all(H, H.whole, box.messages)
+        flags = ask(H, Question.TEST_WITH_MESSAGES, test.number, wanted, tail)
     else:
-        flags = ask(H, Question.TEST, H[test + Test.NUMBER], wanted, 0)
-    if flags & VIOLATION != 0 and H[Short.VIOLATING] == 0:
-        H[Short.VIOLATING] = test
-        copy_words(H, Short.VIOLATING + 1, H, picked, MOST_NODES)
+        flags = ask(H, Question.TEST, test.number, wanted, 0)
+    if flags & VIOLATION != 0 and not H.violated:
+        H.violated = test
+        copy_items(H.violating, H.picked, MAX_NODES)
     return flags

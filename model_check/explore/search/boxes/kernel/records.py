@@ -1,23 +1,37 @@
-"""The layout of the heap, and the fields of each record.
+"""The records of the search, and the layout of a worker's heap.
 
-A record's *contents* begin at its address. Fields that are not part of its value have negative
-offsets. Address 0 is the null pointer.
+Values are hash-consed: a heap has one copy of each, so equal values are the same record.
 """
 
-MOST_NODES = 8
-MOST_WORDS = 128
+from __future__ import annotations
+
+from typing import Any, Generic, TypeVar
+
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import (
+    Heap,
+    Items,
+    List,
+    Packed,
+    PackedList,
+    Record,
+    T,
+    inline,
+)
+
+MAX_NODES = 8
+MAX_WORDS = 128
 """The maximum number of words of a row, and of a set of messages as bits."""
-MOST_VIEWS = 62
+MAX_VIEWS = 62
 """The maximum number of views of one node that a joint step tells apart. Each has a bit."""
-MOST_ITEMS = 1 << 20
+MAX_ITEMS = 1 << 20
 """The limit on a list's length, and on the combinations that a property or step tries in a box."""
-MOST_COUNTED = 384
-"""The maximum number of messages that a step gets at once.
-
-`Short.ROW` has room for them behind a row.
-"""
-MOST_STEPS = 1 << 12
-MOST_CATALOGS = 1 << 16
+MAX_COUNTED = 384
+"""The maximum number of messages that a step gets at once. `Memory.row` has room for them."""
+MAX_STEPS = 1 << 12
+MAX_CATALOGS = 1 << 16
+_SHORT = 520
+_LONG = MAX_ITEMS + _SHORT
 
 VIOLATION, UNDECIDED = 1, 2
 """The first two *flags*. UNDECIDED leaves a case, such as an undefined expression, to another
@@ -25,6 +39,10 @@ search. Further flags represent witnesses and actions (`../program.py`).
 """
 STATUS_VIEW, STEP_VIEW = range(2)
 """The first two views: what the tables of dead messages read, and what wide step tests read."""
+
+Words = Items[Word]
+Bits = Items[Word]
+"""A set of messages. It has room for `Memory.capacity` words, and uses `Memory.width`."""
 
 
 class Failure:
@@ -39,190 +57,15 @@ class Question:
     STEPS, TEST, STATUS, RENAME, KIND, TEST_WITH_MESSAGES = range(6)
 
 
-class At:
-    """The places of single words."""
+class BoxRow:
+    """The columns of a *row*, the form of a `Box` between heaps. Values are places in a catalog."""
 
-    # Sizes. A set of messages has room for CAPACITY words, of which WIDTH are in use.
-    NODES, FIXED, CAPACITY, WIDTH, BOX_SIZE = range(2, 7)
-    # The address of the program, and lists that describe the spec.
-    PROGRAM, NOTES, BASE, MESSAGE_MASK, SHARED_MASK, NODE_MASKS, VIEW_MASKS = range(7, 14)
-    ORDERS, TESTS, JOINTS, MESSAGE_IMAGES = range(14, 18)
-    HAS_SHARED_RECEIPTS, WIDE_STEP_FLAGS = range(18, 20)
-    # As bits: the relaxed kinds of messages, the permits, and the joint steps that are left out.
-    RELAXED_KINDS, PERMITS, LEFT_OUT = range(20, 23)
-    # TURN changes with the current shared value. OPEN has the flags that are still looked for.
-    FAILURE, STAMP, TURN, SHARED, OPEN, CATALOG_ID, QUESTIONS = range(23, 30)
-    # The current task.
-    TASK, EARLIER, CURSOR, OFFERS, STATES, FOUND, MOST_BOXES = range(30, 37)
-    # The number of the box that has covered another one last, and the order that renamed the other.
-    COVER, COVER_ORDER = range(37, 39)
-    # As bits: the kinds of messages of which a step may need several.
-    COUNTED_KINDS = 39
-
-
-class Arena:
-    """A region of the heap. PERMANENT serves all tasks; PER_TASK is emptied for each."""
-
-    START, NEXT, LIMIT = range(3)
-    PERMANENT, PER_TASK = 64, 68
-
-
-class Vector:
-    """An array that grows, and then moves. The second line has the vectors of a task."""
-
-    START, COUNT, ROOM, SIZE = range(4)
-    BOXES, BLOCKS, SUPERBLOCKS, KEPT, LINKS, SENT = range(72, 96, 4)
-
-
-class Table:
-    """A hash table of records. Those from PER_TASK on are emptied for each task."""
-
-    SLOTS, MASK, COUNT, SIZE = range(4)
-    LOCALS, SHARED, MESSAGES, LABELS, SETS, SUBSETS, MESSAGE_SET, TRANSITIONS, TESTED = range(
-        96, 123, 3
-    )
-    PER_TASK = 123
-    CLOSURES, TESTED_NOW, CANDIDATES, JOINT_STEPS, OUTCOMES, MERGED, PARTS, SENT = range(
-        123, 147, 3
-    )
-    QUORUM_STEPS, END = 147, 150
-
-
-class Short:
-    """Room for a few hundred words. No function is recursive, so each use has a fixed place."""
-
-    KEY, ROW, AFTER, MASKED, ORIGINAL, RENAMED, SINGLE, ANSWERS = range(520, 9 * 520, 520)
-    RELAXED, LIVE, RECEIVED, THERE, SENDS, IMAGE, TRIES = range(10 * 520, 17 * 520, 520)
-    OFFER, TURNED, PART, CHOSEN, VIOLATING, FIRST_BOX, COUNTS, NEW = range(17 * 520, 25 * 520, 520)
-    COUNTED, GIVEN = 25 * 520, 26 * 520
-    """The messages of the counted kinds, and those of them that `Short.ROW` has now."""
-    SENT_BY = 27 * 520
-    """For each node: the messages that it has ever sent."""
-
-
-_LONG = MOST_ITEMS + 520
-
-
-class Long:
-    """Room for lists of MOST_ITEMS words. Like a record, a list has its `Item.COUNT`."""
-
-    MESSAGES, WORDS, LABEL, MEMBERS, ROOTS, VISIBLE, LABELS = range(_LONG, 8 * _LONG, _LONG)
-    TARGETS, TRANSITIONS, MAPPED, JOINT_STEPS, JOINT, NEXT, UNRELAXED = range(
-        8 * _LONG, 15 * _LONG, _LONG
-    )
-    SUCCESSORS, OFFSETS, FLAGS, CATALOGS, ZEROS, WHOLE, END = range(15 * _LONG, 22 * _LONG, _LONG)
-
-
-class Item:
-    """The fields that all values have. WRITTEN is the place in this heap's catalog."""
-
-    COUNT, HASH, MARK, WRITTEN, IMAGES, VIEWS, STATUSES = range(-1, -8, -1)
-
-
-class Cell:
-    """A memoized result. Its contents are the key."""
-
-    VALUE, FIELDS = -2, 2
-
-
-class Local:
-    """A local state: the bits of one node in a row, then the node. A view is one, too.
-
-    STEPS has the steps that touch no shared variable. SHARED_STEPS and COLUMN are valid while TURN
-    equals `At.TURN`.
-    """
-
-    SEEN, ROOT, STEPS, TURN, SHARED_STEPS, COLUMN = range(-8, -14, -1)
-    FIELDS = 13
-
-
-class Shared:
-    """A shared value. ORDERS lists the renamings that turn it into its representative, LEAST."""
-
-    LEAST, ORDERS, FIELDS = -5, -6, 6
-
-
-class Set:
-    """A set of values. The first is its *sample*, and the others have no order."""
-
-    SAME_HASH, FIELDS = -8, 8
-
-
-class Label:
-    """What others see of a step: the new shared value or 0, then the messages that it sends.
-
-    REST is the part that is visible in the closure SEEN. LAST is its newest entry of
-    `Long.VISIBLE`.
-    """
-
-    SEEN, REST, LAST, FIELDS = -5, -6, -7, 7
-
-
-class Step:
-    """A step of a local state. Each message in MASK, of the word WORD, enables it."""
-
-    WORD, MASK, TARGET, LABEL, FLAGS, SIZE = range(6)
-
-
-class Statuses:
-    """Of the first KNOWN messages, those that matter to a node: two sets of bits from LIVE on.
-
-    The second set has those that matter until an answer is sent. The vector ANSWERS has triples:
-    such an answer, the number of a word, and the messages in that word that wait for the answer.
-    """
-
-    KNOWN, ANSWERS, LIVE = 0, 1, 4
-
-
-class Closure:
-    """All steps of a node in a box. EXITS lists pairs of a label and the set of its targets.
-
-    Four sets of messages follow, each of WIDTH words: those that the box gets at once, those that
-    the node received, those that it sends, and those of the latter that add nothing to the box.
-    """
-
-    SET, FLAGS, EXITS, TRANSITIONS, WIDTH, BITS = range(6)
-
-
-class Test:
-    """Some properties. One conjunct reads the VIEW of NODES nodes, beside one that takes a step."""
-
-    NUMBER, FLAGS, VIEW, NODES, READS_SHARED, ON_STEP, READS_MESSAGES = range(7)
-
-
-class Joint:
-    """An action that reads the VIEW of other nodes. PERMIT is its number, from 1.
-
-    TEST asks whether a box enables it at all; only an action of no node has one.
-    """
-
-    PERMIT, VIEW, IS_RELAXED, TEST = range(4)
-
-
-class JointStep:
-    """A joint step. For each other node, MASKS has the views that allow it."""
-
-    LABEL, TARGETS, TRANSITIONS, MASKS = range(4)
-
-
-class Box:
-    """A box. A *row* is its form between heaps: it ends with the sets, and refers to a catalog.
-
-    The box came from box PARENT of task SOURCE, by a step with LABEL and then the renaming ORDER.
-    In a heap, its cover mask follows its MESSAGES, and is right while KNOWN messages are known.
-    None of the first COMPARED boxes of its task covers it.
-    """
-
-    SOURCE, PARENT, ORDER, DEPTH, IS_COVERED, SHARED, LABEL, CATALOG_ID, MESSAGE_SET, SETS = range(
-        10
-    )
-    COMPARED, KNOWN = CATALOG_ID, MESSAGE_SET
-    CLOSURES = SETS + MOST_NODES
-    MESSAGES = CLOSURES + MOST_NODES
+    SOURCE, PARENT, ORDER, DEPTH, IS_COVERED = range(5)
+    SHARED, LABEL, CATALOG_ID, MESSAGE_SET, SETS = range(5, 10)
 
 
 class Link:
-    """For a certificate: where an exit of box PARENT of task SOURCE has ended.
+    """The columns of a link, for a certificate: where an exit of box PARENT of task SOURCE ends.
 
     Renamed by ORDER and then by COVER_ORDER, it is covered by box COVER of the current task.
     Two values of ORDER are special. RETIRED: the parent itself is covered in this way.
@@ -231,3 +74,375 @@ class Link:
 
     SOURCE, PARENT, ORDER, COVER, COVER_ORDER, SIZE = range(6)
     RETIRED, REPEATED = -1, -2
+
+
+class Arena(Record):
+    """A region of the heap, in which `next` is the first free address."""
+
+    start: Word
+    next: Word
+    limit: Word
+
+
+class Vector(Record, Generic[T]):
+    """Elements that grow in number, and then move."""
+
+    start: T
+    count: Word
+    room: Word
+
+
+class Table(Record):
+    """A hash table of records."""
+
+    slots: Words
+    mask: Word
+    count: Word
+
+
+class Cell(Record, Generic[T]):
+    """A memoized result."""
+
+    value: T
+
+
+class Entry(List[Word]):
+    """A key of a table, or an entry of a catalog. `value` is the word of its `Cell`."""
+
+    value: Word
+
+
+class Item(List[T]):
+    """What all values have. `written` is the place in this heap's catalog."""
+
+    hash: Word
+    mark: Word
+    written: Word
+
+
+V = TypeVar("V", bound=Item[Any])
+
+
+class Local(Item[Word]):
+    """A local state: the bits of one node in a row, then the node. A view is one, too."""
+
+    images: Items[Local]
+    views: Items[Local]
+    statuses: Statuses
+    seen: Word
+    root: Word
+    steps: Steps
+    """Those that touch no shared variable."""
+    turn: Word
+    """While this equals `Memory.turn`, the next two fields are valid."""
+    shared_steps: Steps
+    column: Column
+
+
+class Shared(Item[Word]):
+    """A shared value. `orders` lists the renamings that turn it into its representative."""
+
+    least: Shared
+    orders: List[Word]
+
+
+class Set(Item[T]):
+    """A set of values. The first is its *sample*, and the others have no order."""
+
+    images: Items[Set[T]]
+    views: Items[Set[T]]
+    statuses: Statuses
+    same_hash: Set[T]
+
+
+class Label(Item[Word]):
+    """What others see of a step: the address of `shared`, then the messages that it sends."""
+
+    shared: Shared
+    """The new shared value, or NULL."""
+    seen: Word
+    rest: Label
+    """The part that is visible in the closure with the stamp `seen`."""
+    last: Visible
+
+
+class Transition(Item[Word]):
+    """What wide tests see of a step: two views, and the new shared value or NULL."""
+
+    before: Local
+    after: Local
+    shared: Shared
+
+
+class Move(Item[Set[Local]]):
+    """An exit of a box: its label, and the set of each node after it."""
+
+    label: Label
+
+
+class Step(Record):
+    """A step of a local state. Each message in `mask`, one `word` of a set, enables it."""
+
+    word: Word
+    mask: Word
+    target: Local
+    label: Label
+    flags: Word
+
+
+class Steps(Vector[Packed[Step]]):
+    """The steps that the messages tried so far enable."""
+
+    tried: Bits = inline()
+
+
+class Waiting(Record):
+    """The messages in one `word` of a set that matter until an answer is sent."""
+
+    answer: Word
+    word: Word
+    mask: Word
+
+
+class Statuses(Record):
+    """Of the first `known` messages, those that matter to a node."""
+
+    known: Word
+    waiting: Vector[Packed[Waiting]] = inline()
+    live: Bits = inline()
+    """A second set follows, with all the messages of `waiting`."""
+
+
+class Visible(Record):
+    """A step that is not silent. The steps of one label form a chain."""
+
+    target: Local
+    level: Word
+    earlier: Visible
+
+
+class Exit(Record):
+    """The steps of a node that have one label."""
+
+    label: Label
+    targets: Set[Local]
+
+
+class Closure(Record):
+    """All steps of a node in a box.
+
+    `bits` has four sets of messages, each of `width` words: those that the box gets at once, those
+    that the node received, those that it sends, and those of the latter that add nothing.
+    """
+
+    members: Set[Local]
+    flags: Word
+    exits: PackedList[Exit]
+    transitions: Set[Transition]
+    width: Word
+    bits: Bits = inline()
+
+
+class Column(Record):
+    """The boxes that contain a local state, and the blocks of these boxes (`cover.py`)."""
+
+    boxes: Vector[Bits] = inline()
+    blocks: Vector[Bits] = inline()
+
+
+class Test(Record):
+    """Some properties. One conjunct reads a view of some nodes, beside one that takes a step."""
+
+    number: Word
+    flags: Word
+    view: Word
+    nodes: Word
+    reads_shared: bool
+    on_step: bool
+    reads_messages: bool
+
+
+class Joint(Record):
+    """An action that reads a view of other nodes. `permit` is its number, from 1."""
+
+    permit: Word
+    view: Word
+    is_relaxed: bool
+    test: Test
+    """Whether a box enables it at all. Only an action of no node has one."""
+
+
+class JointStep(Record):
+    """A joint step. For each other node, `masks` has the views that allow it."""
+
+    label: Label
+    targets: Set[Local]
+    transitions: Set[Transition]
+    masks: Words = inline()
+
+
+class JointSteps(List[Word]):
+    """Records of `JointStep`, end to end, and their flags."""
+
+    flags: Word
+
+
+class Box(Record):
+    """It came from box `parent` of task `source`, by a step with a label and then a renaming."""
+
+    source: Word
+    parent: Word
+    order: Word
+    depth: Word
+    is_covered: bool
+    shared: Shared
+    label: Label
+    compared: Word
+    """The task's boxes below this number do not cover it."""
+    known: Word
+    """The cover mask, which follows `messages`, is right while this many messages are known."""
+    sets: Items[Set[Local]] = inline(MAX_NODES)
+    closures: Items[Closure] = inline(MAX_NODES)
+    messages: Bits = inline()
+
+
+class Task(Record):
+    """The current task. It begins with zeros, and what it points to is in `Memory.per_task`."""
+
+    number: Word
+    earlier: Word
+    cursor: Word
+    offers: Word
+    states: Word
+    found: Word
+    counts: Words = inline(64)
+    first_box: Words = inline(64)
+    boxes: Vector[Items[Box]] = inline()
+    blocks: Vector[Items[Words]] = inline()
+    superblocks: Vector[Items[Words]] = inline()
+    kept: Vector[Words] = inline()
+    links: Vector[Words] = inline()
+    sent: Vector[Words] = inline()
+    closures: Table = inline()
+    tested: Table = inline()
+    candidates: Table = inline()
+    joint_steps: Table = inline()
+    outcomes: Table = inline()
+    merged: Table = inline()
+    parts: Table = inline()
+    sent_boxes: Table = inline()
+    quorum_steps: Table = inline()
+
+
+class Memory(Heap):
+    """The heap of one worker. `../store.py` fills in the description of the spec."""
+
+    words: Words = inline(2)
+    size: Word
+    nodes: Word
+    fixed: Word
+    capacity: Word
+    width: Word
+    box_size: Word
+    program: Word
+    notes: List[Word]
+    base: Words
+    message_mask: Words
+    shared_mask: Words
+    node_masks: List[Words]
+    view_masks: List[Words]
+    orders: List[Words]
+    tests: List[Test]
+    joints: List[Joint]
+    message_images: Words
+    has_shared_receipts: bool
+    wide_step_flags: Word
+    # As bits: kinds of messages, permits, and the joint steps that are left out.
+    counted_kinds: Word
+    relaxed_kinds: Word
+    permits: Word
+    left_out: Word
+
+    failure: Word
+    stamp: Word
+    shared: Shared
+    turn: Word
+    """It changes with the current shared value."""
+    open: Word
+    """The flags that are still looked for."""
+    catalog_id: Word
+    questions: Word
+    max_boxes: Word
+    # The number of the box that has covered another one last, and the order that renamed the other.
+    cover: Word
+    cover_order: Word
+    # The first test that has found a violation, and the views that it had picked.
+    violated: Test
+    violating: Items[Local] = inline(MAX_NODES)
+
+    permanent: Arena = inline()
+    per_task: Arena = inline()
+    locals: Table = inline()
+    shared_values: Table = inline()
+    numbers: Table = inline()
+    known_labels: Table = inline()
+    sets: Table = inline()
+    subsets: Table = inline()
+    message_sets: Table = inline()
+    known_transitions: Table = inline()
+    tested: Table = inline()
+    task: Task = inline()
+
+    # Scratch space. No function is recursive, so each use has a fixed place.
+    key: Words = inline(_SHORT)
+    row: Words = inline(_SHORT)
+    after: Words = inline(_SHORT)
+    masked: Words = inline(_SHORT)
+    original: Words = inline(_SHORT)
+    renamed: Words = inline(_SHORT)
+    single: Words = inline(_SHORT)
+    answers: Words = inline(_SHORT)
+    tries: Words = inline(_SHORT)
+    relaxed: Bits = inline(_SHORT)
+    live: Bits = inline(_SHORT)
+    received: Bits = inline(_SHORT)
+    there: Bits = inline(_SHORT)
+    sends: Bits = inline(_SHORT)
+    image: Bits = inline(_SHORT)
+    counted: Bits = inline(_SHORT)
+    given: Bits = inline(_SHORT)
+    """Those of the counted messages that `row` has now."""
+    sent_by: Bits = inline(MAX_NODES * MAX_WORDS)
+    """For each node: the messages that it has ever sent."""
+    offer: Box = inline(_SHORT)
+    turned: Box = inline(_SHORT)
+    part: Box = inline(_SHORT)
+    new: Items[Closure] = inline(MAX_NODES)
+    chosen: Items[Set[Any]] = inline(MAX_NODES)
+    picked: Items[Local] = inline(MAX_NODES)
+    masks: Words = inline(MAX_NODES)
+    box_columns: Items[Bits] = inline(MAX_NODES)
+    block_columns: Items[Bits] = inline(MAX_NODES)
+    messages: List[Word] = inline(_LONG)
+    """The word of each message."""
+    listed: List[Word] = inline(_LONG)
+    label: List[Word] = inline(_LONG)
+    members: List[Local] = inline(_LONG)
+    roots: List[Local] = inline(_LONG)
+    visible: PackedList[Visible] = inline(_LONG)
+    labels: List[Label] = inline(_LONG)
+    targets: List[Local] = inline(_LONG)
+    transitions: List[Transition] = inline(_LONG)
+    mapped: List[Local] = inline(_LONG)
+    joint_steps: JointSteps = inline(_LONG)
+    joint: List[Move] = inline(_LONG)
+    next: List[Move] = inline(_LONG)
+    moves: List[Word] = inline(3 * _LONG)
+    """The memory of `joint` and `next`."""
+    unrelaxed: List[Word] = inline(_LONG)
+    successors: Words = inline(_LONG)
+    offsets: Words = inline(_LONG)
+    flags: List[Word] = inline(_LONG)
+    catalogs: Packed[Vector[Words]] = inline(_LONG)
+    zeros: List[Word] = inline(_LONG)
+    whole: Words = inline(_LONG)

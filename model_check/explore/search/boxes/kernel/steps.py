@@ -6,30 +6,13 @@ no message. Each further one enables a joint action without its guards on other 
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, lowest_bit
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.boxes.kernel.heap import (
-    add_bit,
-    allocate,
-    end_of,
-    extend,
-    has_bit,
-    new_stamp,
-    push,
-)
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    MOST_WORDS,
-    Arena,
-    At,
-    Item,
-    Local,
-    Long,
-    Question,
-    Short,
-    Step,
-    Vector,
-)
-from ionian.model_check.explore.search.boxes.kernel.values import (
+from ionian.model_check.explore.native.compiling.runtime import lowest_bit
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, copy_items
+
+from .heap import add_bit, allocate, extend, has_bit, new_stamp, push
+from .records import MAX_WORDS, Arena, Bits, Label, Local, Memory, Question, Shared, Step, Steps
+from .values import (
     ask,
     begin_label,
     end_label,
@@ -45,103 +28,102 @@ from ionian.model_check.explore.search.boxes.kernel.values import (
 )
 
 
-def turn_to(H: Array[Word], shared: Word) -> None:
+def turn_to(H: Memory, shared: Shared) -> None:
     """Make a shared value the current one."""
-    if H[At.SHARED] != shared:
-        H[At.SHARED], H[At.TURN] = shared, new_stamp(H)
+    if H.shared != shared:
+        H.shared, H.turn = shared, new_stamp(H)
 
 
-def renew(H: Array[Word], local: Word) -> None:
+def renew(H: Memory, local: Local) -> None:
     """Invalidate what a local state has cached for an earlier shared value."""
-    if H[local + Local.TURN] != H[At.TURN]:
-        H[local + Local.TURN] = H[At.TURN]
-        H[local + Local.SHARED_STEPS] = H[local + Local.COLUMN] = 0
+    if local.turn != H.turn:
+        local.turn, local.shared_steps, local.column = H.turn, NULL, NULL
 
 
-def steps_of(H: Array[Word], local: Word, is_shared: Word, received: Word) -> Word:
-    """The vector of a local state's steps, with or without shared variables.
-
-    It has at least those that the received messages enable. The messages tried so far follow it.
-    """
+def steps_of(H: Memory, local: Local, is_shared: Word, received: Bits) -> Steps:
+    """The steps with or without shared variables: at least those that some messages enable."""
     renew(H, local)
-    field = local + (Local.SHARED_STEPS if is_shared else Local.STEPS)
-    if H[field] == 0:
-        H[field] = new_steps(H, is_shared)
-    steps = H[field]
-    for j in range(H[At.WIDTH]):
-        untried = H[received + j] & ~H[steps + Vector.SIZE + j]
+    steps = local.shared_steps if is_shared else local.steps
+    if not steps:
+        steps = new_steps(H, local, is_shared)
+    for j in range(H.width):
+        untried = received[j] & ~steps.tried[j]
         while untried != 0:
             try_message(H, local, is_shared, steps, j << 6 | lowest_bit(untried))
             untried &= untried - 1
     return steps
 
 
-def new_steps(H: Array[Word], is_shared: Word) -> Word:
-    """An empty vector of steps."""
-    steps = allocate(
-        H, Arena.PER_TASK if is_shared else Arena.PERMANENT, Vector.SIZE + H[At.CAPACITY]
-    )
-    if is_shared and not H[At.HAS_SHARED_RECEIPTS]:
-        for j in range(H[At.CAPACITY]):
-            H[steps + Vector.SIZE + j] = -1
-        H[steps + Vector.SIZE] <<= first_message(H)
+def new_steps(H: Memory, local: Local, is_shared: Word) -> Steps:
+    """Give a local state an empty vector of steps."""
+    if not is_shared:
+        local.steps = Steps(H, allocate(H, H.permanent, Steps.SIZE + H.capacity))
+        return local.steps
+    steps = local.shared_steps = Steps(H, allocate(H, H.per_task, Steps.SIZE + H.capacity))
+    if not H.has_shared_receipts:
+        for j in range(H.capacity):
+            steps.tried[j] = -1
+        steps.tried[0] <<= first_message(H)
     return steps
 
 
-def try_message(H: Array[Word], local: Word, is_shared: Word, steps: Word, message: Word) -> None:
+def try_message(H: Memory, local: Local, is_shared: Word, steps: Steps, message: Word) -> None:
     """Add the steps that a message enables.
 
     The rest of the row is that of an initial state. Neither the steps nor their tests depend on it.
     """
-    add_bit(H, steps + Vector.SIZE, message)
-    copy_words(H, Short.ROW, H, H[At.BASE], H[At.FIXED])
-    place_local(H, Short.ROW, local)
+    add_bit(steps.tried, message)
+    copy_items(H.row, H.base, H.fixed)
+    place_local(H, H.row, local)
     if is_shared:
-        place(H, Short.ROW, H[At.SHARED], H[At.SHARED_MASK])
+        place(H, H.row, H.shared, H.shared_mask)
     node, tail, group = node_of(H, local), 0, min(message, first_message(H))
     if group == first_message(H):
-        tail = place_message(H, Short.ROW, H[Long.MESSAGES + message])
-    arena = Arena.PER_TASK if is_shared else Arena.PERMANENT
+        tail = place_message(H, H.row, H.messages[message])
     flags = ask(H, Question.STEPS, 2 * group + is_shared, node, tail)
+    add_steps(H, steps, node, is_shared, message, flags)
+
+
+def add_steps(
+    H: Memory, steps: Steps, node: Word, is_shared: Word, message: Word, flags: Word
+) -> None:
+    """Record the steps of the last answer, and its own flags."""
+    arena = H.per_task if is_shared else H.permanent
     if flags != 0:
-        add_step(H, arena, steps, message, 0, 0, flags)
-    for k in range(H[Long.FLAGS + Item.COUNT]):
+        add_step(H, arena, steps, message, NULL, NULL, flags)
+    for k in range(H.flags.count):
         label = label_of(H, k, node, is_shared, message)
-        add_step(H, arena, steps, message, target_of(H, k, node), label, H[Long.FLAGS + k])
+        add_step(H, arena, steps, message, target_of(H, k, node), label, H.flags[k])
 
 
-def target_of(H: Array[Word], k: Word, node: Word) -> Word:
+def target_of(H: Memory, k: Word, node: Word) -> Local:
     """The local state after step k of the last answer."""
-    return local_of(H, Long.SUCCESSORS + H[Long.OFFSETS + k], node)
+    return local_of(H, H.successors[H.offsets[k] :], node)
 
 
-def label_of(H: Array[Word], k: Word, node: Word, is_shared: Word, received: Word) -> Word:
+def label_of(H: Memory, k: Word, node: Word, is_shared: Word, received: Word) -> Label:
     """The label of step k of the last answer."""
-    row = Long.SUCCESSORS + H[Long.OFFSETS + k]
-    shared = shared_of(H, row) if is_shared else 0
-    begin_label(H, 0 if shared == H[At.SHARED] else shared)
-    list_words(H, row, H[Long.OFFSETS + k + 1] - H[Long.OFFSETS + k])
-    for i in range(Long.WORDS, end_of(H, Long.WORDS)):
-        if H[i] != H[Long.MESSAGES + received]:
-            message = message_of(H, H[i])
-            if has_bit(H, Short.GIVEN, message):
-                continue
-            push(H, Long.LABEL, message)
-            add_bit(H, Short.SENT_BY + MOST_WORDS * node, message)
+    row = H.successors[H.offsets[k] :]
+    shared = shared_of(H, row) if is_shared else H.shared
+    begin_label(H, 0 if shared == H.shared else shared.address)
+    for word in list_words(H, row, H.offsets[k + 1] - H.offsets[k]):
+        if word != H.messages[received]:
+            message = message_of(H, word)
+            if not has_bit(H.given, message):
+                push(H, H.label, message)
+                add_bit(H.sent_by[MAX_WORDS * node :], message)
     return end_label(H)
 
 
 def add_step(
-    H: Array[Word], arena: Word, steps: Word, message: Word, target: Word, label: Word, flags: Word
+    H: Memory, arena: Arena, steps: Steps, message: Word, target: Local, label: Label, flags: Word
 ) -> None:
     """Record a step. Without a target, it has only flags, such as that it would leave the scope."""
-    start, found = H[steps + Vector.START], 0
-    for step in range(start, start + H[steps + Vector.COUNT], Step.SIZE):
-        is_alike = H[step + Step.TARGET] == target and H[step + Step.LABEL] == label
-        if is_alike and H[step + Step.WORD] == message >> 6 and H[step + Step.FLAGS] == flags:
-            found = step
-    if found == 0:
-        found = extend(H, arena, steps, Step.SIZE)
-        H[found + Step.WORD], H[found + Step.FLAGS] = message >> 6, flags
-        H[found + Step.TARGET], H[found + Step.LABEL] = target, label
-    add_bit(H, found + Step.MASK, message & 63)
+    word, bit = message >> 6, Word(1) << (message & 63)
+    for step in steps.start[: steps.count]:
+        is_alike = step.target == target and step.label == label
+        if is_alike and step.word == word and step.flags == flags:
+            step.mask |= bit
+            return
+    step = Step(H, extend(H, arena, steps, 1, Step.SIZE))
+    step.word, step.mask, step.target, step.label, step.flags = word, bit, target, label, flags

@@ -6,395 +6,379 @@ Within a heap it has a number. An *order* is the number of a renaming; 0 changes
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import (
-    call_at,
-    copy_words,
-    lowest_bit,
-    tail_insert,
-)
-from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
-from ionian.model_check.explore.search.boxes.kernel.heap import (
-    add_bit,
-    allocate,
-    clear,
-    end_of,
-    hashed,
-    intern,
-    memo,
-    memo_of,
-    new_list,
-    new_stamp,
-    push,
-)
-from ionian.model_check.explore.search.boxes.kernel.records import (
-    Arena,
-    At,
+from ionian.model_check.explore.native.compiling.runtime import call_at, lowest_bit, tail_insert
+from ionian.model_check.explore.native.kernel_types import Hash, Word
+from ionian.model_check.explore.native.records import Items, List, array_of, copy_items
+
+from .heap import add_bit, allocate, clear, hashed, intern, memo, memo_of, new_list, new_stamp, push
+from .records import (
+    MAX_ITEMS,
+    Bits,
     Box,
+    Cell,
     Failure,
     Item,
     Label,
     Local,
-    Long,
+    Memory,
     Question,
     Set,
     Shared,
-    Short,
     Table,
+    V,
+    Words,
 )
 
 
-def ask(H: Array[Word], question: Word, first: Word, second: Word, third: Word) -> Word:
+def ask(H: Memory, question: Word, first: Word, second: Word, third: Word) -> Word:
     """Ask the program of the spec (`answers.py`)."""
-    H[At.QUESTIONS] += 1
-    return call_at(H[At.PROGRAM], H, question, first, second, third)
+    H.questions += 1
+    return call_at(H.program, array_of(H.words, H.size), question, first, second, third)
 
 
 # --- Parts of rows
 
 
 def masked_value(
-    H: Array[Word], table: Word, row: Word, mask: Word, last: Word, fields: Word
+    H: Memory, table: Table, row: Words, mask: Words, last: Word, header: Word
 ) -> Word:
-    """The record of some bits of a row, and of one more word."""
-    fixed = H[At.FIXED]
+    """The address of the value with some bits of a row, and one more word."""
+    fixed = H.fixed
     for j in range(fixed):
-        H[Short.MASKED + j] = H[row + j] & H[mask + j]
-    H[Short.MASKED + fixed] = last
-    value = intern(H, table, Short.MASKED, fixed + 1, fields)
-    if H[value + Item.HASH] == 0:
-        for j in range(fixed + 1):
-            H[value + Item.HASH] = hashed(H[value + Item.HASH], H[value + j])
-    return value
+        H.masked[j] = row[j] & mask[j]
+    H.masked[fixed] = last
+    value = Item[Word](H, intern(H, table, H.masked, fixed + 1, header))
+    if value.hash == 0:
+        for word in value:
+            value.hash = hashed(value.hash, word)
+    return value.address
 
 
-def local_of(H: Array[Word], row: Word, node: Word) -> Word:
+def local_of(H: Memory, row: Words, node: Word) -> Local:
     """The local state of a node in a row."""
-    return masked_value(H, Table.LOCALS, row, H[H[At.NODE_MASKS] + node], node, Local.FIELDS)
+    return Local(H, masked_value(H, H.locals, row, H.node_masks[node], node, Local.HEADER))
 
 
-def shared_of(H: Array[Word], row: Word) -> Word:
+def shared_of(H: Memory, row: Words) -> Shared:
     """The shared value of a row."""
-    return masked_value(H, Table.SHARED, row, H[At.SHARED_MASK], 0, Shared.FIELDS)
+    return Shared(H, masked_value(H, H.shared_values, row, H.shared_mask, 0, Shared.HEADER))
 
 
-def node_of(H: Array[Word], local: Word) -> Word:
+def node_of(H: Memory, local: Local) -> Word:
     """The node to which a local state belongs."""
-    return H[local + H[At.FIXED]]
+    return local[H.fixed]
 
 
-def place(H: Array[Word], row: Word, value: Word, mask: Word) -> None:
+def place(H: Memory, row: Words, value: Words, mask: Words) -> None:
     """Replace some bits of a row."""
-    for j in range(H[At.FIXED]):
-        H[row + j] = H[row + j] & ~H[mask + j] | H[value + j]
+    for j in range(H.fixed):
+        row[j] = row[j] & ~mask[j] | value[j]
 
 
-def place_local(H: Array[Word], row: Word, local: Word) -> None:
+def place_local(H: Memory, row: Words, local: Local) -> None:
     """Put a local state into a row."""
-    place(H, row, local, H[H[At.NODE_MASKS] + node_of(H, local)])
+    place(H, row, local, H.node_masks[node_of(H, local)])
 
 
-def place_message(H: Array[Word], row: Word, word: Word) -> Word:
+def place_message(H: Memory, row: Words, word: Word) -> Word:
     """Put a message into a row that has none. Returns the length of the tail."""
     if word < 0:
-        add_bit(H, row, ~word)
+        add_bit(row, ~word)
         return 0
-    H[row + H[At.FIXED]] = word
+    row[H.fixed] = word
     return 1
 
 
-def place_all(H: Array[Word], row: Word, messages: Word) -> Word:
+def place_all(H: Memory, row: Words, messages: Bits) -> Word:
     """Put a set of messages into a row that has none. Returns the length of the tail."""
     tail = 0
-    for j in range(H[At.WIDTH]):
-        bits = H[messages + j]
+    for j in range(H.width):
+        bits = messages[j]
         while bits != 0:
-            word = H[Long.MESSAGES + (j << 6 | lowest_bit(bits))]
+            word = H.messages[j << 6 | lowest_bit(bits)]
             bits &= bits - 1
             if word < 0:
-                add_bit(H, row, ~word)
+                add_bit(row, ~word)
             else:
-                tail, _ = tail_insert(H, row + H[At.FIXED], tail, word, Hash(0))
+                tail, _ = tail_insert(array_of(row, MAX_ITEMS), H.fixed, tail, word, Hash(0))
     return tail
 
 
-def place_samples(H: Array[Word], box: Word) -> None:
-    """Make `Short.ROW` a state of a box, without messages."""
-    copy_words(H, Short.ROW, H, H[box + Box.SHARED], H[At.FIXED])
-    for node in range(H[At.NODES]):
-        place_local(H, Short.ROW, H[H[box + Box.SETS + node]])
+def place_samples(H: Memory, box: Box) -> None:
+    """Make `H.row` a state of a box, without messages."""
+    copy_items(H.row, box.shared, H.fixed)
+    for members in box.sets[: H.nodes]:
+        place_local(H, H.row, members[0])
 
 
 # --- Messages and labels
 
 
-def list_words(H: Array[Word], row: Word, size: Word) -> None:
-    """Fill `Long.WORDS` with the messages of a row."""
-    H[Long.WORDS + Item.COUNT] = 0
-    for j in range(H[At.FIXED]):
-        bits = H[row + j] & H[H[At.MESSAGE_MASK] + j]
+def list_words(H: Memory, row: Words, size: Word) -> List[Word]:
+    """The words of the messages of a row, until the next call."""
+    H.listed.count = 0
+    for j in range(H.fixed):
+        bits = row[j] & H.message_mask[j]
         while bits != 0:
-            push(H, Long.WORDS, ~(j << 6 | lowest_bit(bits)))
+            push(H, H.listed, ~(j << 6 | lowest_bit(bits)))
             bits &= bits - 1
-    for j in range(H[At.FIXED], size):
-        push(H, Long.WORDS, H[row + j])
+    for word in row[H.fixed : size]:
+        push(H, H.listed, word)
+    return H.listed
 
 
-def single_row(H: Array[Word], word: Word) -> Word:
-    """Make `Short.SINGLE` a row of zeros with one message. Returns the length of the tail."""
-    clear(H, Short.SINGLE, H[At.FIXED])
-    return place_message(H, Short.SINGLE, word)
+def single_row(H: Memory, word: Word) -> Word:
+    """Make `H.single` a row of zeros with one message. Returns the length of the tail."""
+    clear(H.single, H.fixed)
+    return place_message(H, H.single, word)
 
 
-def word_image(H: Array[Word], word: Word, order: Word) -> Word:
+def word_image(H: Memory, word: Word, order: Word) -> Word:
     """A renamed message."""
-    ask(H, Question.RENAME, Short.SINGLE, single_row(H, word), order)
-    for j in range(H[At.FIXED]):
-        bits = H[Short.RENAMED + j] & H[H[At.MESSAGE_MASK] + j]
+    ask(H, Question.RENAME, H.single.address, single_row(H, word), order)
+    for j in range(H.fixed):
+        bits = H.renamed[j] & H.message_mask[j]
         if bits != 0:
             return ~(j << 6 | lowest_bit(bits))
-    return H[Short.RENAMED + H[At.FIXED]]
+    return H.renamed[H.fixed]
 
 
-def message_of(H: Array[Word], word: Word) -> Word:
+def number_cell(H: Memory, word: Word) -> Cell[Word]:
+    """Where the number of a message is kept."""
+    return Cell[Word](H, memo_of(H, H.numbers, word, 0, 0))
+
+
+def message_of(H: Memory, word: Word) -> Word:
     """The number of a message. All its renamings get their numbers with it."""
-    number = memo_of(H, Table.MESSAGES, word, 0, 0)
-    if H[number] != 0:
-        return H[number]
-    first, orders = H[Long.MESSAGES + Item.COUNT], H[H[At.ORDERS] + Item.COUNT]
-    for order in range(orders):
+    number, first = number_cell(H, word), H.messages.count
+    if number.value != 0:
+        return number.value
+    for order in range(H.orders.count):
         add_message(H, word_image(H, word, order))
-    for message in range(first, H[Long.MESSAGES + Item.COUNT]):
+    for message in range(first, H.messages.count):
         note_if_relaxed(H, message)
-        for order in range(orders):
-            image = word_image(H, H[Long.MESSAGES + message], order)
-            H[message_images(H, order) + message] = H[memo_of(H, Table.MESSAGES, image, 0, 0)]
-    return H[number]
+        for order in range(H.orders.count):
+            image = word_image(H, H.messages[message], order)
+            message_images(H, order)[message] = number_cell(H, image).value
+    return number.value
 
 
-def add_message(H: Array[Word], word: Word) -> None:
+def add_message(H: Memory, word: Word) -> None:
     """Give a message the next number, unless it has one."""
-    number, count = memo_of(H, Table.MESSAGES, word, 0, 0), H[Long.MESSAGES + Item.COUNT]
-    if H[number] != 0:
+    number, count = number_cell(H, word), H.messages.count
+    if number.value != 0:
         return
-    if count == 64 * H[At.CAPACITY]:
-        H[At.FAILURE] = Failure.MANY_MESSAGES
+    if count == 64 * H.capacity:
+        H.failure = Failure.MANY_MESSAGES
         return
-    H[number], H[At.WIDTH] = count, (count >> 6) + 1
-    push(H, Long.MESSAGES, word)
+    number.value, H.width = count, (count >> 6) + 1
+    push(H, H.messages, word)
 
 
-def first_message(H: Array[Word]) -> Word:
+def first_message(H: Memory) -> Word:
     """The numbers below this one are permits (`steps.py`)."""
-    return H[H[At.JOINTS] + Item.COUNT] + 1
+    return H.joints.count + 1
 
 
-def note_if_relaxed(H: Array[Word], message: Word) -> None:
-    """Add a message to `Short.RELAXED` if its kind is relaxed, and likewise to `Short.COUNTED`."""
-    kind = ask(H, Question.KIND, Short.SINGLE, single_row(H, H[Long.MESSAGES + message]), 0)
-    if H[At.RELAXED_KINDS] >> kind & 1:
-        add_bit(H, Short.RELAXED, message)
-    if H[At.COUNTED_KINDS] >> kind & 1:
-        add_bit(H, Short.COUNTED, message)
+def note_if_relaxed(H: Memory, message: Word) -> None:
+    """Add a message to `H.relaxed` if its kind is relaxed, and likewise to `H.counted`."""
+    kind = ask(H, Question.KIND, H.single.address, single_row(H, H.messages[message]), 0)
+    if H.relaxed_kinds >> kind & 1:
+        add_bit(H.relaxed, message)
+    if H.counted_kinds >> kind & 1:
+        add_bit(H.counted, message)
 
 
-def message_images(H: Array[Word], order: Word) -> Word:
-    """The array of all renamed messages."""
-    return H[At.MESSAGE_IMAGES] + 64 * H[At.CAPACITY] * order
+def message_images(H: Memory, order: Word) -> Words:
+    """The renaming of each message."""
+    return H.message_images[64 * H.capacity * order :]
 
 
-def rename_messages(H: Array[Word], target: Word, messages: Word, order: Word) -> None:
+def rename_messages(H: Memory, target: Bits, messages: Bits, order: Word) -> None:
     """Write the renaming of a set of messages."""
     if order == 0:
-        copy_words(H, target, H, messages, H[At.CAPACITY])
+        copy_items(target, messages, H.capacity)
         return
-    clear(H, target, H[At.CAPACITY])
+    clear(target, H.capacity)
     images = message_images(H, order)
-    for j in range(H[At.WIDTH]):
-        bits = H[messages + j]
+    for j in range(H.width):
+        bits = messages[j]
         while bits != 0:
-            add_bit(H, target, H[images + (j << 6 | lowest_bit(bits))])
+            add_bit(target, images[j << 6 | lowest_bit(bits)])
             bits &= bits - 1
 
 
-def begin_label(H: Array[Word], shared: Word) -> None:
-    """Begin a label in `Long.LABEL`. Its messages are pushed there, in the order of a row."""
-    H[Long.LABEL], H[Long.LABEL + Item.COUNT] = shared, 1
+def begin_label(H: Memory, shared: Word) -> None:
+    """Begin `H.label` with the address of a shared value, or 0. Its messages are pushed there."""
+    H.label[0], H.label.count = shared, 1
 
 
-def end_label(H: Array[Word]) -> Word:
-    """The label in `Long.LABEL`; 0 if it is empty."""
-    shared, count = H[Long.LABEL], H[Long.LABEL + Item.COUNT]
-    if shared == 0 and count == 1:
-        return 0
-    return kept_label(H)
+def end_label(H: Memory) -> Label:
+    """The label in `H.label`; NULL if it is empty."""
+    return Label(H, 0) if H.label[0] == 0 and H.label.count == 1 else kept_label(H)
 
 
-def kept_label(H: Array[Word]) -> Word:
-    """The label in `Long.LABEL` as a record, even if it is empty."""
-    label = intern(H, Table.LABELS, Long.LABEL, H[Long.LABEL + Item.COUNT], Label.FIELDS)
-    if H[label + Item.HASH] == 0:
-        total = H[H[label] + Item.HASH] if H[label] != 0 else 1
-        for i in range(label + 1, end_of(H, label)):
-            total = hashed(total, H[Long.MESSAGES + H[i]])
-        H[label + Item.HASH] = total
+def kept_label(H: Memory) -> Label:
+    """The label in `H.label`, even if it is empty."""
+    label = Label(H, intern(H, H.known_labels, H.label, H.label.count, Label.HEADER))
+    if label.hash == 0:
+        label.shared = Shared(H, label[0])
+        label.hash = label.shared.hash if label.shared else 1
+        for message in label[1:]:
+            label.hash = hashed(label.hash, H.messages[message])
     return label
 
 
 # --- Sets
 
 
-def mark_all(H: Array[Word], items: Word) -> Word:
+def mark_all(H: Memory, items: List[V]) -> Word:
     """Give some values a new mark, and return it."""
     stamp = new_stamp(H)
-    for i in range(items, end_of(H, items)):
-        H[H[i] + Item.MARK] = stamp
+    for item in items:
+        item.mark = stamp
     return stamp
 
 
-def are_marked(H: Array[Word], items: Word, stamp: Word) -> bool:
+def are_marked(items: List[V], stamp: Word) -> bool:
     """Whether all of some values have a mark."""
-    for i in range(items, end_of(H, items)):
-        if H[H[i] + Item.MARK] != stamp:
+    for item in items:
+        if item.mark != stamp:
             return False
     return True
 
 
-def set_of(H: Array[Word], items: Word) -> Word:
-    """The set of a list's values, whose first one is the sample; 0 if the list is empty."""
+def set_of(H: Memory, items: List[V]) -> Set[V]:
+    """The set of a list's values, whose first one is the sample; NULL if the list is empty."""
     stamp, count, total = new_stamp(H), 0, 0
-    for i in range(items, end_of(H, items)):
-        item = H[i]
-        if H[item + Item.MARK] != stamp:
-            H[item + Item.MARK], H[items + count] = stamp, item
-            total += H[item + Item.HASH]
+    for item in items:
+        if item.mark != stamp:
+            item.mark, items[count] = stamp, item
+            total += item.hash
             count += 1
     if count == 0:
-        return 0
-    link = memo_of(H, Table.SETS, H[items], count, total)
-    while H[link] != 0:
-        if are_marked(H, H[link], stamp):
-            return H[link]
-        link = H[link] + Set.SAME_HASH
-    found = allocate(H, Arena.PERMANENT, Set.FIELDS + count) + Set.FIELDS
-    copy_words(H, found, H, items, count)
-    H[found + Item.COUNT], H[found + Item.HASH] = count, hashed(total, H[H[items] + Item.HASH])
-    H[link] = found
+        return Set[V](H, 0)
+    newest = Cell[Set[V]](H, memo_of(H, H.sets, items[0].address, count, total))
+    found = newest.value
+    while found and not are_marked(found, stamp):
+        found = found.same_hash
+    if not found:
+        found = Set[V](H, allocate(H, H.permanent, Set.HEADER + count) + Set.HEADER)
+        copy_items(found, items, count)
+        found.count, found.hash = count, hashed(total, items[0].hash)
+        found.same_hash, newest.value = newest.value, found
     return found
 
 
-def plain_set_of(H: Array[Word], items: Word) -> Word:
+def plain_set_of(H: Memory, items: List[V]) -> Set[V]:
     """The set of a list's values, with the least value as the sample."""
-    for i in range(items + 1, end_of(H, items)):
-        if H[H[i] + Item.HASH] < H[H[items] + Item.HASH]:
-            H[i], H[items] = H[items], H[i]
+    for i in range(1, items.count):
+        if items[i].hash < items[0].hash:
+            items[i], items[0] = items[0], items[i]
     return set_of(H, items)
 
 
-def is_subset(H: Array[Word], some: Word, others: Word) -> bool:
+def is_subset(H: Memory, some: Set[Local], others: Set[Local]) -> bool:
     """Whether a set is a subset of another one."""
     if some == others:
         return True
-    if H[some + Item.COUNT] > H[others + Item.COUNT]:
+    if some.count > others.count:
         return False
-    H[Short.KEY], H[Short.KEY + 1] = some, others
-    known = memo(H, Table.SUBSETS, 2)
-    if H[known] == 0:
-        H[known] = 1 + are_marked(H, some, mark_all(H, others))
-    return H[known] == 2
+    H.key[0], H.key[1] = some.address, others.address
+    known = Cell[Word](H, memo(H, H.subsets, 2))
+    if known.value == 0:
+        known.value = 1 + are_marked(some, mark_all(H, others))
+    return known.value == 2
 
 
 # --- Renamings and views
 
 
-def slot_in(H: Array[Word], field: Word, choices: Word, number: Word) -> Word:
-    """A place in the array that a field points to. The array has a word for each of the choices."""
-    if H[field] == 0:
-        H[field] = allocate(H, Arena.PERMANENT, H[choices + Item.COUNT])
-    return H[field] + number
-
-
-def node_image(H: Array[Word], node: Word, order: Word) -> Word:
+def node_image(H: Memory, node: Word, order: Word) -> Word:
     """A renamed node."""
-    return H[H[H[At.ORDERS] + order] + node]
+    return H.orders[order][node]
 
 
-def local_image(H: Array[Word], local: Word, order: Word) -> Word:
+def local_image(H: Memory, local: Local, order: Word) -> Local:
     """A renamed local state."""
     if order == 0:
         return local
-    images = H[local + Item.IMAGES]
-    return (images and H[images + order]) or new_image(H, local, order)
+    images = local.images
+    return images[order] if images and images[order] else new_image(H, local, order)
 
 
-def new_image(H: Array[Word], local: Word, order: Word) -> Word:
+def new_image(H: Memory, local: Local, order: Word) -> Local:
     """The slow path is separate, so that `local_image` is short enough to be inlined."""
-    image = slot_in(H, local + Item.IMAGES, H[At.ORDERS], order)
-    ask(H, Question.RENAME, local, 0, order)
-    H[image] = local_of(H, Short.RENAMED, node_image(H, node_of(H, local), order))
-    return H[image]
+    if not local.images:
+        local.images = Items[Local](H, allocate(H, H.permanent, H.orders.count))
+    ask(H, Question.RENAME, local.address, 0, order)
+    local.images[order] = local_of(H, H.renamed, node_image(H, node_of(H, local), order))
+    return local.images[order]
 
 
-def set_image(H: Array[Word], members: Word, order: Word) -> Word:
+def set_image(H: Memory, members: Set[Local], order: Word) -> Set[Local]:
     """A renamed set of local states."""
     if order == 0:
         return members
-    image = slot_in(H, members + Item.IMAGES, H[At.ORDERS], order)
-    if H[image] == 0:
-        H[Long.MAPPED + Item.COUNT] = 0
-        for i in range(members, end_of(H, members)):
-            push(H, Long.MAPPED, local_image(H, H[i], order))
-        H[image] = set_of(H, Long.MAPPED)
-    return H[image]
+    if not members.images:
+        members.images = Items[Set[Local]](H, allocate(H, H.permanent, H.orders.count))
+    if not members.images[order]:
+        H.mapped.count = 0
+        for local in members:
+            push(H, H.mapped, local_image(H, local, order))
+        members.images[order] = set_of(H, H.mapped)
+    return members.images[order]
 
 
-def shared_image(H: Array[Word], shared: Word, order: Word) -> Word:
+def shared_image(H: Memory, shared: Shared, order: Word) -> Shared:
     """A renamed shared value."""
     if order == 0:
         return shared
-    ask(H, Question.RENAME, shared, 0, order)
-    return shared_of(H, Short.RENAMED)
+    ask(H, Question.RENAME, shared.address, 0, order)
+    return shared_of(H, H.renamed)
 
 
-def orders_of(H: Array[Word], shared: Word) -> Word:
-    """The list of the orders that turn a shared value into its least renaming."""
-    if H[shared + Shared.ORDERS] == 0:
-        least = shared
-        H[Long.MAPPED + Item.COUNT] = 0
-        for order in range(H[H[At.ORDERS] + Item.COUNT]):
+def orders_of(H: Memory, shared: Shared) -> List[Word]:
+    """The orders that turn a shared value into its least renaming."""
+    if not shared.orders:
+        least, found = shared, List[Word](H, H.mapped.address)
+        found.count = 0
+        for order in range(H.orders.count):
             image = shared_image(H, shared, order)
-            if H[image + Item.HASH] < H[least + Item.HASH]:
-                least, H[Long.MAPPED + Item.COUNT] = image, 0
+            if image.hash < least.hash:
+                least, found.count = image, 0
             if image == least:
-                push(H, Long.MAPPED, order)
-        orders = new_list(H, Arena.PERMANENT, H[Long.MAPPED + Item.COUNT])
-        copy_words(H, orders, H, Long.MAPPED, H[orders + Item.COUNT])
-        H[shared + Shared.LEAST], H[shared + Shared.ORDERS] = least, orders
-    return H[shared + Shared.ORDERS]
+                push(H, found, order)
+        shared.least, shared.orders = least, new_list(H, H.permanent, found.count)
+        copy_items(shared.orders, found, found.count)
+    return shared.orders
 
 
-def view_of(H: Array[Word], local: Word, view: Word) -> Word:
+def view_of(H: Memory, local: Local, view: Word) -> Local:
     """A local state with zeros for all variables outside a view."""
-    found = slot_in(H, local + Item.VIEWS, H[At.VIEW_MASKS], view)
-    if H[found] == 0:
-        mask = H[H[At.VIEW_MASKS] + view]
-        H[found] = masked_value(H, Table.LOCALS, local, mask, node_of(H, local), Local.FIELDS)
-    return H[found]
+    if not local.views:
+        local.views = Items[Local](H, allocate(H, H.permanent, H.view_masks.count))
+    if not local.views[view]:
+        mask, node = H.view_masks[view], node_of(H, local)
+        local.views[view] = Local(H, masked_value(H, H.locals, local, mask, node, Local.HEADER))
+    return local.views[view]
 
 
-def views_of(H: Array[Word], members: Word, view: Word) -> Word:
+def views_of(H: Memory, members: Set[Local], view: Word) -> Set[Local]:
     """The set of the views of some local states."""
-    found = slot_in(H, members + Item.VIEWS, H[At.VIEW_MASKS], view)
-    if H[found] == 0:
-        H[Long.MAPPED + Item.COUNT] = 0
-        for i in range(members, end_of(H, members)):
-            push(H, Long.MAPPED, view_of(H, H[i], view))
-        H[found] = plain_set_of(H, Long.MAPPED)
-    return H[found]
+    if not members.views:
+        members.views = Items[Set[Local]](H, allocate(H, H.permanent, H.view_masks.count))
+    if not members.views[view]:
+        H.mapped.count = 0
+        for local in members:
+            push(H, H.mapped, view_of(H, local, view))
+        members.views[view] = plain_set_of(H, H.mapped)
+    return members.views[view]
 
 
-def with_view(H: Array[Word], members: Word, view: Word, wanted: Word) -> Word:
+def with_view(H: Memory, members: Set[Local], view: Word, wanted: Local) -> Local:
     """A local state of a set that has a given view."""
-    i = members
-    while view_of(H, H[i], view) != wanted and i + 1 < end_of(H, members):
-        i += 1
-    return H[i]
+    for local in members:
+        if view_of(H, local, view) == wanted:
+            return local
+    return members[0]

@@ -20,7 +20,6 @@ from ionian.model_check.explore.interpreted.permutations import permutations, pe
 from ionian.model_check.explore.search.boxes.abstraction_choice import relaxation_choices
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.records import Box, Short
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.worker import EXACT
 from ionian.model_check.shared.verdicts.verdict import confirm
@@ -240,8 +239,8 @@ def cores_in_boxes(search):
     for shared in search.sweep.tasks_of:
         for row in itertools.chain(*search.sweep.uncovered(shared)):
             heap.run(Command.READ_ROW, rows=row)
-            sets = map(heap.items, heap.sets(Short.OFFER))
-            cores.update(itertools.product([heap[Short.OFFER + Box.SHARED]], *sets))
+            box = heap.memory.offer
+            cores.update(itertools.product([box.shared], *heap.sets(box)))
     states = [heap.state_of(core, 0) for core in cores]
     renamings = permutations(search.protocol) if search.options.symmetry else []
     return cores_of(search, states + [permute(s, r) for s in states for r in renamings])

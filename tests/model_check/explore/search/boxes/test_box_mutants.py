@@ -30,13 +30,13 @@ LOSING = {
     "messages are not compared": (
         "choice",
         cover.box_covers,
-        "has_messages(H, kept, box + Box.MESSAGES, order)",
+        "has_messages(H, kept, box.messages, order)",
         "True",
     ),
     "sets are not compared": ("two ways", cover.has_sets, "return False", "pass"),
     "a box covers itself": ("election", cover.keep, "= number + 1", "= number"),
     "a closure outlives its messages": ("echo", closure.still_fits, "difference == 0", "True"),
-    "a memo ignores messages": ("echo", closure.closure_memo, "2 + 2 * H[At.WIDTH]", "2"),
+    "a memo ignores messages": ("echo", closure.closure_memo, "2 + 2 * H.width", "2"),
     "one pass saturates": ("echo", closure.advance, "changes != 0", "False"),
     "shared steps are left out": ("election", closure.spread, "range(2)", "range(1)"),
     "an answer is not awaited": (
@@ -48,18 +48,23 @@ LOSING = {
     "one node decides what is dead": (
         "election",
         message_masks.fill_cover_mask,
-        "j] |= H[statuses",
-        "j] = H[statuses",
+        "j] |= statuses",
+        "j] = statuses",
     ),
-    "an exit sends nothing": ("election", task.take_exit, "label + 1", "label + 2"),
-    "rows with other sets count as sent": ("finish", task.send, "2 + nodes", "2"),
+    "an exit sends nothing": ("election", task.take_exit, "label[1:]", "label[2:]"),
+    "rows with other sets count as sent": ("finish", task.send, "2 + H.nodes", "2"),
     "rows are not delivered": ("election", sweep.Sweep.round, "done.sent", "done.sent[:0]"),
-    "steps of no node are left out": ("no owner", joint.list_joint_steps, "0) == 0", "0) >= 0"),
+    "steps of no node are left out": (
+        "no owner",
+        joint.list_joint_steps,
+        "NULL) == 0",
+        "NULL) >= 0",
+    ),
     "joint steps lack wide tests": ("wide joint step", joint.add_joint_steps, "flags |= ", ""),
     "a test ignores the shared value": (
         "node and shared",
         properties.absent_flags,
-        "H[test + Test.READS_SHARED]",
+        "test.reads_shared",
         "0",
     ),
     "a pair counts as one node": (
@@ -78,7 +83,7 @@ LOSING = {
     ),
 }
 ADDING = {
-    "every send is eager": ("false witness", closure.end_exits, "Long.ROOTS", "Long.ZEROS"),
+    "every send is eager": ("false witness", closure.end_exits, "H.roots", "H.zeros"),
     "other nodes keep all states": ("follow", joint.narrowed, "count_bits(mask) ==", "0 <"),
     "relaxed flags count": (
         "false witness",

@@ -1,0 +1,225 @@
+"""Records and lists with named, typed fields, for compiled code.
+
+All records of a program are in one array of words, the *heap*. In machine code a record is only
+its address in that array, and `step.target` is one load at a constant offset. Under CPython it is
+an object with the array and the address, so the same source runs in a debugger.
+
+    class Step(Record):             # words 0 and 1
+        target: Word
+        next: Step
+
+    class Memory(Heap):             # the record at address 0
+        first: Step
+        seen: List[Word] = inline(100)
+
+A field holds a number or the address of a record. With `inline`, it holds the record itself.
+`Step(H, address)` and `step.address` convert between records and numbers. mypy checks all else, so
+only allocators and hash tables should need them. Records are equal if their addresses are. Address
+0 is `NULL`, and only that is false: an empty list is true. No index is checked.
+"""
+
+from __future__ import annotations
+
+import functools
+import sys
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
+
+import numpy as np
+
+from ionian.model_check.explore.native.kernel_types import Array, Word
+
+T = TypeVar("T")
+"""The parameter of a generic record. Its fields must use this name."""
+NULL: Any = 0
+
+
+def inline(words: int = 0) -> Any:
+    """Declare that a field holds a record in place, with room for this many words of elements."""
+    return words
+
+
+def kind_of(annotation: object) -> Any:
+    """The class of record that an annotation names. None means a number, and T either."""
+    if isinstance(annotation, TypeVar):
+        return annotation.__bound__ or T
+    if isinstance(annotation, type) and issubclass(annotation, Record):
+        return annotation
+    return T if annotation is Any else None
+
+
+class Field:
+    """A field of a class of records."""
+
+    def __init__(
+        self, owner: type[Record], module: str, annotation: str, offset: int, is_inline: bool
+    ) -> None:
+        self.owner, self.module, self.annotation = owner, module, annotation
+        self.offset, self.is_inline = offset, is_inline
+
+    @functools.cached_property
+    def kind(self) -> Any:
+        """The `kind_of` the field. It is found late, because classes refer to each other."""
+        value = eval(self.annotation, vars(sys.modules[self.module]), {"T": self.owner.ELEMENT})
+        if kind_of(value) is None and value not in (Word, bool, None):
+            raise TypeError(f"`{self.owner.__name__}` cannot have a field of {self.annotation}")
+        return kind_of(value)
+
+    def __get__(self, record: Record, _: object) -> Any:
+        address = record.address + self.offset
+        return record._read(address, self.kind, self.is_inline)
+
+    def __set__(self, record: Record, value: Any) -> None:
+        if self.is_inline:
+            raise AttributeError("an inline record cannot be replaced")
+        record._words[record.address + self.offset] = value
+
+
+class Record:
+    """Fields at consecutive addresses, in the order of their declarations."""
+
+    SIZE: ClassVar[int] = 0
+    """The number of words from the address on, without elements."""
+    HEADER: ClassVar[int] = 0
+    """The number of words before the address. Only lists have any."""
+    LAYOUT: ClassVar[dict[str, Field]] = {}
+    ELEMENT: ClassVar[Any] = T
+    """The `kind_of` the class's parameter."""
+    GENERIC: ClassVar[type[Record]]
+    """The class without its parameter."""
+    IS_PACKED: ClassVar[bool] = False
+
+    def __init__(self, heap: Record, address: Word) -> None:
+        self._words: Any = heap._words
+        self.address: Word = int(address)
+
+    def __init_subclass__(cls) -> None:
+        cls.GENERIC = vars(cls).get("GENERIC", cls)
+        cls.LAYOUT = {
+            name: Field(cls, old.module, old.annotation, old.offset, old.is_inline)
+            for name, old in cls.LAYOUT.items()
+        }
+        for name, annotation in vars(cls).get("__annotations__", {}).items():
+            field = cls.LAYOUT[name] = Field(cls, cls.__module__, annotation, 0, name in vars(cls))
+            before = field.kind.HEADER if field.is_inline else 0
+            after = field.kind.SIZE + vars(cls)[name] if field.is_inline else 1
+            if hasattr(cls, "__iter__"):  # its elements begin at its address
+                field.offset = -cls.HEADER - after
+                cls.HEADER += before + after
+            else:
+                field.offset = cls.SIZE + before
+                cls.SIZE += before + after
+        for name, field in cls.LAYOUT.items():
+            setattr(cls, name, field)
+
+    if not TYPE_CHECKING:  # so that mypy rejects conversions, and comparisons of different kinds
+
+        @classmethod
+        @functools.cache
+        def __class_getitem__(cls, parameter: object) -> type[Record]:
+            return type(cls.__name__, (cls,), {"ELEMENT": kind_of(parameter), "GENERIC": cls})
+
+        def __int__(self) -> int:
+            return self.address
+
+        def __eq__(self, other: object) -> bool:
+            return self.address == getattr(other, "address", other)
+
+        def __hash__(self) -> int:
+            return self.address
+
+    def __bool__(self) -> bool:
+        return self.address != 0
+
+    def _read(self, address: Word, kind: Any, is_inline: bool) -> Any:
+        if is_inline:
+            return kind(self, address)
+        word = self._words[address]
+        return word if kind is None or kind is T else kind(self, word)
+
+
+class Heap(Record):
+    """The record at address 0. A function can use only one heap."""
+
+    def __init__(self, words: Array[Word]) -> None:
+        self._words, self.address = words, 0
+
+
+class Items(Record, Generic[T]):
+    """Consecutive elements, whose number is known elsewhere. `items[2:]` shares their memory.
+
+    A loop needs their end, as in `for x in items[:count]`. It reads that end once, at its start.
+    """
+
+    if TYPE_CHECKING:  # they are not fields
+        _whole: Items[T]
+        _stop: Word | None
+
+    @overload
+    def __getitem__(self, index: Word) -> T: ...
+    @overload
+    def __getitem__(self, index: slice) -> Items[T]: ...
+
+    def __getitem__(self, index: Word | slice) -> T | Items[T]:
+        step = self.stride()
+        if not isinstance(index, slice):
+            element: T = self._read(self.address + index * step, self.ELEMENT, self.IS_PACKED)
+            return element
+        part: Items[T] = self.slice_kind()(self, self.address + (index.start or 0) * step)
+        part._whole, part._stop = self, index.stop
+        return part
+
+    def __setitem__(self, index: Word, value: T) -> None:
+        self._words[self.address + index] = value
+
+    def __iter__(self) -> Iterator[T]:
+        for address in range(self.address, self._end(), self.stride()):
+            yield self._read(address, self.ELEMENT, self.IS_PACKED)
+
+    def _end(self) -> Word:
+        whole, stop = self._whole, self._stop  # only a slice has them
+        return whole._end() if stop is None else whole.address + stop * self.stride()
+
+    @classmethod
+    def stride(cls) -> int:
+        """The number of words of an element."""
+        return int(cls.ELEMENT.SIZE) if cls.IS_PACKED else 1
+
+    @classmethod
+    def slice_kind(cls) -> Any:
+        """The class of a slice."""
+        generic: Any = Packed if cls.IS_PACKED else Items
+        return generic[cls.ELEMENT]
+
+
+class List(Items[T]):
+    """Elements that fill `count` words. That field, and those of a subclass, lie before them."""
+
+    count: Word
+
+    def _end(self) -> Word:
+        return self.address + self.count
+
+
+class Packed(Items[T]):
+    """Records that lie end to end, instead of their addresses."""
+
+    IS_PACKED = True
+
+
+class PackedList(List[T]):
+    """A list of records that lie end to end."""
+
+    IS_PACKED = True
+
+
+def array_of(items: Items[Word], count: Word) -> Array[Word]:
+    """Some words as an array that shares their memory."""
+    array: Array[Word] = items._words[items.address : items.address + count]
+    return array
+
+
+def copy_items(target: Items[T], source: Items[T], count: Word) -> None:
+    """Copy this many words to a place that does not overlap theirs."""
+    words = np.asarray(target._words)
+    words[target.address : target.address + count] = words[source.address : source.address + count]
