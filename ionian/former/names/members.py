@@ -104,10 +104,6 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_SEARCH}.covering.search": {"CoveringSearch": "waiting=frontier"},
     f"{_SEARCH}.covering.steps": {"CoveringAction": "shadows=cover_masks"},
     f"{_SEARCH}.covering.store": {"Worker": "fates=statuses"},
-    f"{_SEARCH}.decision_diagrams.kernel.records": {
-        "At": "PARCELS=PACKED_SETS TROUBLE=FAILURE",
-        "Record": "FORK=VERTEX",
-    },
     f"{_SEARCH}.decision_diagrams.program": {"Kind": "DOUBT=UNDECIDED"},
     f"{_SEARCH}.decision_diagrams.search": {"DiagramSearch": "crew=worker_pool"},
     f"{_SEARCH}.decision_diagrams.sweep": {"Sweep": "crew=worker_pool leaps=saturates"},

@@ -295,7 +295,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "append_forks=append_vertices forks_of=vertices_of"
     },
     "model_check.explore.search.decision_diagrams.kernel.records": {
-        "": "Fork=Vertex Parcel=PackedSet Trouble=Failure"
+        "": (
+            "Fork=Vertex Parcel=PackedSet Trouble=Failure At=Memory Area=Memory "
+            "MOST_CHOICES=MAX_CHOICES MOST_LEVELS=MAX_LEVELS MOST_LOCALS=MAX_LOCALS "
+            "MOST_QUESTIONS=MAX_QUESTIONS MOST_WORDS=MAX_WORDS"
+        )
     },
     "model_check.explore.search.decision_diagrams.kernel.serialization": {
         "": "place_forks=place_vertices write_fork=write_vertex"

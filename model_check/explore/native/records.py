@@ -61,7 +61,7 @@ class Field:
     def kind(self) -> Any:
         """The `kind_of` the field. It is found late, because classes refer to each other."""
         value = eval(self.annotation, vars(sys.modules[self.module]), {"T": self.owner.ELEMENT})
-        if kind_of(value) is None and value not in (Word, bool, None):
+        if kind_of(value) is None and value not in (Word, int, bool, None):
             raise TypeError(f"`{self.owner.__name__}` cannot have a field of {self.annotation}")
         return kind_of(value)
 

@@ -243,9 +243,16 @@ class ActionTranslator(Translator):
     def _put(self, slot: Slot, keys: list[str], value: str) -> None:
         word, shift = self.place_of(keys, slot)
         mask = (1 << slot.width) - 1
-        self.writer.line(
-            f"C[c + {word}] = (C[c + {word}] & ~({mask} << {shift})) | ({value} << {shift})"
-        )
+        for at in self._targets(word):
+            self.writer.line(f"{at} = ({at} & ~({mask} << {shift})) | ({value} << {shift})")
+
+    def _targets(self, word: str) -> list[str]:
+        """The source of each element that a store into a fixed word of the new row changes."""
+        return [f"C[c + {word}]"]
+
+    def _change_bits(self, word: str, bits: str, adds: bool) -> None:
+        for at in self._targets(word):
+            self.writer.line(f"{at} {'|= ' if adds else '&= ~'}({bits})")
 
     def _store_map(self, slot: Slot, s: ir.Store) -> None:
         assert isinstance(s.value, ir.MapComprehension)
@@ -345,7 +352,8 @@ class ActionTranslator(Translator):
             )
         else:
             for word in range(slot.words):
-                self.writer.line(f"C[c + {slot.word + word}] = 0")
+                for at in self._targets(str(slot.word + word)):
+                    self.writer.line(f"{at} = 0")
 
     def _place_in(self, slot: Slot, member: str) -> str:
         """The code for a member of a large set: a word of the tail, or the number of a bit."""
@@ -360,10 +368,8 @@ class ActionTranslator(Translator):
             )
         else:
             bit = self.writer.local(place, "bit")
-            self.writer.line(
-                f"C[c + {slot.word} + {bit} // {WORD_BITS}] {'|= ' if adds else '&= ~'}(1 << "
-                f"({bit} % {WORD_BITS}))"
-            )
+            word = f"{slot.word} + {bit} // {WORD_BITS}"
+            self._change_bits(word, f"1 << ({bit} % {WORD_BITS})", adds)
 
     # --- adding and removing one member
 
@@ -376,7 +382,7 @@ class ActionTranslator(Translator):
             return
         rank = self.writer.local(self.rank(s.element.type, element))
         word, shift = self.place_of(keys, slot)
-        self.writer.line(f"C[c + {word}] {'|= ' if adds else '&= ~'}(1 << ({shift} + {rank}))")
+        self._change_bits(word, f"1 << ({shift} + {rank})", adds)
 
     _Remove = _Insert
 

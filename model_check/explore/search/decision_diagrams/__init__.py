@@ -8,6 +8,13 @@ multi-valued decision diagram (MDD) with one level for each node holds the reach
 affects only the speed, never the result. To avoid confusion with the nodes of the cluster, a
 decision diagram node is called a *vertex*.
 
+**An example.** Three acceptors each have a flag `voted`, and the shared value says whether a value
+is `chosen`. The 8 states in which none is chosen are 3 vertices, one for each acceptor, and each
+leads to the next for both of its local states. The action "vote" has three effects, each of which
+sets one bit, and one pass over the levels reaches all 8 states from the first. The guard of
+"choose", that two have voted, is a diagram too. Its intersection with the 8 states has 4 of them,
+and goes to the task of the shared value `chosen`. With 30 acceptors, there are 30 vertices.
+
 A *task* handles the states that have arrived at one shared value:
 
 1. It evaluates each action once, for all combinations of the known local states. The result is a

@@ -12,8 +12,6 @@ from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.spec.language import ir
 from ionian.spec.language.scope_bounds.steps import explicit
 
-_NEXT_ROW = f"{NEXT.array}[{NEXT.offset} + "
-
 
 class Effects(Formulas):
     """Writes one action. `taken` is the topic of its steps, `leaving` of those out of the scope."""
@@ -26,7 +24,6 @@ class Effects(Formulas):
         """Write the body of the action's function."""
         act = replace(act, body=explicit(self.layout.protocol.ir, act).body)
         check_ranges(self.layout, [act])
-        first = len(self.writer.lines)
         self.writer.line("leaves = False")
         with self.bound(act.parameters), self.cases(states=self.states()):
             self.given = self.given[-1:]
@@ -36,11 +33,10 @@ class Effects(Formulas):
                 self.ask(UNDECIDED)
                 self.writer.line("continue")
             self.writer.line(f"add_step(H, {self.taken}, {self.states()})")
-        # A bit that a step writes is known afterwards: both rows of the view get it.
-        lines = self.writer.lines
-        for at in reversed(range(first, len(lines))):
-            if lines[at].lstrip().startswith(_NEXT_ROW):
-                lines.insert(at + 1, lines[at].replace(_NEXT_ROW, f"{_NEXT_ROW}WORDS + "))
+
+    def _targets(self, word: str) -> list[str]:
+        """A bit that a step writes is known afterwards, so both rows of the view get it."""
+        return [*super()._targets(word), *super()._targets(f"WORDS + {word}")]
 
     def _Within(self, s: ir.Within) -> None:
         if s.of_history:
@@ -73,7 +69,6 @@ class Effects(Formulas):
                 members, keys = self._named(right), [self.atom(key) for key in s.keys]
                 self._copy()
                 word, shift = self.place_of(keys, slot)
-                change = "|= " if sign == "|" else "&= ~"
-                self.writer.line(f"{_NEXT_ROW}{word}] {change}({members} << {shift})")
+                self._change_bits(word, f"{members} << {shift}", adds=sign == "|")
             case _:
                 super()._Store(s)

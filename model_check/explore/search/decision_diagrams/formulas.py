@@ -19,11 +19,13 @@ from ionian.model_check.explore.native.generating.actions import NEXT, ActionTra
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import Memory
 from ionian.model_check.explore.search.decision_diagrams.split import Split, Unsuited
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path
 from ionian.spec.language.types import BOOL, MapType, SetType, Type
 
+_FAILURE = Memory.LAYOUT["failure"].offset
 UNDECIDED = 0
 """The topic of the states in which an expression may be undefined."""
 
@@ -154,7 +156,7 @@ class Formulas(ActionTranslator):
                     case domain:
                         enter(self.cases(self.varies(domain)))
                         enter(self.each(binder, self.writer.block))
-                self.writer.when(f"{stop} or volatile_read(H, At.FAILURE) != 0", "break")
+                self.writer.when(f"{stop} or volatile_read(S, {_FAILURE}) != 0", "break")
                 for test in binder.filters:
                     enter(self.within(self.diagram(test)))
             yield
@@ -301,15 +303,15 @@ class Formulas(ActionTranslator):
     @contextmanager
     def _tallied(self, binders: Sequence[ir.Binder], body: ir.Expr, sums: bool) -> Iterator[str]:
         """A loop over the values that a body takes in the current case, or over its one sum."""
-        tally = self.writer.local("tallied(H, 0, 0, FULL)" if sums else "0", "tally")
+        tally = self.writer.local("tallied(H, 0, 0, FULL)" if sums else "Tally(H, 0)", "tally")
         since, add = len(self.given), "summed" if sums else "tallied"
         with self.assuming(), self.bound(binders), self.cases(self.varies(body)):
             code = self._named(body)
             self.writer.line(f"{tally} = {add}(H, {tally}, {code}, {self.states(since)})")
-        with self.writer.block(f"while {tally} != 0:"):
-            with self.writer.block(f"if {self._decided(f'H[{tally} + Tally.STATES]')}:"):
-                yield self.writer.local(f"H[{tally} + Tally.VALUE]")
-            self.writer.line(f"{tally} = H[{tally} + Tally.NEXT]")
+        with self.writer.block(f"while {tally}:"):
+            with self.writer.block(f"if {self._decided(f'{tally}.states')}:"):
+                yield self.writer.local(f"{tally}.value")
+            self.writer.line(f"{tally} = {tally}.next")
 
     def _Total(self, e: ir.Total) -> str:
         if not self.varies(e):

@@ -18,12 +18,11 @@ from ionian.model_check.explore.search.audit.reference import Reference
 from ionian.model_check.explore.search.audit.sample import SEED
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     FULL,
-    MOST_LOCALS,
-    Area,
+    MAX_LOCALS,
     Local,
-    Question,
     Vertex,
 )
+from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import child_at
 from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep
@@ -31,7 +30,7 @@ from ionian.model_check.explore.search.decision_diagrams.task import Heap
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.spec.language import State
 
-_MOST_STATES = 400
+_MAX_STATES = 400
 _LEAST_STATES = 4
 
 Steps = Counter[tuple[str, tuple[int, ...]]]
@@ -50,7 +49,7 @@ class DiagramProbe:
         """The audited states. Raises AuditError if CPython disagrees."""
         chance, packed_sets = random.Random(SEED), list(self.sweep.reached.values())
         walker = first[0]
-        for _ in range(_MOST_STATES // 2):
+        for _ in range(_MAX_STATES // 2):
             self._audit(walker)
             self._audit(self.split.layout.unpack_state(chance.choice(packed_sets).pick(chance)))
             if self.reference.budget.spent and len(self.audited) >= _LEAST_STATES:
@@ -89,19 +88,17 @@ class DiagramProbe:
 def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
     """The steps of one state, when the spec is evaluated for all local states of its task."""
     heap.list_steps(holder)
-    words, width, found = heap.words, len(row), Steps()
+    memory, found = heap.memory, Steps()
     numbers = [_number_of(heap, level, row) for level in range(heap.split.levels)]
-    for question in heap.questions.tolist():
-        topic, guard = (
-            heap.engine.program.topics[question[Question.TOPIC]],
-            question[Question.GUARD],
-        )
+    for question in memory.questions[: memory.question_count]:
+        topic, guard = heap.engine.program.topics[question.topic], question.guard
         while guard > FULL:
-            partition = words[guard + Vertex.PARTITION]
-            chosen = words[partition + numbers[words[guard + Vertex.LEVEL]]]
-            guard = words[guard + Vertex.CHILDREN + chosen]
+            top = Vertex(memory, guard)
+            guard = child_at(top, numbers[top.level])
         if guard == FULL and topic.kind is Kind.STEP:
-            sure, possible = words[question[Question.EFFECT] :][: 2 * width].reshape(2, width)
+            sure, possible = heap.words[question.effect.view.address :][: 2 * len(row)].reshape(
+                2, -1
+            )
             found[topic.name, tuple((possible & row | sure).tolist())] += 1
     return found
 
@@ -109,6 +106,8 @@ def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
 def _number_of(heap: Heap, level: int, row: list[int]) -> int:
     """The number of a node's local state."""
     words, part = heap.words, np.array(heap.split.owned[level], np.int64) & row
-    records = words[Area.LOCALS + level * MOST_LOCALS :][1 : words[Area.SIZES + level]]
-    rows = words[records[:, None] + Local.ROW + np.arange(len(row))]
+    records = words[heap.memory.locals[level * MAX_LOCALS :].address :][
+        1 : heap.memory.sizes[level]
+    ]
+    rows = words[records[:, None] + Local.SIZE + np.arange(len(row))]
     return 1 + int((rows == part).all(1).argmax())

@@ -68,12 +68,12 @@ class DiagramProgram:
             part = NODE_STEPS if ir.written(action) & self.split.local else THE_REST
             steps[part].append(self._action(action))
         tests = [*map(self._property, checked), self._ends()]
-        define(self.writer, "evaluate(H, notes, part)")
+        define(self.writer, "evaluate(S, notes, part)")
         self.writer.when(f"part == {NODE_STEPS}", *steps[NODE_STEPS], "return")
         for call in steps[THE_REST]:
             self.writer.line(call)
         for topic in tests:
-            self.writer.when(f"notes[{NOTES + topic}] != 0", f"test_{topic}(H, notes)")
+            self.writer.when(f"notes[{NOTES + topic}] != 0", f"test_{topic}(S, notes)")
         self.source = self._text()
 
     def new_notes(self) -> Words:
@@ -89,12 +89,13 @@ class DiagramProgram:
 
     def _define(self, head: str) -> None:
         define(self.writer, head)
-        self.writer.line("S, o, n, m = H, Area.VIEW, 0, 0")
+        self.writer.line("H = Memory(S)")
+        self.writer.line("o, n, m = H.view.address, 0, 0")
 
     def _action(self, action: ir.Action) -> str:
         taken, leaving = (self._topic(kind, action.name) for kind in (Kind.STEP, Kind.LEAVING))
-        self._define(call := f"act_{action.name}(H, notes)")
-        self.writer.line("C, c = part_of(H, 0, Area.OWNED), Area.DRAFT")
+        self._define(call := f"act_{action.name}(S, notes)")
+        self.writer.line("C, c = part_of(S, 0, H.owned.address), H.draft.address")
         Effects(self.writer, self.split, taken, leaving).write(action)
         return call
 
@@ -102,7 +103,7 @@ class DiagramProgram:
         is_witness, formulas = prop.kind == "witness", Formulas(self.writer, self.split)
         topic = self._topic(Kind.WITNESS if is_witness else Kind.VIOLATION, prop.name, prop.on_step)
         self._define(
-            f"step_{topic}(H, notes, C, c, guard)" if prop.on_step else f"test_{topic}(H, notes)"
+            f"step_{topic}(S, notes, C, c, guard)" if prop.on_step else f"test_{topic}(S, notes)"
         )
         with formulas.assuming(*["guard"] * prop.on_step):
             formulas.ask_where(prop.body, is_witness, topic)
@@ -114,21 +115,21 @@ class DiagramProgram:
         """An effect on nothing that a property reads is a stutter for it, which is tried once."""
         writer, masks = self.writer, self.layout.cover(ir.reads(prop.body))
         read = writer.table("READ", [masks.get(i, 0) for i in range(self.layout.fixed_words)])
-        define(writer, f"test_{topic}(H, notes)")
-        writer.line("before = H[At.QUESTIONS]")
-        writer.line(f"step_{topic}(H, notes, H, Area.VIEW, FULL)")
-        writer.line("minds_stutter = H[At.QUESTIONS] != before")
-        writer.line("H[At.QUESTIONS], effect = before, H[At.EFFECTS]")
-        with writer.block("while effect != 0:"):
-            test = f"step_{topic}(H, notes, H, effect, H[effect + Effect.GUARD])"
-            writer.when(f"minds_stutter or touches(H, effect, {read})", test)
-            writer.line("effect = H[effect + Effect.NEXT]")
+        self._define(f"test_{topic}(S, notes)")
+        writer.line("before = H.question_count")
+        writer.line(f"step_{topic}(S, notes, S, o, FULL)")
+        writer.line("minds_stutter = H.question_count != before")
+        writer.line("H.question_count, effect = before, H.effects")
+        with writer.block("while effect:"):
+            test = f"step_{topic}(S, notes, S, effect.view.address, effect.guard)"
+            writer.when(f"minds_stutter or touches(H, effect.view, {read})", test)
+            writer.line("effect = effect.next")
 
     def _ends(self) -> int:
         """Classify the terminal states: allowed by `@may_end`, due to the scope, or deadlocked."""
         writer, formulas = self.writer, Formulas(self.writer, self.split)
         deadlock, scope_end = self._topic(Kind.VIOLATION, DEADLOCK), self._topic(Kind.SCOPE_END)
-        self._define(f"test_{deadlock}(H, notes)")
+        self._define(f"test_{deadlock}(S, notes)")
         writer.line("ends = without_steps(H)")
         for meant in self.protocol.ir.of_kind("may_end"):
             with formulas.within("ends"):

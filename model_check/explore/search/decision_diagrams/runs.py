@@ -7,7 +7,7 @@ from functools import partial
 
 from ionian.model_check.explore.common.contract import AuditError, Violation
 from ionian.model_check.explore.interpreted.checks import Checks
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import Area, Command
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import Command
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.sweep import Source, Sweep
 from ionian.model_check.explore.search.decision_diagrams.task import Heap, Orders
@@ -45,7 +45,7 @@ def _row_before(layer: list[Source], row: list[int], heap: Heap) -> list[int]:
     for source in layer:
         if key in source.targets:
             heap.open(None, [source.states], Orders(saturates=False, wanted={}))
-            heap.words[Area.DRAFT :][: len(row)] = row
+            heap.words[heap.memory.draft.address :][: len(row)] = row
             if origins := heap.obey(Command.ORIGINS):
                 return heap.packed(origins).pick(random.Random(0))
     raise AuditError("no step leads to a state of the diagrams")

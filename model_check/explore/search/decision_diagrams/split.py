@@ -7,8 +7,8 @@ from collections.abc import Iterator
 
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
-    MOST_LEVELS,
-    MOST_WORDS,
+    MAX_LEVELS,
+    MAX_WORDS,
 )
 from ionian.spec.language import IonianError, Protocol, Sort, ir
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
@@ -22,10 +22,10 @@ class Split:
     """The owner of each bit. Raises Unsuited if the spec has no nodes, or no row of fixed size."""
 
     def __init__(self, protocol: Protocol) -> None:
-        self.layout = layout = Layout(protocol, most_bits=MOST_WORDS * WORD_BITS)
+        self.layout = layout = Layout(protocol, most_bits=MAX_WORDS * WORD_BITS)
         for slot in layout.tagged:
             raise Unsuited(f"`{slot.variable.name}` has too many possible members")
-        if layout.fixed_words > MOST_WORDS:
+        if layout.fixed_words > MAX_WORDS:
             raise Unsuited("a single state is too large")
         self.node = _sort_of_nodes(layout)
         self.levels = layout.size(self.node)
@@ -87,7 +87,7 @@ def _sort_of_nodes(layout: Layout) -> SortType:
         is_unordered = issubclass(sort.cls, Sort)
         return sort.name in with_quorums, maps, is_unordered, len(_divided_by(spec, sort))
 
-    sorts = [s for s in spec.sorts if _divided_by(spec, s) and 2 <= layout.size(s) <= MOST_LEVELS]
+    sorts = [s for s in spec.sorts if _divided_by(spec, s) and 2 <= layout.size(s) <= MAX_LEVELS]
     if not sorts:
-        raise Unsuited(f"no sort with 2 to {MOST_LEVELS} elements divides the state")
+        raise Unsuited(f"no sort with 2 to {MAX_LEVELS} elements divides the state")
     return max(sorts, key=merit)

@@ -11,11 +11,14 @@ import numpy as np
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     EMPTY,
     FULL,
+    UNUSED,
+    Branch,
     PackedSet,
-    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.table import Words
+
+_SIZE, _ROOT, _, _LEVELS, _SHARED = (field.offset for field in PackedSet.LAYOUT.values())
 
 
 @dataclass(frozen=True, eq=False, slots=True)
@@ -29,21 +32,21 @@ class States:
     def single(cls, split: Split, row: Sequence[int]) -> States:
         """One state, at height 0."""
         *parts, shared = (np.array(split.owned, np.int64) & row).tolist()
-        words, child = [0] * PackedSet.SHARED + shared, FULL
+        words, child = [0] * _SHARED + shared, int(FULL)
         for level, part in enumerate(parts):
-            words[PackedSet.LOCALS + level] = len(words)
-            words += [2, PackedSet.UNUSED, 0, *part, *part]
+            words[_LEVELS + level] = len(words)
+            words += [2, UNUSED, 0, *part, *part]
         partition = len(words)
         words += [0, 1]
         for level in reversed(range(split.levels)):
             words, child = [*words, level, partition, EMPTY, child], len(words)
-        words[PackedSet.SIZE], words[PackedSet.ROOT] = len(words), child
+        words[_SIZE], words[_ROOT] = len(words), child
         return cls(split, np.array(words, np.int64))
 
     @property
     def shared(self) -> Words:
         """The row of the shared value."""
-        return self.words[PackedSet.SHARED : PackedSet.SHARED + self.split.layout.fixed_words]
+        return self.words[_SHARED : _SHARED + self.split.layout.fixed_words]
 
     @property
     def key(self) -> bytes:
@@ -52,7 +55,7 @@ class States:
 
     def pick(self, chance: random.Random) -> list[int]:
         """The row of one of the states."""
-        row, vertex = self.shared.copy(), int(self.words[PackedSet.ROOT])
+        row, vertex = self.shared.copy(), int(self.words[_ROOT])
         while vertex != FULL:
             rows, children = self._edges(vertex)
             number = chance.choice(np.flatnonzero(children).tolist())
@@ -61,7 +64,7 @@ class States:
 
     def __contains__(self, row: Sequence[int]) -> bool:
         *parts, shared = np.array(self.split.owned, np.int64) & row
-        vertices = {int(self.words[PackedSet.ROOT])}
+        vertices = {int(self.words[_ROOT])}
         for part in parts:
             edges = map(self._edges, vertices - {EMPTY})
             vertices = {int(x) for rows, children in edges for x in children[(rows == part).all(1)]}
@@ -70,9 +73,8 @@ class States:
     def _edges(self, vertex: int) -> tuple[Words, Words]:
         """The row and the child for each local state of a vertex's level."""
         words, width = self.words, self.split.layout.fixed_words
-        at = words[PackedSet.LOCALS + words[vertex + Vertex.LEVEL]]
+        level, partition = words[vertex : vertex + Branch.SIZE]
+        at = words[_LEVELS + level]
         count = words[at]
         rows = words[at + 1 + count :][: count * width].reshape(count, width)
-        return rows, words[
-            vertex + Vertex.CHILDREN + words[words[vertex + Vertex.PARTITION] :][:count]
-        ]
+        return rows, words[vertex + Branch.SIZE + words[partition:][:count]]

@@ -17,14 +17,14 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     ADDRESS_BITS,
     EMPTY,
     FULL,
-    MOST_LEVELS,
-    MOST_WORDS,
-    Area,
-    At,
+    MAX_LEVELS,
+    MAX_WORDS,
     Command,
     Failure,
+    Memory,
     PackedSet,
     Question,
+    Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.program import (
     NODE_STEPS,
@@ -35,7 +35,6 @@ from ionian.model_check.explore.search.decision_diagrams.program import (
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.program.engine import generating
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.spec.language import Protocol
 
 UNLIMITED = 1 << 62
@@ -43,7 +42,7 @@ SLOWER = "they were slower than the explicit-state search"
 _SPARE_WORDS = 1 << 24
 _WORK_OF_PYTHON = 50_000
 _PRIMES = tuple(2**31 - gap for gap in (1, 19, 61, 69, 85, 99, 105, 151, 159))
-"""Their product exceeds `MOST_LOCALS ** MOST_LEVELS`."""
+"""Their product exceeds `MAX_LOCALS ** MAX_LEVELS`."""
 
 
 class DiagramEngine:
@@ -99,35 +98,36 @@ class Heap:
         self.engine, self.split = engine, engine.program.split
         self.notes = engine.program.new_notes()
         try:
-            self.words = words = reserved(1 << ADDRESS_BITS, Area.END)
+            self.words = words = reserved(1 << ADDRESS_BITS, Memory.SIZE)
         except MemoryError as error:
             raise Unsuited("this process cannot reserve enough address space") from error
-        words[[EMPTY, FULL]] = MOST_LEVELS
-        words[At.LEVELS], words[At.WORDS] = self.split.levels, self.split.layout.fixed_words
-        words[At.LIMIT] = words.size - _SPARE_WORDS
+        self.memory = memory = Memory(words)
+        Vertex(memory, EMPTY).level = Vertex(memory, FULL).level = MAX_LEVELS
+        memory.levels, memory.width = self.split.levels, self.split.layout.fixed_words
+        memory.limit = words.size - _SPARE_WORDS
         for level, row in enumerate(self.split.owned):
-            words[Area.OWNED + level * MOST_WORDS :][: len(row)] = row
+            words[memory.owned.address + level * MAX_WORDS :][: len(row)] = row
         self._kernel = with_arrays(engine.obey, words)
         self._program = with_arrays(engine.code.evaluate, words, self.notes)
 
     def stop(self) -> None:
         """Let compiled code return, from another thread. The heap is then of no more use."""
-        self.words[At.FAILURE], self.notes[kernel.UNDEFINED] = Failure.STOPPED, kernel.STOPPED
+        self.memory.failure, self.notes[kernel.UNDEFINED] = Failure.STOPPED, kernel.STOPPED
 
     def do(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> Report:
         """Do the task of one shared value."""
-        words, report = self.words, Report()
+        memory, report = self.memory, Report()
         if self.open(earlier, arrivals, orders):
-            report.farthest = int(words[At.FARTHEST])
+            report.farthest = int(memory.farthest)
             self._answer(report)
-            report.reached = self.packed(words[At.REACHED])
-            report.new = None if orders.saturates else self.packed(words[At.NEW])
-            packed_set = self.obey(Command.DEPART, orders.saturates)
+            report.reached = self.packed(memory.reached)
+            report.new = None if orders.saturates else self.packed(memory.new)
+            packed_set = PackedSet(memory, self.obey(Command.DEPART, orders.saturates))
             while packed_set:
                 report.exits.append(self._copied(packed_set))
-                packed_set = words[packed_set + PackedSet.NEXT]
-        report.work = int(words[At.WORK]) + _WORK_OF_PYTHON
-        report.is_uneven = bool(words[At.IS_UNEVEN])
+                packed_set = packed_set.next
+        report.work = int(memory.work) + _WORK_OF_PYTHON
+        report.is_uneven = bool(memory.is_uneven)
         return report
 
     def open(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> bool:
@@ -137,7 +137,7 @@ class Heap:
             return False
         self.obey(Command.MEASURE, FULL)
         for topic, depth in orders.wanted.items():
-            self.notes[kernel.NOTES + topic] = self.words[At.NEAREST] < depth
+            self.notes[kernel.NOTES + topic] = self.memory.nearest < depth
         self._evaluate(THE_REST)
         return True
 
@@ -149,13 +149,13 @@ class Heap:
     def _admit(self, packed_sets: Sequence[States], orders: Orders) -> None:
         """Begin a task, and find its local states."""
         self.notes[kernel.NOTES :] = 0
-        words, end = self.words, Area.END
+        memory, end = self.memory, Memory.SIZE
         for packed_set in packed_sets:
             start, end = end, end + packed_set.words.size
-            if end > words[At.LIMIT]:
+            if end > memory.limit:
                 raise MemoryError
-            words[start:end] = packed_set.words
-        words[At.MOST_WORK] = orders.most_work
+            self.words[start:end] = packed_set.words
+        memory.max_work = orders.most_work
         self.obey(Command.OPEN, end)
         self._evaluate(NODE_STEPS)
         while self.obey(Command.DISCOVER, orders.saturates):
@@ -175,7 +175,7 @@ class Heap:
         self._raise_failure()
 
     def _raise_failure(self) -> None:
-        failure = self.words.item(At.FAILURE)
+        failure = self.memory.failure
         if failure == Failure.STOPPED:
             raise KeyboardInterrupt
         if failure == Failure.NO_MEMORY:
@@ -185,26 +185,23 @@ class Heap:
         if failure or self.notes.item(kernel.FULL):
             raise Unsuited("a node has too many local states, or an expression too many cases")
 
-    @property
-    def questions(self) -> Words:
-        """A row for each `Question`."""
-        count = self.words[At.QUESTIONS]
-        return self.words[Area.QUESTIONS :][: Question.SIZE * count].reshape(count, Question.SIZE)
+    def _column(self, name: str) -> list[int]:
+        """A field of all queries."""
+        start = self.memory.questions.address + Question.LAYOUT[name].offset
+        found: list[int] = self.words[start :: Question.SIZE][: self.memory.question_count].tolist()
+        return found
 
     def packed(self, diagram: int) -> States:
         """The states of a diagram that is not empty."""
-        return self._copied(self.obey(Command.PACK, diagram))
+        return self._copied(PackedSet(self.memory, self.obey(Command.PACK, diagram)))
 
-    def _copied(self, packed_set: int) -> States:
-        size = self.words[packed_set + PackedSet.SIZE]
-        return States(self.split, self.words[packed_set : packed_set + size].copy())
+    def _copied(self, packed_set: PackedSet) -> States:
+        return States(self.split, self.words[packed_set.address :][: packed_set.size].copy())
 
     def _answer(self, report: Report) -> None:
         report.states, *answers = self._counts()
         topics, counts, step = self.engine.program.topics, report.counts, Kind.STEP
-        numbers, guards = (
-            self.questions[:, at].tolist() for at in (Question.TOPIC, Question.GUARD)
-        )
+        numbers, guards = self._column("topic"), self._column("guard")
         for number, guard, count in zip(numbers, guards, answers, strict=True):
             if count:
                 counts[number] = counts.get(number, 0) + count
@@ -215,7 +212,7 @@ class Heap:
         topic = self.engine.program.topics[number]
         if topic.kind is Kind.WITNESS:
             self.obey(Command.MEASURE, guard)
-            depth = int(self.words[At.NEAREST]) + topic.on_step
+            depth = int(self.memory.nearest) + topic.on_step
             report.depths[number] = min(depth, report.depths.get(number, depth))
         elif topic.kind is Kind.VIOLATION and number not in report.examples:
             states = self.packed(self.obey(Command.MEASURE, guard))
@@ -223,7 +220,7 @@ class Heap:
 
     def _counts(self) -> list[int]:
         """The number of new states, then the answer to each query."""
-        most = math.prod(self.words[Area.SIZES :][: self.split.levels].tolist())
+        most = math.prod(self.words[self.memory.sizes.address :][: self.split.levels].tolist())
         if most < UNLIMITED:
             return self._remainders(0)
         # The Chinese remainder theorem, one prime after the other.
@@ -239,4 +236,4 @@ class Heap:
         return counts
 
     def _remainders(self, modulus: int) -> list[int]:
-        return [self.obey(Command.COUNT, modulus), *self.questions[:, Question.ANSWER].tolist()]
+        return [self.obey(Command.COUNT, modulus), *self._column("answer")]

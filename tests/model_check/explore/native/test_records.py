@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+import inspect
 import random
 import subprocess
 import sys
-from pathlib import Path
 
 import numpy as np
 import pytest
 
+from ionian.model_check.explore.native import kernel_types, records
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import lower
@@ -152,7 +153,7 @@ WRONG_KINDS = [
     "H.total = H.words[node]",
     "node = pair",
     "both(H, pair)",
-    "both(H, H.total)",
+    "both(H, pair.left)",
     "for pair in H.nodes: pass",
 ]
 NOT_COMPILED = [
@@ -176,11 +177,15 @@ def test_the_compiler_refuses(line, load):
 def test_mypy_rejects_an_address_of_the_wrong_kind(tmp_path):
     pytest.importorskip("mypy")
     wrong = [*WRONG_KINDS, "put(H.nodes, pair)", "H.cell.value = pair", "H.total = node == pair"]
-    file = tmp_path / "kinds.py"
-    file.write_text(_source([*wrong, *START]))
-    command = [sys.executable, "-m", "mypy", "--strict", "--follow-imports=silent", str(file)]
-    root = Path(__file__).parents[4]
-    output = subprocess.run(command, cwd=root, capture_output=True, text=True, check=False).stdout
+    # Copies of the two modules keep mypy from reading the whole package, and NumPy.
+    texts = {"records": inspect.getsource(records), "kernel_types": inspect.getsource(kernel_types)}
+    for name, text in (texts | {"kinds": _source([*wrong, *START])}).items():
+        (tmp_path / f"{name}.py").write_text(text.replace(f"{records.__package__}.", ""))
+    options = ["--strict", "--no-site-packages", "--follow-imports=silent", "--config-file="]
+    command = [sys.executable, "-m", "mypy", *options, "kinds.py"]
+    output = subprocess.run(
+        command, cwd=tmp_path, capture_output=True, text=True, check=False
+    ).stdout
     rejected = {int(line.split(":")[1]) for line in output.splitlines() if ": error:" in line}
     first = DECLARATIONS.count("\n") + 1
     assert rejected == set(range(first, first + len(wrong))), output

@@ -7,66 +7,53 @@ the first time, and no in a later run, and a trail keeps the states that fit all
 from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
-    UNKNOWN,
-    allocate,
-    borrow,
-    intern,
-    key_of,
-    recall,
-    remember,
-    spend,
-)
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+from ionian.model_check.explore.native.records import NULL
+
+from .heap import UNKNOWN, allocate, borrow, intern, key_of, recall, remember, spend
+from .records import (
     EMPTY,
     FULL,
-    MOST_QUESTIONS,
-    MOST_WORDS,
-    Area,
-    At,
+    MAX_QUESTIONS,
+    MAX_WORDS,
+    Diagram,
     Effect,
     Failure,
+    Interned,
     Memo,
-    Question,
-    Record,
+    Memory,
     Tally,
     Trail,
+    Words,
 )
-from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
-    is_flat,
-    join,
-    meet,
-    minus,
-    row_at,
-    vertex,
-)
+from .set_operations import is_flat, join, local_at, meet, minus, vertex
 
 
-def with_bit(H: Array[Word], view: Word, word: Word, shift: Word) -> Word:
-    """The states in which a view has a bit."""
-    if H[view + H[At.WORDS] + word] >> shift & 1 == 0:
+def with_bit(H: Memory, view: Word, word: Word, shift: Word) -> Diagram:
+    """The states in which the view at an address has a bit."""
+    rows = Words(H, view)
+    if rows[H.width + word] >> shift & 1 == 0:
         return EMPTY
-    if H[view + word] >> shift & 1 != 0:
+    if rows[word] >> shift & 1 != 0:
         return FULL
-    key = key_of(Memo.BIT, H[At.EPOCH], 64 * word + shift)
+    key = key_of(Memo.BIT, H.epoch, 64 * word + shift)
     found = recall(H, key)
     if found != UNKNOWN:
         return found
     level = 0
-    while H[Area.OWNED + level * MOST_WORDS + word] >> shift & 1 == 0:
+    while H.owned[level * MAX_WORDS + word] >> shift & 1 == 0:
         level += 1
-    children = borrow(H, H[Area.SIZES + level])
-    for i in range(H[Area.SIZES + level]):
-        H[children + i] = H[row_at(H, level, i) + word] >> shift & 1
-    return remember(H, key, vertex(H, level, 0, children))
+    children = borrow(H, H.sizes[level])
+    for i in range(H.sizes[level]):
+        children[i] = local_at(H, level, i).row[word] >> shift & 1
+    return remember(H, key, vertex(H, level, NULL, children))
 
 
-def first_case(trail: Array[Word], states: Word) -> None:
+def first_case(trail: Array[Word], states: Diagram) -> None:
     """Prepare to divide some states into cases."""
     trail[Trail.FIRST], trail[Trail.KNOWN] = states, 0
 
 
-def next_case(H: Array[Word], trail: Array[Word]) -> bool:
+def next_case(H: Memory, trail: Array[Word]) -> bool:
     """Begin the next case. Returns whether there is one."""
     spend(H, 32)
     known = Trail.CHOICES
@@ -81,19 +68,19 @@ def next_case(H: Array[Word], trail: Array[Word]) -> bool:
         known = last + Trail.CHOICE
     trail[Trail.TAKEN], trail[Trail.KNOWN] = Trail.CHOICES, known
     trail[Trail.STATES] = trail[Trail.FIRST]
-    return trail[Trail.FIRST] != EMPTY and H[At.FAILURE] == 0
+    return trail[Trail.FIRST] != EMPTY and H.failure == 0
 
 
-def decide(H: Array[Word], trail: Array[Word], condition: Word) -> Word:
+def decide(H: Memory, trail: Array[Word], condition: Diagram) -> Word:
     """Whether a condition is true in the current case."""
     if condition <= FULL:
         return condition
     at = trail[Trail.TAKEN]
     if at == Trail.SIZE:
-        H[At.FAILURE] = Failure.TOO_LARGE
+        H.failure = Failure.TOO_LARGE
         return 0
     if at == trail[Trail.KNOWN]:
-        states = trail[Trail.STATES]
+        states = Diagram(trail[Trail.STATES])
         then = meet(H, states, condition)
         divides = then != EMPTY and then != states
         trail[at + Trail.TRUTH] = then != EMPTY
@@ -104,14 +91,14 @@ def decide(H: Array[Word], trail: Array[Word], condition: Word) -> Word:
     return trail[at + Trail.TRUTH]
 
 
-def narrow(H: Array[Word], trail: Array[Word], guard: Word) -> bool:
+def narrow(H: Memory, trail: Array[Word], guard: Diagram) -> bool:
     """Drop the states of the current case that fail a guard. Returns whether any are left."""
-    trail[Trail.STATES] = meet(H, trail[Trail.STATES], guard)
+    trail[Trail.STATES] = meet(H, Diagram(trail[Trail.STATES]), guard)
     return trail[Trail.STATES] != EMPTY
 
 
 def read_field(
-    H: Array[Word], trail: Array[Word], view: Word, word: Word, shift: Word, width: Word
+    H: Memory, trail: Array[Word], view: Word, word: Word, shift: Word, width: Word
 ) -> Word:
     """A bit field of a view, in the current case."""
     code = 0
@@ -120,89 +107,83 @@ def read_field(
     return code
 
 
-def tallied(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
+def tallied(H: Memory, tally: Tally, value: Word, states: Diagram) -> Tally:
     """A tally in which some more states have a value."""
-    if states == EMPTY or H[At.FAILURE] != 0:
+    if states == EMPTY or H.failure != 0:
         return tally
     entry = tally
-    while entry != 0:
+    while entry:
         spend(H, 1)
-        if H[entry + Tally.VALUE] == value:
-            H[entry + Tally.STATES] = join(H, H[entry + Tally.STATES], states)
+        if entry.value == value:
+            entry.states = join(H, entry.states, states)
             return tally
-        entry = H[entry + Tally.NEXT]
-    entry = allocate(H, Tally.SIZE)
-    H[entry + Tally.VALUE], H[entry + Tally.STATES], H[entry + Tally.NEXT] = value, states, tally
+        entry = entry.next
+    entry = Tally(H, allocate(H, Tally.SIZE))
+    entry.value, entry.states, entry.next = value, states, tally
     return entry
 
 
-def summed(H: Array[Word], tally: Word, value: Word, states: Word) -> Word:
+def summed(H: Memory, tally: Tally, value: Word, states: Diagram) -> Tally:
     """A tally of sums, after some states have added a value."""
-    found = 0
-    while tally != 0:
-        total, those = H[tally + Tally.VALUE], H[tally + Tally.STATES]
-        found = tallied(H, found, total, minus(H, those, states))
-        found = tallied(H, found, total + value, meet(H, those, states))
-        tally = H[tally + Tally.NEXT]
+    found = Tally(H, 0)
+    while tally:
+        found = tallied(H, found, tally.value, minus(H, tally.states, states))
+        found = tallied(H, found, tally.value + value, meet(H, tally.states, states))
+        tally = tally.next
     return found
 
 
-def ask(H: Array[Word], topic: Word, guard: Word, effect: Word) -> None:
+def ask(H: Memory, topic: Word, guard: Diagram, effect: Effect) -> None:
     """Add a query."""
-    if H[At.QUESTIONS] == MOST_QUESTIONS:
-        H[At.FAILURE] = Failure.TOO_LARGE
+    if H.question_count == MAX_QUESTIONS:
+        H.failure = Failure.TOO_LARGE
     elif guard != EMPTY:
-        at = Area.QUESTIONS + Question.SIZE * H[At.QUESTIONS]
-        H[at + Question.TOPIC], H[at + Question.GUARD] = topic, guard
-        H[at + Question.EFFECT] = effect
-        H[At.QUESTIONS] += 1
+        new = H.questions[H.question_count]
+        new.topic, new.guard, new.effect = topic, guard, effect
+        H.question_count += 1
 
 
-def add_step(H: Array[Word], topic: Word, guard: Word) -> None:
-    """Record that some states have a step to the view in `Area.DRAFT`."""
-    if H[At.FAILURE] != 0:
+def add_step(H: Memory, topic: Word, guard: Diagram) -> None:
+    """Record that some states have a step to the view in `H.draft`."""
+    if H.failure != 0:
         return
-    H[Area.DRAFT + 2 * H[At.WORDS]] = H[At.EPOCH]
-    effect = intern(H, Record.EFFECT, Area.DRAFT, 2 * H[At.WORDS] + 1)
-    if H[effect + Effect.GUARD] == EMPTY:
-        H[effect + Effect.NEXT], H[At.EFFECTS] = H[At.EFFECTS], effect
-    H[effect + Effect.GUARD] = join(H, H[effect + Effect.GUARD], guard)
+    H.draft[2 * H.width] = H.epoch
+    effect = Effect(H, intern(H, Interned.EFFECT, H.draft, 2 * H.width + 1))
+    if effect.guard == EMPTY:
+        effect.next, H.effects = H.effects, effect
+    effect.guard = join(H, effect.guard, guard)
     ask(H, topic, guard, effect)
 
 
-def touches(H: Array[Word], effect: Word, bits: Array[Word]) -> bool:
-    """Whether an effect may change some bits, which are given as a row."""
-    words, changed = H[At.WORDS], 0
-    for i in range(words):
-        sure = H[effect + i] ^ H[Area.VIEW + i]
-        possible = H[effect + words + i] ^ H[Area.VIEW + words + i]
-        changed |= (sure | possible) & bits[i]
+def touches(H: Memory, view: Words, bits: Array[Word]) -> bool:
+    """Whether the effect with a view may change some bits, which are given as a row."""
+    width, changed = H.width, 0
+    for i in range(width):
+        changed |= (view[i] ^ H.view[i] | view[width + i] ^ H.view[width + i]) & bits[i]
     return changed != 0
 
 
-def without_steps(H: Array[Word]) -> Word:
+def without_steps(H: Memory) -> Diagram:
     """The new states in which no step is enabled."""
     # Guards that read one node have a small union. It mostly leaves few states for the others.
-    moving, effect = EMPTY, H[At.EFFECTS]
-    while effect != 0:
-        guard = H[effect + Effect.GUARD]
-        if guard == FULL:
+    moving, effect = EMPTY, H.effects
+    while effect:
+        if effect.guard == FULL:
             return EMPTY
-        if is_flat(H, guard):
-            moving = join(H, moving, guard)
-        effect = H[effect + Effect.NEXT]
-    found, effect = minus(H, H[At.NEW], moving), H[At.EFFECTS]
-    while effect != 0:
-        if not is_flat(H, H[effect + Effect.GUARD]):
-            found = minus(H, found, H[effect + Effect.GUARD])
-        effect = H[effect + Effect.NEXT]
+        if is_flat(H, effect.guard):
+            moving = join(H, moving, effect.guard)
+        effect = effect.next
+    found, effect = minus(H, H.new, moving), H.effects
+    while effect:
+        if not is_flat(H, effect.guard):
+            found = minus(H, found, effect.guard)
+        effect = effect.next
     return found
 
 
-def outside_topic(H: Array[Word], states: Word, topic: Word) -> Word:
+def outside_topic(H: Memory, states: Diagram, topic: Word) -> Diagram:
     """Those of some states that no query with a topic asks for."""
-    for i in range(H[At.QUESTIONS] if states != EMPTY else 0):
-        at = Area.QUESTIONS + Question.SIZE * i
-        if H[at + Question.TOPIC] == topic:
-            states = minus(H, states, H[at + Question.GUARD])
+    for question in H.questions[: H.question_count if states != EMPTY else 0]:
+        if question.topic == topic:
+            states = minus(H, states, question.guard)
     return states

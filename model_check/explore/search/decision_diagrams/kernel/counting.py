@@ -5,8 +5,10 @@ If a count may not fit into a word, Python asks for its remainders by several mo
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import List
+
+from .heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -14,157 +16,135 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
     forget,
     key_of,
     new_stamp,
+    new_zeros,
     recall,
     remember,
     spend,
 )
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
-    EMPTY,
-    FULL,
-    MOST_LOCALS,
-    Area,
-    At,
-    Local,
-    Memo,
-    Partition,
-    Question,
-    Record,
-    Vertex,
-)
-from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
-    aligned,
-    child_at,
-    children_of,
-    is_flat,
-    local_at,
-    width_of,
-)
+from .records import EMPTY, FULL, MAX_LOCALS, Diagram, Memo, Memory, Partition, Vertex, Words
+from .set_operations import aligned, child_at, children_of, is_flat, local_at, width_of
 
 _FAR = 1 << 40
 
 
-def reduced(H: Array[Word], number: Word) -> Word:
+def reduced(H: Memory, number: Word) -> Word:
     """A number, or its remainder."""
-    return number % H[At.MODULUS] if H[At.MODULUS] else number
+    return number % H.modulus if H.modulus else number
 
 
-def sizes_of(H: Array[Word], partition: Word) -> Word:
+def sizes_of(H: Memory, partition: Partition) -> Words:
     """The number of local states in each class."""
-    if H[partition + Partition.SIZES] == 0:
-        width = H[partition + Partition.CLASSES]
-        sizes = H[partition + Partition.SIZES] = cleared(H, allocate(H, width), width)
-        for i in range(H[partition + Record.SHAPE] >> 2):
-            H[sizes + H[partition + i]] += 1
-    return H[partition + Partition.SIZES]
+    if not partition.sizes:
+        sizes = partition.sizes = new_zeros(H, partition.width)
+        for number in partition.classes[: partition.count]:
+            sizes[number] += 1
+    return partition.sizes
 
 
-def append_vertices(H: Array[Word], x: Word, mark: Word) -> Word:
+def append_vertices(H: Memory, x: Vertex, mark: Word) -> Word:
     """Append the vertices of a diagram that lack a mark to the heap, each after its children."""
-    H[x + Vertex.ABOVE] = mark
-    for i in range(width_of(H, x)):
-        child = H[x + Vertex.CHILDREN + i]
-        if child > FULL and H[child + Vertex.ABOVE] != mark and H[At.FAILURE] == 0:
-            append_vertices(H, child, mark)
-    H[allocate(H, 1)] = x
-    return H[At.NEXT]
+    x.above = mark
+    for child in x.children[: width_of(x)]:
+        if child > FULL and Vertex(H, child).above != mark and H.failure == 0:
+            append_vertices(H, Vertex(H, child), mark)
+    H.words[allocate(H, 1)] = x.address
+    return H.next
 
 
-def vertices_of(H: Array[Word], x: Word) -> tuple[Word, Word]:
-    """The beginning and the end of a list of a diagram's vertices, each after its children."""
-    first = H[At.NEXT]
-    end = append_vertices(H, x, -new_stamp(H)) if x > FULL else first
-    return first, end if H[At.FAILURE] == 0 else first
+def vertices_of(H: Memory, x: Diagram) -> List[Vertex]:
+    """The vertices of a diagram, each after its children."""
+    found = List[Vertex](H, allocate(H, List.HEADER) + List.HEADER)
+    end = append_vertices(H, Vertex(H, x), -new_stamp(H)) if x > FULL else H.next
+    found.count = end - found.address if H.failure == 0 else 0
+    return found
 
 
-def below(H: Array[Word], x: Word) -> Word:
+def below(H: Memory, x: Diagram) -> Word:
     """What the current pass has noted for a diagram."""
-    return x if x <= FULL else H[x + Vertex.BELOW]
+    return x if x <= FULL else Vertex(H, x).below
 
 
-def count_below(H: Array[Word], first: Word, end: Word) -> None:
+def count_below(H: Memory, vertices: List[Vertex]) -> None:
     """Record the number of states in each vertex of a list."""
-    for at in range(first, end):
-        if H[At.FAILURE] != 0:
+    for x in vertices:
+        if H.failure != 0:
             return
-        x, total = H[at], 0
-        sizes = sizes_of(H, H[x + Vertex.PARTITION])
-        for i in range(width_of(H, x)):
-            total += H[sizes + i] * below(H, H[x + Vertex.CHILDREN + i])
-        H[x + Vertex.BELOW], H[x + Vertex.ABOVE] = reduced(H, total), at == end - 1
+        sizes, total = sizes_of(H, x.partition), 0
+        for i in range(width_of(x)):
+            total += sizes[i] * below(H, x.children[i])
+        x.below, x.above = reduced(H, total), x.address == H.new
 
 
-def count_shares(H: Array[Word], first: Word, end: Word, shares: Word) -> None:
+def count_shares(H: Memory, vertices: List[Vertex], shares: Words) -> None:
     """Count the states that have each local state. This answers all flat guards at once."""
-    for at in range(end - 1, first - 1, -1):
-        if H[At.FAILURE] != 0:
+    for at in range(vertices.count - 1, -1, -1):
+        if H.failure != 0:
             return
-        x, each = H[at], H[At.TOP]
-        level, partition = H[x + Vertex.LEVEL], H[x + Vertex.PARTITION]
-        above, sizes = reduced(H, H[x + Vertex.ABOVE]), sizes_of(H, partition)
-        for i in range(width_of(H, x)):
-            child = H[x + Vertex.CHILDREN + i]
-            H[each + i] = reduced(H, above * below(H, child))
+        x, each = vertices[at], H.top
+        above, sizes = reduced(H, x.above), sizes_of(H, x.partition)
+        for i in range(width_of(x)):
+            child = x.children[i]
+            each[i] = reduced(H, above * below(H, child))
             if child > FULL:
-                H[child + Vertex.ABOVE] += reduced(H, above * H[sizes + i])
-        for i in range(H[Area.SIZES + level]):
-            H[shares + level * MOST_LOCALS + i] += H[each + H[partition + i]]
+                Vertex(H, child).above += reduced(H, above * sizes[i])
+        own, classes = shares[x.level * MAX_LOCALS :], x.partition.classes
+        for i in range(H.sizes[x.level]):
+            own[i] += each[classes[i]]
 
 
-def count_common(H: Array[Word], x: Word, guard: Word) -> Word:
+def count_common(H: Memory, x: Diagram, guard: Diagram) -> Word:
     """The number of a counted vertex's states that are in another vertex."""
-    if H[At.FAILURE] != 0:
+    if H.failure != 0:
         return 0
-    partition, pairs = aligned(H, x, guard)
+    partition, pairs = aligned(H, Vertex(H, x), Vertex(H, guard))
     sizes, total = sizes_of(H, partition), 0
-    spend(H, H[partition + Partition.CLASSES])
-    for i in range(H[partition + Partition.CLASSES]):
-        left, right = children_of(H, x, guard, pairs, i)
+    spend(H, partition.width)
+    for i in range(partition.width):
+        left, right = children_of(Vertex(H, x), Vertex(H, guard), pairs, i)
         if left != EMPTY and right != EMPTY:
             count = below(H, left) if right == FULL else recall(H, key_of(Memo.COMMON, left, right))
-            total += H[sizes + i] * (count_common(H, left, right) if count == UNKNOWN else count)
+            total += sizes[i] * (count_common(H, left, right) if count == UNKNOWN else count)
     return remember(H, key_of(Memo.COMMON, x, guard), reduced(H, total))
 
 
-def count_within(H: Array[Word], guard: Word, shares: Word) -> Word:
+def count_within(H: Memory, guard: Diagram, shares: Words) -> Word:
     """The number of new states that pass a guard."""
     if guard == FULL:
-        return below(H, H[At.NEW])
+        return below(H, H.new)
     if not is_flat(H, guard):
-        return count_common(H, H[At.NEW], guard)
-    level, total = H[guard + Vertex.LEVEL], 0
-    for i in range(H[Area.SIZES + level]):
-        total += child_at(H, guard, i) * reduced(H, H[shares + level * MOST_LOCALS + i])
+        return count_common(H, H.new, guard)
+    top, total = Vertex(H, guard), 0
+    own = shares[top.level * MAX_LOCALS :]
+    for i in range(H.sizes[top.level]):
+        total += child_at(top, i) * reduced(H, own[i])
     return reduced(H, total)
 
 
-def answer(H: Array[Word], modulus: Word) -> Word:
+def answer(H: Memory, modulus: Word) -> Word:
     """Answer all queries. Returns the number of new states."""
-    H[At.MODULUS] = modulus
+    H.modulus = modulus
     if modulus:
         forget(H)
-    first, end = vertices_of(H, H[At.NEW])
-    count_below(H, first, end)
-    shares = borrow(H, H[At.LEVELS] * MOST_LOCALS)
-    for level in range(H[At.LEVELS]):
-        cleared(H, shares + level * MOST_LOCALS, H[Area.SIZES + level])
-    count_shares(H, first, end, shares)
-    for i in range(H[At.QUESTIONS]):
-        at = Area.QUESTIONS + Question.SIZE * i
-        H[at + Question.ANSWER] = count_within(H, H[at + Question.GUARD], shares)
-    H[At.TOP] = shares
-    return below(H, H[At.NEW])
+    vertices = vertices_of(H, H.new)
+    count_below(H, vertices)
+    shares = borrow(H, H.levels * MAX_LOCALS)
+    for level in range(H.levels):
+        cleared(shares[level * MAX_LOCALS :], H.sizes[level])
+    count_shares(H, vertices, shares)
+    for question in H.questions[: H.question_count]:
+        question.answer = count_within(H, question.guard, shares)
+    H.top = shares
+    return below(H, H.new)
 
 
-def measure(H: Array[Word], states: Word) -> None:
+def measure(H: Memory, states: Diagram) -> None:
     """Record the least and the greatest sum of heights among some states."""
-    first, end = vertices_of(H, states)
-    for at in range(first, end):
-        x, least, most = H[at], _FAR, 0
-        level = H[x + Vertex.LEVEL]
-        for i in range(H[Area.SIZES + level]):
-            child, height = child_at(H, x, i), H[local_at(H, level, i) + Local.HEIGHT]
+    for x in vertices_of(H, states):
+        level, least, most = x.level, _FAR, 0
+        for i in range(H.sizes[level]):
+            child, height = child_at(x, i), local_at(H, level, i).height
             if child != EMPTY:
-                least = min(least, height + (0 if child == FULL else H[child + Vertex.BELOW]))
-                most = max(most, height + (0 if child == FULL else H[child + Vertex.ABOVE]))
-        H[At.NEAREST] = H[x + Vertex.BELOW] = least
-        H[At.FARTHEST] = H[x + Vertex.ABOVE] = most
+                least = min(least, height + (0 if child == FULL else Vertex(H, child).below))
+                most = max(most, height + (0 if child == FULL else Vertex(H, child).above))
+        H.nearest = x.below = least
+        H.farthest = x.above = most

@@ -6,96 +6,96 @@ every loop ends soon.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
-    ADDRESS_BITS,
-    Area,
-    At,
-    Failure,
-    Record,
-    Table,
-)
+from typing import Any
 
-UNKNOWN = -1
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, copy_items
+
+from .records import ADDRESS_BITS, Diagram, Failure, Interned, Memory, Table, Words
+
+UNKNOWN = Diagram(-1)
 _ODD = Word(0x5851F42D4C957F2D)
 _FIRST_SLOTS = 1024
 
 
-def allocate(H: Array[Word], count: Word) -> Word:
+def allocate(H: Memory, count: Word) -> Word:
     """The address of new words. Beyond its limit, the heap has room to end the current step."""
-    at = H[At.NEXT]
-    H[At.NEXT] = at + count
-    if at + count > H[At.LIMIT]:
-        H[At.FAILURE] = Failure.NO_MEMORY
+    at = H.next
+    H.next = at + count
+    if at + count > H.limit:
+        H.failure = Failure.NO_MEMORY
     return at
 
 
-def has_room(H: Array[Word], count: Word) -> bool:
+def has_room(H: Memory, count: Word) -> bool:
     """Whether the task can continue, with room for a large array."""
-    if H[At.NEXT] + count > H[At.LIMIT]:
-        H[At.FAILURE] = Failure.NO_MEMORY
-    return H[At.FAILURE] == 0
+    if H.next + count > H.limit:
+        H.failure = Failure.NO_MEMORY
+    return H.failure == 0
 
 
-def cleared(H: Array[Word], at: Word, count: Word) -> Word:
-    """Fill some words with zeros. Returns their address."""
-    for i in range(at, at + count):
-        H[i] = 0
-    return at
+def cleared(items: Items[Any], count: Word) -> Items[Any]:
+    """Fill some words with zeros, and return them."""
+    for i in range(count):
+        items[i] = 0
+    return items
 
 
-def borrow(H: Array[Word], count: Word) -> Word:
-    """Allocate words on the stack. To free them, store their address in `At.TOP`."""
-    H[At.TOP] += count
-    return H[At.TOP] - count
+def new_zeros(H: Memory, count: Word) -> Items[Any]:
+    """Allocate zeroed words."""
+    return cleared(H.words[allocate(H, count) :], count)
 
 
-def spend(H: Array[Word], work: Word) -> None:
+def borrow(H: Memory, count: Word) -> Items[Any]:
+    """Allocate words on the stack. To free them, store them in `H.top`."""
+    borrowed = H.top
+    H.top = borrowed[count:]
+    return borrowed
+
+
+def spend(H: Memory, work: Word) -> None:
     """Count work. It is not timed, so the same task always gives up at the same point."""
-    H[At.WORK] += work
-    if H[At.WORK] > H[At.MOST_WORK]:
-        H[At.FAILURE] = Failure.TOO_SLOW
+    H.work += work
+    if H.work > H.max_work:
+        H.failure = Failure.TOO_SLOW
 
 
-def new_stamp(H: Array[Word]) -> Word:
+def new_stamp(H: Memory) -> Word:
     """A number that no mark of this task has yet."""
-    H[At.STAMP] += 1
-    return H[At.STAMP]
+    H.stamp += 1
+    return H.stamp
 
 
-def grow(H: Array[Word], table: Word) -> None:
+def grow(H: Memory, table: Table) -> None:
     """Give a table its first slots, or four times as many."""
-    old, count = H[table + Table.SLOTS], H[table + Table.MASK] + 1
+    old, count = table.slots, table.mask + 1
     slots = 4 * count if old else _FIRST_SLOTS
     if old and not has_room(H, 2 * slots):
         return
-    first = cleared(H, allocate(H, 2 * slots), 2 * slots)
-    H[table + Table.SLOTS], H[table + Table.MASK] = first, slots - 1
+    table.slots, table.mask = new_zeros(H, 2 * slots), slots - 1
     for i in range(count if old else 0):
-        key = H[old + 2 * i]
-        if key != 0:
-            slot = slot_of(H, table, key)
-            H[slot], H[slot + 1] = key, H[old + 2 * i + 1]
+        if old[2 * i] != 0:
+            slot = slot_of(table, old[2 * i])
+            slot[0], slot[1] = old[2 * i], old[2 * i + 1]
 
 
-def slot_of(H: Array[Word], table: Word, key: Word) -> Word:
+def slot_of(table: Table, key: Word) -> Words:
     """The slot with a key, or the empty one where it belongs."""
-    first, mask = H[table + Table.SLOTS], H[table + Table.MASK]
+    slots, mask = table.slots, table.mask
     place = (key ^ key >> 31) * _ODD >> 34 & mask
-    while H[first + 2 * place] != key and H[first + 2 * place] != 0:
+    while slots[2 * place] != key and slots[2 * place] != 0:
         place = place + 1 & mask
-    return first + 2 * place
+    return slots[2 * place :]
 
 
-def put(H: Array[Word], table: Word, key: Word, value: Word) -> Word:
+def put(H: Memory, table: Table, key: Word, value: Word) -> Word:
     """Enter a key. Returns the value."""
-    if 2 * H[table + Table.COUNT] > H[table + Table.MASK]:
+    if 2 * table.count > table.mask:
         grow(H, table)
-    if H[At.FAILURE] == 0:
-        slot = slot_of(H, table, key)
-        H[slot], H[slot + 1] = key, value
-        H[table + Table.COUNT] += 1
+    if H.failure == 0:
+        slot = slot_of(table, key)
+        slot[0], slot[1] = key, value
+        table.count += 1
     return value
 
 
@@ -104,51 +104,51 @@ def key_of(operation: Word, x: Word, y: Word) -> Word:
     return (operation << ADDRESS_BITS | x) << ADDRESS_BITS | y
 
 
-def recall(H: Array[Word], key: Word) -> Word:
-    """A cached result, or `UNKNOWN`."""
-    slot = slot_of(H, Table.MEMOS, key)
-    return H[slot + 1] if H[slot] != 0 else UNKNOWN
+def recall(H: Memory, key: Word) -> Diagram:
+    """A cached result, or `UNKNOWN`. A few operations keep other numbers here."""
+    slot = slot_of(H.memos, key)
+    return Diagram(slot[1]) if slot[0] != 0 else UNKNOWN
 
 
-def remember(H: Array[Word], key: Word, result: Word) -> Word:
+def remember(H: Memory, key: Word, result: Word) -> Diagram:
     """Keep a result, and return it."""
-    return put(H, Table.MEMOS, key, result)
+    return Diagram(put(H, H.memos, key, result))
 
 
-def forget(H: Array[Word]) -> None:
+def forget(H: Memory) -> None:
     """Drop all cached results."""
-    cleared(H, Table.MEMOS, 3)
-    grow(H, Table.MEMOS)
+    H.memos.slots, H.memos.count = NULL, 0
+    grow(H, H.memos)
 
 
-def intern(H: Array[Word], kind: Word, at: Word, count: Word) -> Word:
-    """The unique record with these contents. The header of a new one is zeroed."""
-    key = shape = 4 * count + kind
-    for i in range(at, at + count):
-        key = (key ^ key >> 29 ^ H[i]) * _ODD
-    key |= 1
-    slot = slot_of(H, Table.RECORDS, key)
-    while H[slot] != 0:
-        record = H[slot + 1]
-        if H[record + Record.SHAPE] == shape and are_equal(H, record, at, count):
-            return record
-        key += 2  # other contents have the same hash
-        slot = slot_of(H, Table.RECORDS, key)
-    record = cleared(H, allocate(H, Record.HEAD + count), Record.HEAD) + Record.HEAD
-    H[record + Record.SHAPE] = shape
-    copy_words(H, record, H, at, count)
-    return put(H, Table.RECORDS, key, record)
+def intern(H: Memory, kind: Word, words: Words, count: Word) -> Word:
+    """The address of the one record of a kind with these contents. A new one has zeroed notes."""
+    key = count
+    for word in words[:count]:
+        key = (key ^ key >> 29 ^ word) * _ODD
+    key = key << 3 | kind << 1 | 1
+    slot = slot_of(H.records, key)
+    while slot[0] != 0:
+        found = Interned(H, slot[1])
+        if found.count == count and are_equal(found.contents, words, count):
+            return found.address
+        key += 8  # other contents have the same hash
+        slot = slot_of(H.records, key)
+    found = Interned(H, allocate(H, Interned.SIZE + count))
+    found.notes[0], found.notes[1], found.count = 0, 0, count
+    copy_items(found.contents, words, count)
+    return put(H, H.records, key, found.address)
 
 
-def are_equal(H: Array[Word], one: Word, other: Word, count: Word) -> bool:
+def are_equal(one: Words, other: Words, count: Word) -> bool:
     """Whether two arrays have the same words."""
     difference = 0
     for i in range(count):
-        difference |= H[one + i] ^ H[other + i]
+        difference |= one[i] ^ other[i]
     return difference == 0
 
 
-def classify(H: Array[Word], keys: Word, count: Word, distinct: Word) -> Word:
+def classify(H: Memory, keys: Items[Any], count: Word, distinct: Items[Any]) -> Word:
     """Replace keys by numbers, in the order in which they first occur. Returns how many differ.
 
     The key of each number goes to `distinct`.
@@ -158,17 +158,17 @@ def classify(H: Array[Word], keys: Word, count: Word, distinct: Word) -> Word:
     while mask < 2 * count:
         mask = 2 * mask + 1
     # A slot below `base` is from an earlier call, so the table is never cleared.
-    base, found = H[At.CLASSIFIED] + 1, 0
-    for i in range(keys, keys + count):
-        key = H[i]
+    base, found = H.classified + 1, 0
+    for i in range(count):
+        key = keys[i]
         place = key * _ODD >> 44 & mask
-        number = H[Area.CLASSES + place] - base
-        while number >= 0 and H[distinct + number] != key:
+        number = H.classes[place] - base
+        while number >= 0 and distinct[number] != key:
             place = place + 1 & mask
-            number = H[Area.CLASSES + place] - base
+            number = H.classes[place] - base
         if number < 0:
             number, found = found, found + 1
-            H[Area.CLASSES + place], H[distinct + number] = base + number, key
-        H[i] = number
-    H[At.CLASSIFIED] += found
+            H.classes[place], distinct[number] = base + number, key
+        keys[i] = number
+    H.classified += found
     return found

@@ -2,145 +2,123 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, count_bits
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.counting import below, vertices_of
-from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
-    UNKNOWN,
-    allocate,
-    borrow,
-    cleared,
-    has_room,
-    key_of,
-    new_stamp,
-    recall,
-    remember,
-)
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+from ionian.model_check.explore.native.compiling.runtime import count_bits
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, List, copy_items
+
+from .counting import below, vertices_of
+from .heap import UNKNOWN, borrow, cleared, has_room, key_of, new_stamp, new_zeros, recall, remember
+from .records import (
     EMPTY,
     FULL,
-    MOST_LEVELS,
-    Area,
-    At,
-    Local,
+    MAX_LEVELS,
+    UNUSED,
+    Branch,
+    Diagram,
     Memo,
+    Memory,
     PackedSet,
     Vertex,
+    Words,
 )
-from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
-    join,
-    local_at,
-    vertex,
-    width_of,
-)
-from ionian.model_check.explore.search.decision_diagrams.kernel.steps import (
-    changed_levels,
-    number_of,
-    write_after,
-)
+from .set_operations import join, local_at, vertex, width_of
+from .steps import changed_levels, number_of, write_after
 
 
-def pack(H: Array[Word], states: Word, effect: Word) -> Word:
-    """A packed set with some states after an effect, or 0 if there are none."""
-    first, end = vertices_of(H, states)
-    size = PackedSet.SHARED + H[At.WORDS]
-    for level in range(H[At.LEVELS]):
-        size += 1 + H[Area.SIZES + level] * (1 + H[At.WORDS])
-    size = place_vertices(H, first, end, size)
-    if first == end or not has_room(H, size):
-        return 0
-    packed_set = cleared(H, allocate(H, size), size)
-    H[packed_set + PackedSet.SIZE], H[packed_set + PackedSet.ROOT] = size, H[states + Vertex.BELOW]
-    write_after(H, effect, H[At.LEVELS], Area.VIEW, packed_set + PackedSet.SHARED)
-    offset = PackedSet.SHARED + H[At.WORDS]
-    for level in range(H[At.LEVELS]):
-        H[packed_set + PackedSet.LOCALS + level], H[packed_set + offset] = (
-            offset,
-            H[Area.SIZES + level],
-        )
-        offset += 1 + H[Area.SIZES + level] * (1 + H[At.WORDS])
-    for at in range(first, end):
-        write_vertex(H, packed_set, H[at])
-    write_locals(H, packed_set, effect)
+def pack(H: Memory, states: Diagram, view: Words) -> PackedSet:
+    """A packed set with some states after the effect with a view; NULL if there are none."""
+    vertices, size = vertices_of(H, states), PackedSet.SIZE + H.width
+    for count in H.sizes[: H.levels]:
+        size += 1 + count * (1 + H.width)
+    size = place_vertices(H, vertices, size)
+    if vertices.count == 0 or not has_room(H, size):
+        return PackedSet(H, 0)
+    packed_set, offset = PackedSet(H, new_zeros(H, size).address), PackedSet.SIZE + H.width
+    packed_set.size, packed_set.root = size, below(H, states)
+    write_after(H, view, H.levels, H.view, packed_set.shared)
+    for level in range(H.levels):
+        packed_set.levels[level] = offset
+        heights_in(H, packed_set, level).count = H.sizes[level]
+        offset += 1 + H.sizes[level] * (1 + H.width)
+    for x in vertices:
+        write_vertex(H, packed_set, x)
+    write_locals(H, packed_set, view)
     return packed_set
 
 
-def place_vertices(H: Array[Word], first: Word, end: Word, size: Word) -> Word:
-    """Assign an offset to each vertex and its partition. Returns the size of the packed set."""
-    stamp = MOST_LEVELS * new_stamp(H)
-    for at in range(first, end):
-        x = H[at]
-        key = key_of(Memo.SEEN, stamp + H[x + Vertex.LEVEL], H[x + Vertex.PARTITION])
-        H[x + Vertex.ABOVE] = recall(H, key)
-        if H[x + Vertex.ABOVE] == UNKNOWN:
-            H[x + Vertex.ABOVE] = remember(H, key, size)
-            size += H[Area.SIZES + H[x + Vertex.LEVEL]]
-        H[x + Vertex.BELOW] = size
-        size += Vertex.CHILDREN + width_of(H, x)
+def place_vertices(H: Memory, vertices: List[Vertex], size: Word) -> Word:
+    """Note the offset of each vertex below it, and its partition's above. Returns the new size."""
+    stamp = MAX_LEVELS * new_stamp(H)
+    for x in vertices:
+        key = key_of(Memo.SEEN, stamp + x.level, x.partition.address)
+        x.above = recall(H, key)
+        if x.above == UNKNOWN:
+            x.above = remember(H, key, size)
+            size += H.sizes[x.level]
+        x.below = size
+        size += x.count
     return size
 
 
-def heights_in(H: Array[Word], packed_set: Word, level: Word) -> tuple[Word, Word]:
-    """The address of a level's heights, and their number. The rows follow them."""
-    at = packed_set + H[packed_set + PackedSet.LOCALS + level]
-    return at + 1, H[at]
+def heights_in(H: Memory, packed_set: PackedSet, level: Word) -> List[Word]:
+    """The heights of a level. The rows follow them."""
+    return List[Word](H, packed_set.address + packed_set.levels[level] + List.HEADER)
 
 
-def write_vertex(H: Array[Word], packed_set: Word, x: Word) -> None:
+def write_vertex(H: Memory, packed_set: PackedSet, x: Vertex) -> None:
     """Copy a vertex. The first with its partition copies that too, and marks what occurs."""
-    copy, partition = packed_set + H[x + Vertex.BELOW], packed_set + H[x + Vertex.ABOVE]
-    H[copy + Vertex.LEVEL], H[copy + Vertex.PARTITION] = H[x + Vertex.LEVEL], H[x + Vertex.ABOVE]
-    for i in range(width_of(H, x)):
-        H[copy + Vertex.CHILDREN + i] = below(H, H[x + Vertex.CHILDREN + i])
-    marks, count = heights_in(H, packed_set, H[x + Vertex.LEVEL])
-    if partition + count == copy:
-        copy_words(H, partition, H, H[x + Vertex.PARTITION], count)
-        for i in range(count):
-            H[marks + i] |= H[partition + i]
+    copy, classes = Branch(H, packed_set.address + x.below), Words(H, packed_set.address + x.above)
+    copy.level, copy.partition = x.level, x.above
+    for i in range(width_of(x)):
+        copy.children[i] = Diagram(below(H, x.children[i]))
+    marks = heights_in(H, packed_set, x.level)
+    if x.above + marks.count == x.below:
+        copy_items(classes, x.partition.classes, marks.count)
+        for i in range(marks.count):
+            marks[i] |= classes[i]
 
 
-def write_locals(H: Array[Word], packed_set: Word, effect: Word) -> None:
+def write_locals(H: Memory, packed_set: PackedSet, view: Words) -> None:
     """Write the marked local states after an effect. A changed state is higher by 1 in all."""
-    changed = changed_levels(H, effect)
-    is_shared = changed >> H[At.LEVELS] != 0
+    changed = changed_levels(H, view)
+    is_shared = changed >> H.levels != 0
     if not is_shared and count_bits(changed) > 1:
-        H[At.IS_UNEVEN] = 1
-    for level in range(H[At.LEVELS]):
-        heights, count = heights_in(H, packed_set, level)
-        for i in range(count):
-            if H[heights + i] == 0:
-                H[heights + i] = PackedSet.UNUSED
+        H.is_uneven = True
+    for level in range(H.levels):
+        heights = heights_in(H, packed_set, level)
+        for i in range(heights.count):
+            if heights[i] == 0:
+                heights[i] = UNUSED
                 continue
-            local, row = local_at(H, level, i), heights + count + i * H[At.WORDS]
-            has_moved = write_after(H, effect, level, local + Local.ROW, row)
-            H[heights + i] = H[local + Local.HEIGHT] + (level == 0 if is_shared else has_moved)
+            local, row = local_at(H, level, i), heights[heights.count + i * H.width :]
+            has_moved = write_after(H, view, level, local.row, row)
+            heights[i] = local.height + (level == 0 if is_shared else has_moved)
 
 
-def admit(H: Array[Word], packed_set: Word) -> None:
+def admit(H: Memory, packed_set: PackedSet) -> None:
     """Number the local states of a packed set. The numbers replace their heights."""
-    for level in range(H[At.LEVELS]):
-        heights, count = heights_in(H, packed_set, level)
-        for i in range(count):
-            if H[heights + i] != PackedSet.UNUSED:
-                row = heights + count + i * H[At.WORDS]
-                H[heights + i] = number_of(H, level, row, H[heights + i])
+    for level in range(H.levels):
+        heights = heights_in(H, packed_set, level)
+        for i in range(heights.count):
+            if heights[i] != UNUSED:
+                heights[i] = number_of(H, level, heights[heights.count + i * H.width :], heights[i])
 
 
-def unpack(H: Array[Word], packed_set: Word, offset: Word) -> Word:
+def unpack(H: Memory, packed_set: PackedSet, offset: Word) -> Diagram:
     """The diagram for a vertex of a packed set. Its negative replaces the vertex's level."""
-    x = packed_set + offset
-    level, partition = H[x + Vertex.LEVEL], packed_set + H[x + Vertex.PARTITION]
-    if H[At.FAILURE] != 0:
+    if H.failure != 0:
         return EMPTY
-    numbers, count = heights_in(H, packed_set, level)
-    children = cleared(H, borrow(H, H[Area.SIZES + level]), H[Area.SIZES + level])
-    for i in range(count):
-        child = H[x + Vertex.CHILDREN + H[partition + i]]
+    x = Branch(H, packed_set.address + offset)
+    level, classes = x.level, Words(H, packed_set.address + x.partition)
+    numbers = heights_in(H, packed_set, level)
+    children = cleared(borrow(H, H.sizes[level]), H.sizes[level])
+    for i in range(numbers.count):
+        child = x.children[classes[i]]
         if child > FULL:
-            known = -H[packed_set + child + Vertex.LEVEL]
-            child = known if known > 0 else unpack(H, packed_set, child)
+            known = -Branch(H, packed_set.address + child).level
+            child = Diagram(known) if known > 0 else unpack(H, packed_set, child)
         if child != EMPTY:
-            target = children + H[numbers + i]
-            H[target] = child if H[target] == EMPTY else join(H, H[target], child)
-    H[x + Vertex.LEVEL] = -vertex(H, level, 0, children)
-    return -H[x + Vertex.LEVEL]
+            old = children[numbers[i]]
+            children[numbers[i]] = child if old == EMPTY else join(H, old, child)
+    x.level = -vertex(H, level, NULL, children)
+    return Diagram(-x.level)

@@ -6,128 +6,118 @@ is done once for each partition, and the cost of a vertex is proportional to its
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
-    UNKNOWN,
-    allocate,
-    borrow,
-    classify,
-    intern,
-    key_of,
-    recall,
-    remember,
-    spend,
-)
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+from typing import Any
+
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, copy_items
+
+from .heap import UNKNOWN, allocate, borrow, classify, intern, key_of, recall, remember, spend
+from .records import (
     EMPTY,
     FULL,
-    MOST_LOCALS,
-    Area,
-    At,
+    MAX_LOCALS,
+    Branch,
+    Diagram,
+    Interned,
     Local,
     Memo,
+    Memory,
     Partition,
-    Record,
+    Product,
     Vertex,
+    Words,
 )
 
 
-def local_at(H: Array[Word], level: Word, number: Word) -> Word:
+def local_at(H: Memory, level: Word, number: Word) -> Local:
     """The record of a local state."""
-    return H[Area.LOCALS + level * MOST_LOCALS + number]
+    return H.locals[level * MAX_LOCALS + number]
 
 
-def row_at(H: Array[Word], level: Word, number: Word) -> Word:
-    """The row of a local state."""
-    return local_at(H, level, number) + Local.ROW
-
-
-def width_of(H: Array[Word], x: Word) -> Word:
+def width_of(x: Vertex) -> Word:
     """The number of a vertex's children."""
-    return (H[x + Record.SHAPE] >> 2) - Vertex.CHILDREN
+    return x.count - Branch.SIZE
 
 
-def child_at(H: Array[Word], x: Word, number: Word) -> Word:
+def child_at(x: Vertex, number: Word) -> Diagram:
     """The child of a vertex for a local state."""
-    return H[x + Vertex.CHILDREN + H[H[x + Vertex.PARTITION] + number]]
+    return x.children[x.partition.classes[number]]
 
 
-def partition_of(H: Array[Word], classes: Word, count: Word, width: Word) -> Word:
+def partition_of(H: Memory, classes: Items[Any], count: Word, width: Word) -> Partition:
     """The record for a result of `classify`."""
-    partition = intern(H, Record.PARTITION, classes, count)
-    H[partition + Partition.CLASSES] = width
+    partition = Partition(H, intern(H, Interned.PARTITION, classes, count))
+    partition.width = width
     return partition
 
 
-def vertex(H: Array[Word], level: Word, partition: Word, children: Word) -> Word:
+def vertex(H: Memory, level: Word, partition: Partition, children: Items[Diagram]) -> Diagram:
     """The diagram with a child for each class; without a partition, for each local state.
 
     The children are popped from the stack.
     """
-    count = H[partition + Partition.CLASSES] if partition else H[Area.SIZES + level]
-    made = borrow(H, Vertex.CHILDREN + count)
-    width = classify(H, children, count, made + Vertex.CHILDREN)
-    found = EMPTY
+    count = partition.width if partition else H.sizes[level]
+    words = borrow(H, Branch.SIZE + count)
+    made, found = Branch(H, words.address), EMPTY
+    width = classify(H, children, count, made.children)
     if width == 1:
-        found = H[made + Vertex.CHILDREN]
-    elif H[At.FAILURE] == 0:
-        if partition == 0 or width < count:
+        found = made.children[0]
+    elif H.failure == 0:
+        if not partition or width < count:
             merged = partition_of(H, children, count, width)
             partition = coarser(H, partition, merged) if partition else merged
-        H[made + Vertex.LEVEL], H[made + Vertex.PARTITION] = level, partition
-        found = intern(H, Record.VERTEX, made, Vertex.CHILDREN + width)
-    H[At.TOP] = children
+        made.level, made.partition = level, partition.address
+        found = Diagram(intern(H, Interned.VERTEX, words, Branch.SIZE + width))
+    H.top = children
     return found
 
 
-def coarser(H: Array[Word], partition: Word, merged: Word) -> Word:
+def coarser(H: Memory, partition: Partition, merged: Partition) -> Partition:
     """A partition whose classes are put together as `merged` says."""
-    key = key_of(Memo.COARSER, partition, merged)
+    key = key_of(Memo.COARSER, partition.address, merged.address)
+    found, classes = recall(H, key), H.top
+    if found == UNKNOWN:
+        for i in range(partition.count):
+            classes[i] = merged.classes[partition.classes[i]]
+        found = remember(H, key, partition_of(H, classes, partition.count, merged.width).address)
+    return Partition(H, found)
+
+
+def product(H: Memory, one: Partition, other: Partition) -> Product:
+    """The common refinement of two partitions."""
+    key = key_of(Memo.PRODUCT, one.address, other.address)
     found = recall(H, key)
     if found != UNKNOWN:
-        return found
-    count, classes = H[partition + Record.SHAPE] >> 2, H[At.TOP]
+        return Product(H, found)
+    count, classes = one.count, H.top
     for i in range(count):
-        H[classes + i] = H[merged + H[partition + i]]
-    return remember(H, key, partition_of(H, classes, count, H[merged + Partition.CLASSES]))
+        classes[i] = one.classes[i] << 16 | other.classes[i]
+    width = classify(H, classes, count, classes[count:])
+    new = Product(H, allocate(H, Product.SIZE + width))
+    copy_items(new.pairs, classes[count:], width)
+    new.partition = partition_of(H, classes, count, width)
+    return Product(H, remember(H, key, new.address))
 
 
-def product(H: Array[Word], one: Word, other: Word) -> Word:
-    """The common refinement of two partitions, then a pair of their classes for each of its own."""
-    key = key_of(Memo.PRODUCT, one, other)
-    found = recall(H, key)
-    if found != UNKNOWN:
-        return found
-    count, classes = H[one + Record.SHAPE] >> 2, H[At.TOP]
-    for i in range(count):
-        H[classes + i] = H[one + i] << 16 | H[other + i]
-    width = classify(H, classes, count, classes + count)
-    found = allocate(H, 1 + width)
-    copy_words(H, found + 1, H, classes + count, width)
-    H[found] = partition_of(H, classes, count, width)
-    return remember(H, key, found)
-
-
-def aligned(H: Array[Word], x: Word, y: Word) -> tuple[Word, Word]:
+def aligned(H: Memory, x: Vertex, y: Vertex) -> tuple[Partition, Words]:
     """The common partition of two diagrams at their top level, and its pairs if both branch."""
-    if H[x + Vertex.LEVEL] != H[y + Vertex.LEVEL]:
-        return H[(x if H[x + Vertex.LEVEL] < H[y + Vertex.LEVEL] else y) + Vertex.PARTITION], 0
-    both = product(H, H[x + Vertex.PARTITION], H[y + Vertex.PARTITION])
-    return H[both], both + 1
+    if x.level != y.level:
+        return (x if x.level < y.level else y).partition, NULL
+    both = product(H, x.partition, y.partition)
+    return both.partition, both.pairs
 
 
-def children_of(H: Array[Word], x: Word, y: Word, pairs: Word, i: Word) -> tuple[Word, Word]:
+def children_of(x: Vertex, y: Vertex, pairs: Words, i: Word) -> tuple[Diagram, Diagram]:
     """The cofactors of two diagrams for a class of `aligned`."""
     if pairs:
-        pair = H[pairs + i]
-        return H[x + Vertex.CHILDREN + (pair >> 16)], H[y + Vertex.CHILDREN + (pair & 65535)]
-    if H[x + Vertex.LEVEL] < H[y + Vertex.LEVEL]:
-        return H[x + Vertex.CHILDREN + i], y
-    return x, H[y + Vertex.CHILDREN + i]
+        pair = pairs[i]
+        return x.children[pair >> 16], y.children[pair & 65535]
+    if x.level < y.level:
+        return x.children[i], Diagram(y.address)
+    return Diagram(x.address), y.children[i]
 
 
-def evident(operation: Word, x: Word, y: Word) -> Word:
+def evident(operation: Word, x: Diagram, y: Diagram) -> Diagram:
     """The result of an operation in a terminal case, else `UNKNOWN`."""
     if operation == Memo.MINUS:
         return EMPTY if x == EMPTY or y == FULL or x == y else x if y == EMPTY else UNKNOWN
@@ -137,29 +127,30 @@ def evident(operation: Word, x: Word, y: Word) -> Word:
     return low if (low == EMPTY) == (operation == Memo.MEET) else high
 
 
-def pair_key(operation: Word, x: Word, y: Word) -> Word:
+def pair_key(operation: Word, x: Diagram, y: Diagram) -> Word:
     """The key of an operation. Only a difference depends on the order."""
     turns = operation != Memo.MINUS and x > y
     return key_of(operation, y if turns else x, x if turns else y)
 
 
-def combine(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
+def combine(H: Memory, operation: Word, x: Diagram, y: Diagram) -> Diagram:
     """The result of an operation that is neither a terminal case nor cached."""
-    if H[At.FAILURE] != 0:
+    if H.failure != 0:
         return EMPTY
-    partition, pairs = aligned(H, x, y)
-    children = borrow(H, H[partition + Partition.CLASSES])
-    for i in range(H[partition + Partition.CLASSES]):
-        left, right = children_of(H, x, y, pairs, i)
+    one, other = Vertex(H, x), Vertex(H, y)
+    partition, pairs = aligned(H, one, other)
+    children = borrow(H, partition.width)
+    for i in range(partition.width):
+        left, right = children_of(one, other, pairs, i)
         child = evident(operation, left, right)
         if child == UNKNOWN:
             child = recall(H, pair_key(operation, left, right))
-        H[children + i] = combine(H, operation, left, right) if child == UNKNOWN else child
-    level = min(H[x + Vertex.LEVEL], H[y + Vertex.LEVEL])
+        children[i] = combine(H, operation, left, right) if child == UNKNOWN else child
+    level = min(one.level, other.level)
     return remember(H, pair_key(operation, x, y), vertex(H, level, partition, children))
 
 
-def apply(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
+def apply(H: Memory, operation: Word, x: Diagram, y: Diagram) -> Diagram:
     """The result of an operation."""
     found = evident(operation, x, y)
     if found == UNKNOWN:
@@ -167,40 +158,39 @@ def apply(H: Array[Word], operation: Word, x: Word, y: Word) -> Word:
     return combine(H, operation, x, y) if found == UNKNOWN else found
 
 
-def meet(H: Array[Word], x: Word, y: Word) -> Word:
+def meet(H: Memory, x: Diagram, y: Diagram) -> Diagram:
     """The states in both diagrams."""
     return apply(H, Memo.MEET, x, y)
 
 
-def join(H: Array[Word], x: Word, y: Word) -> Word:
+def join(H: Memory, x: Diagram, y: Diagram) -> Diagram:
     """The states in either diagram."""
     return apply(H, Memo.JOIN, x, y)
 
 
-def minus(H: Array[Word], x: Word, y: Word) -> Word:
+def minus(H: Memory, x: Diagram, y: Diagram) -> Diagram:
     """The states in the first diagram only."""
     return apply(H, Memo.MINUS, x, y)
 
 
-def is_subset(H: Array[Word], x: Word, y: Word) -> bool:
+def is_subset(H: Memory, x: Diagram, y: Diagram) -> bool:
     """Whether all states of the first diagram are in the second. It makes no vertex."""
     rest = evident(Memo.MINUS, x, y)
     if rest == UNKNOWN:
         rest = recall(H, key_of(Memo.MINUS, x, y))
-    if rest != UNKNOWN or H[At.FAILURE] != 0:
+    if rest != UNKNOWN or H.failure != 0:
         return rest == EMPTY
-    partition, pairs = aligned(H, x, y)
-    spend(H, H[partition + Partition.CLASSES])
-    for i in range(H[partition + Partition.CLASSES]):
-        left, right = children_of(H, x, y, pairs, i)
+    partition, pairs = aligned(H, Vertex(H, x), Vertex(H, y))
+    spend(H, partition.width)
+    for i in range(partition.width):
+        left, right = children_of(Vertex(H, x), Vertex(H, y), pairs, i)
         if left != EMPTY and not is_subset(H, left, right):
             return False
     remember(H, key_of(Memo.MINUS, x, y), EMPTY)
     return True
 
 
-def is_flat(H: Array[Word], x: Word) -> bool:
+def is_flat(H: Memory, x: Diagram) -> bool:
     """Whether a diagram depends on exactly one level."""
-    if x <= FULL or width_of(H, x) > 2:
-        return False
-    return max(H[x + Vertex.CHILDREN], H[x + Vertex.CHILDREN + 1]) == FULL
+    top = Vertex(H, x)
+    return x > FULL and width_of(top) <= 2 and max(top.children[0], top.children[1]) == FULL

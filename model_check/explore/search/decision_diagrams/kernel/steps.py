@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import (
-    copy_words,
-    count_bits,
-    lowest_bit,
-    part_of,
-)
-from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.search.decision_diagrams.kernel.cases import touches
-from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
+from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import NULL, Items, array_of, copy_items
+
+from .cases import touches
+from .heap import (
     UNKNOWN,
     allocate,
     borrow,
@@ -18,206 +15,190 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.heap import (
     intern,
     key_of,
     new_stamp,
+    new_zeros,
     recall,
     remember,
     spend,
 )
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
+from .records import (
     EMPTY,
     FULL,
-    MOST_LOCALS,
-    MOST_WORDS,
-    Area,
-    At,
+    MAX_LOCALS,
+    MAX_WORDS,
+    Diagram,
     Effect,
     Failure,
+    Interned,
     Local,
     Memo,
+    Memory,
     Move,
-    Record,
     Vertex,
+    Words,
 )
-from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import (
-    child_at,
-    is_flat,
-    join,
-    local_at,
-    meet,
-    row_at,
-    vertex,
-    width_of,
-)
+from .set_operations import child_at, is_flat, join, local_at, meet, vertex, width_of
 
 
-def number_of(H: Array[Word], level: Word, row: Word, height: Word) -> Word:
+def number_of(H: Memory, level: Word, row: Words, height: Word) -> Word:
     """The number of a local state, which may be new."""
-    words, size = H[At.WORDS], max(1, H[Area.SIZES + level])
-    if size == MOST_LOCALS:
-        H[At.FAILURE] = Failure.TOO_LARGE
-    if H[At.FAILURE] != 0:
+    size = max(1, H.sizes[level])
+    if size == MAX_LOCALS:
+        H.failure = Failure.TOO_LARGE
+    if H.failure != 0:
         return 0
-    spend(H, 4 + words)
-    H[H[At.TOP] + Local.LEVEL] = level
-    copy_words(H, H[At.TOP] + Local.ROW, H, row, words)
-    local = intern(H, Record.LOCAL, H[At.TOP], Local.ROW + words)
-    if H[local + Local.NUMBER] == 0:
-        H[local + Local.NUMBER], H[local + Local.HEIGHT] = size, height
-        first = Area.LOCALS + level * MOST_LOCALS
-        H[first + size] = local
-        H[first] = H[first + 1]  # so that number 0 adds no case to an evaluation
-        H[Area.SIZES + level] = size + 1
-    if H[local + Local.HEIGHT] != height:
-        H[At.IS_UNEVEN] = 1
-    return H[local + Local.NUMBER]
+    spend(H, 4 + H.width)
+    H.top[0] = level
+    copy_items(H.top[1:], row, H.width)
+    local = Local(H, intern(H, Interned.LOCAL, H.top, 1 + H.width))
+    if local.number == 0:
+        local.number, local.height = size, height
+        known = H.locals[level * MAX_LOCALS :]
+        known[size] = local
+        known[0] = known[1]  # so that number 0 adds no case to an evaluation
+        H.sizes[level] = size + 1
+    if local.height != height:
+        H.is_uneven = True
+    return local.number
 
 
-def new_epoch(H: Array[Word]) -> None:
+def new_epoch(H: Memory) -> None:
     """Let the view cover all local states, and drop what was evaluated for fewer."""
-    words = H[At.WORDS]
-    copy_words(H, Area.VIEW + words, H, Area.VIEW, words)
-    for level in range(H[At.LEVELS]):
-        for number in range(H[Area.SIZES + level]):
-            row = row_at(H, level, number)
-            for i in range(words):
-                H[Area.VIEW + words + i] |= H[row + i]
-    H[At.EPOCH] = new_stamp(H)
-    H[At.EFFECTS] = H[At.QUESTIONS] = 0
+    width, possible = H.width, H.view[H.width :]
+    copy_items(possible, H.view, width)
+    for level in range(H.levels):
+        for local in H.locals[level * MAX_LOCALS :][: H.sizes[level]]:
+            for i in range(width):
+                possible[i] |= local.row[i]
+    H.epoch, H.effects, H.question_count = new_stamp(H), NULL, 0
 
 
-def changed_levels(H: Array[Word], effect: Word) -> Word:
+def changed_levels(H: Memory, view: Words) -> Word:
     """A bit for each level that an effect may change, and above them one for the shared value."""
     found = 0
-    for level in range(H[At.LEVELS] + 1):
-        owned = part_of(H, Area.OWNED + level * MOST_WORDS, MOST_WORDS)
-        found |= int(touches(H, effect, owned)) << level
+    for level in range(H.levels + 1):
+        found |= int(touches(H, view, array_of(H.owned[level * MAX_WORDS :], MAX_WORDS))) << level
     return found
 
 
-def is_silent(H: Array[Word], effect: Word) -> bool:
+def is_silent(H: Memory, effect: Effect) -> bool:
     """Whether the steps with an effect change one node, and depend on no other."""
-    changed, guard = changed_levels(H, effect), H[effect + Effect.GUARD]
-    if count_bits(changed) != 1 or changed >> H[At.LEVELS] != 0:
+    changed, guard = changed_levels(H, effect.view), effect.guard
+    if count_bits(changed) != 1 or changed >> H.levels != 0:
         return False
-    return guard == FULL or (is_flat(H, guard) and 1 << H[guard + Vertex.LEVEL] == changed)
+    return guard == FULL or (is_flat(H, guard) and 1 << Vertex(H, guard).level == changed)
 
 
-def write_after(H: Array[Word], effect: Word, level: Word, row: Word, target: Word) -> bool:
+def write_after(H: Memory, view: Words, level: Word, row: Words, target: Words) -> bool:
     """Write a level's row after an effect. Returns whether it has changed."""
-    words, difference = H[At.WORDS], 0
-    for i in range(words):
-        after = H[row + i] & H[effect + words + i] | H[effect + i]
-        H[target + i] = after & H[Area.OWNED + level * MOST_WORDS + i]
-        difference |= H[target + i] ^ H[row + i]
+    width, owned, difference = H.width, H.owned[level * MAX_WORDS :], 0
+    for i in range(width):
+        target[i] = (row[i] & view[width + i] | view[i]) & owned[i]
+        difference |= target[i] ^ row[i]
     return difference != 0
 
 
-def discover(H: Array[Word], saturates: Word) -> bool:
+def discover(H: Memory, saturates: Word) -> bool:
     """List the silent steps. Returns whether they lead to new local states, and a new epoch."""
-    sizes = borrow(H, H[At.LEVELS])
-    for level in range(H[At.LEVELS]):
-        size = H[sizes + level] = H[Area.SIZES + level]
-        H[Area.MOVES + level] = cleared(H, allocate(H, size), size)
-    effect, has_grown = H[At.EFFECTS], False
-    while effect != 0 and H[At.FAILURE] == 0:
+    sizes = borrow(H, H.levels)
+    for level in range(H.levels):
+        sizes[level] = H.sizes[level]
+        H.moves[level] = new_zeros(H, sizes[level])
+    effect, has_grown = H.effects, False
+    while effect and H.failure == 0:
         if is_silent(H, effect):
-            level = lowest_bit(changed_levels(H, effect))
-            add_moves(H, effect, level, H[(sizes if saturates else Area.ARRIVED) + level])
-            has_grown = has_grown or H[Area.SIZES + level] > H[sizes + level]
-        effect = H[effect + Effect.NEXT]
-    H[At.TOP] = sizes
+            level = lowest_bit(changed_levels(H, effect.view))
+            add_moves(H, effect, level, sizes[level] if saturates else H.arrived[level])
+            has_grown = has_grown or H.sizes[level] > sizes[level]
+        effect = effect.next
+    H.top = sizes
     if has_grown:
         new_epoch(H)
     return has_grown
 
 
-def add_moves(H: Array[Word], effect: Word, level: Word, size: Word) -> None:
+def add_moves(H: Memory, effect: Effect, level: Word, size: Word) -> None:
     """List the silent steps with one effect."""
-    guard, moves = H[effect + Effect.GUARD], H[Area.MOVES + level]
-    after = borrow(H, H[At.WORDS])
+    guard, moves, after = effect.guard, H.moves[level], borrow(H, H.width)
     for i in range(1, size):
-        is_enabled = guard == FULL or child_at(H, guard, i) == FULL
-        if is_enabled and write_after(H, effect, level, row_at(H, level, i), after):
-            target = number_of(H, level, after, H[local_at(H, level, i) + Local.HEIGHT] + 1)
-            move = allocate(H, Move.SIZE)
-            H[move + Move.TARGET], H[move + Move.NEXT] = target, H[moves + i]
-            H[moves + i] = move
-    H[At.TOP] = after
+        local = local_at(H, level, i)
+        is_enabled = guard == FULL or child_at(Vertex(H, guard), i) == FULL
+        if is_enabled and write_after(H, effect.view, level, local.row, after):
+            target = number_of(H, level, after, local.height + 1)
+            move = Move(H, allocate(H, Move.SIZE))
+            move.target, move.next, moves[i] = target, moves[i], move
+    H.top = after
 
 
-def advance(H: Array[Word], how: Word, x: Word) -> Word:
+def advance(H: Memory, how: Word, x: Diagram) -> Diagram:
     """The states after one silent step (`Memo.STEP`), or after any number (`Memo.CLOSURE`)."""
-    if x <= FULL or H[At.FAILURE] != 0:
+    if x <= FULL or H.failure != 0:
         return x if how == Memo.CLOSURE else EMPTY
-    found = recall(H, key_of(how, x, 0))
+    found, top = recall(H, key_of(how, x, 0)), Vertex(H, x)
     if found != UNKNOWN:
         return found
-    level, partition = H[x + Vertex.LEVEL], H[x + Vertex.PARTITION]
-    children = borrow(H, H[Area.SIZES + level])
-    below = borrow(H, width_of(H, x))
-    for i in range(width_of(H, x)):
-        H[below + i] = advance(H, how, H[x + Vertex.CHILDREN + i])
-    for i in range(H[Area.SIZES + level]):
-        H[children + i] = H[below + H[partition + i]]
-    H[At.TOP] = below
+    level, classes = top.level, top.partition.classes
+    children, below = borrow(H, H.sizes[level]), borrow(H, width_of(top))
+    for i in range(width_of(top)):
+        below[i] = advance(H, how, top.children[i])
+    for i in range(H.sizes[level]):
+        children[i] = below[classes[i]]
+    H.top = below
     if how == Memo.CLOSURE:
         spread(H, level, children)
     else:
-        move_once(H, x, children)
-    return remember(H, key_of(how, x, 0), vertex(H, level, 0, children))
+        move_once(H, top, children)
+    return remember(H, key_of(how, x, 0), vertex(H, level, NULL, children))
 
 
-def move_once(H: Array[Word], x: Word, children: Word) -> None:
+def move_once(H: Memory, x: Vertex, children: Items[Diagram]) -> None:
     """Add each child of a vertex to the children of the local states one move further."""
-    level = H[x + Vertex.LEVEL]
-    for i in range(H[Area.SIZES + level]):
-        child, move = child_at(H, x, i), H[H[Area.MOVES + level] + i]
-        while move != 0 and child != EMPTY:
-            target = children + H[move + Move.TARGET]
-            H[target] = join(H, H[target], child)
-            move = H[move + Move.NEXT]
+    for i in range(H.sizes[x.level]):
+        child, move = child_at(x, i), H.moves[x.level][i]
+        while move and child != EMPTY:
+            children[move.target] = join(H, children[move.target], child)
+            move = move.next
 
 
-def spread(H: Array[Word], level: Word, children: Word) -> None:
+def spread(H: Memory, level: Word, children: Items[Diagram]) -> None:
     """Pass the child of each local state on along all moves, until none grows."""
-    size = H[Area.SIZES + level]
-    passed = cleared(H, borrow(H, size), size)
-    first = 0
-    while first < size and H[At.FAILURE] == 0:
+    size, first = H.sizes[level], 0
+    passed = cleared(borrow(H, size), size)
+    while first < size and H.failure == 0:
         spend(H, size)
         start, first = first, size
         for i in range(start, size):
-            child = H[children + i]
-            move = H[H[Area.MOVES + level] + i] if child != H[passed + i] else 0
-            H[passed + i] = child
-            while move != 0:
-                j = H[move + Move.TARGET]
-                H[children + j] = join(H, H[children + j], child)
-                if j < i and H[children + j] != H[passed + j]:
+            child = children[i]
+            move = H.moves[level][i] if child != passed[i] else NULL
+            passed[i] = child
+            while move:
+                j = move.target
+                children[j] = join(H, children[j], child)
+                if j < i and children[j] != passed[j]:
                     first = min(first, j)
-                move = H[move + Move.NEXT]
-    H[At.TOP] = passed
+                move = move.next
+    H.top = passed
 
 
-def leads_to(H: Array[Word], effect: Word, level: Word, row: Word, goal: Word) -> bool:
+def leads_to(H: Memory, effect: Effect, level: Word, row: Words, goal: Words) -> bool:
     """Whether an effect turns a level's row into that level's part of a whole row."""
-    after, difference = H[At.TOP], 0
-    write_after(H, effect, level, row, after)
-    for i in range(H[At.WORDS]):
-        difference |= H[after + i] ^ H[goal + i] & H[Area.OWNED + level * MOST_WORDS + i]
+    after, difference = H.top, 0
+    write_after(H, effect.view, level, row, after)
+    for i in range(H.width):
+        difference |= after[i] ^ goal[i] & H.owned[level * MAX_WORDS + i]
     return difference == 0
 
 
-def origins(H: Array[Word], goal: Word) -> Word:
+def origins(H: Memory, goal: Words) -> Diagram:
     """Some of the new states that have a step to a row. `EMPTY` only if none has."""
-    effect, found = H[At.EFFECTS], EMPTY
-    while effect != 0 and found == EMPTY:
-        box = int(leads_to(H, effect, H[At.LEVELS], Area.VIEW, goal))
-        for level in range(H[At.LEVELS] - 1, -1, -1):
-            children = borrow(H, H[Area.SIZES + level])
-            for i in range(H[Area.SIZES + level]):
-                fits = box != EMPTY and leads_to(H, effect, level, row_at(H, level, i), goal)
-                H[children + i] = box if fits else EMPTY
-            box = vertex(H, level, 0, children)
-        found = meet(H, meet(H, box, H[effect + Effect.GUARD]), H[At.NEW])
-        effect = H[effect + Effect.NEXT]
+    effect, found = H.effects, EMPTY
+    while effect and found == EMPTY:
+        box = FULL if leads_to(H, effect, H.levels, H.view, goal) else EMPTY
+        for level in range(H.levels - 1, -1, -1):
+            children = borrow(H, H.sizes[level])
+            for i in range(H.sizes[level]):
+                fits = box != EMPTY and leads_to(H, effect, level, local_at(H, level, i).row, goal)
+                children[i] = box if fits else EMPTY
+            box = vertex(H, level, NULL, children)
+        found = meet(H, meet(H, box, effect.guard), H.new)
+        effect = effect.next
     return found

@@ -20,12 +20,12 @@ STEPS = (
 NOT_ALL = claim("invariant", "safe", "not all(self.on[n] for n in Node)")
 STAYS = claim("action_property", "safe", "all(after.on[n] == self.on[n] for n in Node)")
 MUTANTS = {
-    "saturation stops early": (STEPS, steps.spread, "H[move + Move.NEXT]", "0"),
+    "saturation stops early": (STEPS, steps.spread, "move.next", "NULL"),
     "local states stay unknown": (STEPS, steps.add_moves, "range(1, size)", "range(1, 2)"),
-    "no packed set is sent": (STEPS, commands.depart, "packed_set != 0", "False"),
+    "no packed set is sent": (STEPS, commands.depart, "if packed_set:", "if False:"),
     "a case is lost": (STEPS, cases.decide, "minus(H, states, condition)", "EMPTY"),
-    "a guard is ignored": (STEPS, cases.narrow, "STATES], guard)", "STATES], FULL)"),
-    "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "guard == FULL", "True"),
+    "a guard is ignored": (STEPS, cases.narrow, "STATES]), guard)", "STATES]), FULL)"),
+    "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "effect.guard == FULL", "True"),
     "an invariant is overlooked": ((*STEPS, NOT_ALL), cases.ask, "guard != EMPTY", "effect"),
     "each step is a stutter": (
         (*STEPS, STAYS),

@@ -9,7 +9,7 @@ from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search.decision_diagrams import handover
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import Area, At
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import Memory
 from ionian.model_check.explore.search.decision_diagrams.task import SLOWER, Heap
 from ionian.spec.language import SpecError
 from ionian.spec.paxos import Paxos
@@ -159,7 +159,7 @@ def test_a_full_heap_never_passes(monkeypatch):
 
         def with_little_room(heap, engine, room=room):
             make(heap, engine)
-            heap.words[At.LIMIT] = Area.END + room
+            heap.memory.limit = Memory.SIZE + room
 
         monkeypatch.setattr(Heap, "__init__", with_little_room)
         found = check(Paxos(SMALL), diagrams=True)
