@@ -201,6 +201,8 @@ def _all_runs(graph: _Graph, theorem: Theorem) -> FairRuns:
     started = reached = 0
     for instance in instances(graph.protocol, theorem):
         runs = _Runs(graph, instance)
+        if not runs.starts:
+            continue
         started += len(runs.starts)
         within, fair = runs.fair_loops()
         if looping := _states(fair >= 0):
