@@ -38,6 +38,8 @@ __all__ = [
 PATIENCE = 1_000
 """A cluster is stuck after this many ticks. A correct one needs at most a fifth of them."""
 _CHANGES_IN_A_ROW = 3
+_LEADER_CHANGES = 20
+"""After a run, at most this many elections and transfers are still under way."""
 
 
 class AdaptableCluster(DrivenCluster):
@@ -173,13 +175,19 @@ class Clients:
     async def _use_steadily(self, world: World) -> None:
         """Let the cluster become stable, and then put it under load."""
         adapter, oracle = self._adapter, self._oracle
+        before = oracle.leadership()
         await self._use(World(down=world.down, brief=True))
-        leads = await oracle.demand_leader()
-        if not adapter.members(leads.node).is_settled:  # a new voter is down
-            await self._impose(Outage())
+        if not adapter.members((await oracle.demand_leader()).node).is_settled:
+            await self._impose(Outage())  # a new voter is down
+            before = None
+        # All members follow a leader once they have applied a command that it has accepted.
+        for _ in range(_LEADER_CHANGES):
+            if (leads := await oracle.demand_leader()) == before:
+                SteadyLoad(adapter, leads, world, self._seed).run()
+                return
+            before = leads
             await oracle.demand_commands()
-            leads = await oracle.demand_leader()
-        SteadyLoad(adapter, leads, world, self._seed).run()
+        raise oracle.stuck("no message is lost, but the leader keeps changing")
 
     async def _impose(self, outage: Outage) -> None:
         await self._oracle.impose(outage)

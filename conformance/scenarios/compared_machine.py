@@ -1,7 +1,7 @@
 """A user's state machine in a run, which must behave as one that has had no faults.
 
-Values are compared by the code of `assert_replicates`, so they need no `__eq__`. A *position* is
-the number of commands that a state machine has applied.
+Values are compared by `==` where that means something, and else by the code of `assert_replicates`.
+A *position* is the number of commands that a state machine has applied.
 """
 
 from __future__ import annotations
@@ -9,12 +9,14 @@ from __future__ import annotations
 import reprlib
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
+from inspect import isroutine
 
 from ionian.impl.host.host import CommandLog, StateMachine
 from ionian.impl.runtime.testing.comparing import Seen, View, difference, state_of
 
 _MOST_RESTORED = 20
 """`check_restores` tries this many positions. Its cost grows with their square."""
+_WITHOUT_STATE = ("_thread", "threading", "asyncio", "logging")
 _SQLITE = b"SQLite format 3\0"
 _ADVICE = ". If the states are equal all the same, pass view="
 
@@ -27,8 +29,6 @@ class Reference:
     ) -> None:
         self.make, self.view = make, view
         self._commands = commands
-        self._faultless = make()
-        self._replies: list[Seen] = []
         self.snapshots: dict[int, bytes] = {}
         """The last snapshot that a node has taken at each position."""
 
@@ -36,22 +36,17 @@ class Reference:
         """The next command. The drawn ones repeat."""
         return self._commands[position % len(self._commands)]
 
-    def reply(self, position: int) -> Seen:
-        """The right reply to that command."""
-        for due in range(len(self._replies), position + 1):
-            self._replies.append(_seen("the reply", self._faultless.apply(self.command(due))))
-        return self._replies[position]
-
-    def advanced(self, machine: StateMachine, start: int, end: int) -> StateMachine:
-        """A state machine after the commands between two positions."""
-        for position in range(start, end):
-            machine.apply(self.command(position))
+    def machine_at(self, position: int) -> StateMachine:
+        """A new state machine that has applied the commands up to a position."""
+        machine = self.make()
+        for earlier in range(position):
+            machine.apply(self.command(earlier))
         return machine
 
     def snapshot(self, position: int) -> bytes:
         """A node's snapshot. If that node has compacted at an earlier entry, a new one."""
         if position not in self.snapshots:
-            self.snapshots[position] = self.advanced(self.make(), 0, position).snapshot()
+            self.snapshots[position] = self.machine_at(position).snapshot()
         return self.snapshots[position]
 
     def check_restores(self) -> None:
@@ -63,7 +58,7 @@ class Reference:
             for behind in sorted({0, position // 2, position - 1}):
                 name = f"a state machine at command {behind}" if behind else "a new state machine"
                 machine = ComparedMachine(self, name)
-                self.advanced(machine.own, 0, behind)
+                machine.own = self.machine_at(behind)
                 machine.restore(b"\n".join([b"command"] * position))
                 machine.apply(b"command")
                 machine.compare_state()
@@ -79,14 +74,18 @@ class ComparedMachine(CommandLog):
         super().__init__()
         self._reference, self._name = reference, name
         self.own = reference.make()
+        self._faultless = reference.make()
+        """It keeps pace with `own`, because a reply may be a view that cannot be copied."""
         self._since = "its start"
 
     def apply(self, command: bytes) -> int:
         """Apply the drawn command, and compare the reply."""
-        position = len(self.commands)
-        drawn = self._reference.command(position)
-        found = _seen("the reply", self.own.apply(drawn))
-        if wrong := difference(found, self._reference.reply(position)):
+        reference, position = self._reference, len(self.commands)
+        drawn = reference.command(position)
+        found, expected = self.own.apply(drawn), self._faultless.apply(drawn)
+        if wrong := _difference(
+            "the reply", found, expected, lambda: reference.machine_at(position).apply(drawn)
+        ):
             raise self._error(f"applies command {position + 1}, {reprlib.repr(drawn)}", wrong)
         return super().apply(command)
 
@@ -100,36 +99,65 @@ class ComparedMachine(CommandLog):
         super().restore(data)
         position = len(self.commands)
         self._since = f"restoring the snapshot at command {position}"
+        self._faultless = self._reference.machine_at(position)
         self.own.restore(self._reference.snapshot(position))
         self.compare_state()
 
     def compare_state(self) -> None:
         """Compare the view; without one, the attributes and the snapshot."""
         reference, position = self._reference, len(self.commands)
-        faultless = reference.advanced(reference.make(), 0, position)
-        found, expected = (state_of(m, reference.view) for m in (self.own, faultless))
-        if reference.view is not None:
-            wrong = difference(found, expected)
+        faultless = reference.machine_at(position)
+        if (view := reference.view) is None:
+            wrong = _difference_without_view(self.own, faultless)
         else:
-            wrong = self._difference_without_view(faultless, found, expected)
+            found, expected = view(self.own), view(faultless)
+            wrong = _difference("the view", found, expected, lambda: view(self._faultless))
         if wrong:
             raise self._error(f"has a wrong state at command {position}", wrong)
 
-    def _difference_without_view(self, faultless: StateMachine, found: Seen, expected: Seen) -> str:
-        """An attribute may be a cache, and equal states may have different snapshots."""
-        own = self.own
-        data, right = ({"the snapshot": _content(m.snapshot())} for m in (own, faultless))
-        if data == right or own == faultless:
-            return ""
-        if "the snapshot" not in expected and (wrong := difference(found, expected)):
-            return wrong + _ADVICE
-        # The plain copy of the attributes shows nothing of a file or a database.
-        if own.__getstate__() is not None and own.__getstate__() == faultless.__getstate__():
-            return ""
-        return difference(data, right) + _ADVICE
-
     def _error(self, what: str, wrong: str) -> AssertionError:
         return AssertionError(f"after {self._since}, {self._name} {what}: {wrong}")
+
+
+def _difference(name: str, found: object, expected: object, again: Callable[[], object]) -> str:
+    """How two values differ; empty if they do not. `again` computes the right one once more."""
+    if _are_equal(found, expected):
+        return ""
+    if wrong := difference(_seen(name, found), _seen(name, expected)):
+        return wrong
+    # Either the values lack `__eq__`, or their plain copies show too little, as of a `range`.
+    has_equality = _are_equal(again(), expected)
+    return f"{name} is {reprlib.repr(found)}, not {reprlib.repr(expected)}" if has_equality else ""
+
+
+def _are_equal(one: object, other: object) -> bool:
+    try:
+        return bool(one == other)
+    except (TypeError, ValueError):  # `==` of arrays gives an array
+        return False
+
+
+def _difference_without_view(own: StateMachine, faultless: StateMachine) -> str:
+    """An attribute may be a cache, and equal states may have different snapshots."""
+    data, right = ({"the snapshot": _content(m.snapshot())} for m in (own, faultless))
+    attributes = own.__getstate__()
+    has_equal_attributes = attributes and _are_equal(attributes, faultless.__getstate__())
+    if data == right or _are_equal(own, faultless) or has_equal_attributes:
+        return ""
+    found, expected = state_of(own, None), state_of(faultless, None)
+    wrong = "" if "the snapshot" in expected else difference(found, expected)
+    if not wrong and ("the snapshot" in expected or _has_opaque_state(own)):
+        wrong = difference(data, right)
+    return wrong and wrong + _ADVICE
+
+
+def _has_opaque_state(machine: StateMachine) -> bool:
+    """Whether an attribute, such as a file or a database, has contents that its copy lacks."""
+    return any(
+        _seen("", value)[""] == type(value).__name__
+        for value in getattr(machine, "__dict__", {}).values()
+        if type(value).__module__.partition(".")[0] not in _WITHOUT_STATE and not isroutine(value)
+    )
 
 
 def _content(snapshot: bytes) -> object:
@@ -146,5 +174,7 @@ def _content(snapshot: bytes) -> object:
 
 def _seen(name: str, value: object) -> Seen:
     """A plain copy of a value, as `assert_replicates` makes of a view."""
+    if isinstance(value, BaseException):
+        value = type(value).__name__, *value.args
     (copy,) = state_of(CommandLog(), lambda _: value).values()
     return {name: copy}

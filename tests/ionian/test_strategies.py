@@ -1,9 +1,13 @@
 """`cluster_runs` finds a user's bug, and shrinks its run."""
 
 import json
+import pickle
 import re
 import sqlite3
+import threading
+from array import array
 from dataclasses import replace
+from decimal import Decimal
 from pathlib import Path
 
 import pytest
@@ -184,6 +188,32 @@ class SqliteIgnoresSnapshots(InSqlite):
         pass
 
 
+class PicklesBesideALock(Store):
+    """Pickle shows which strings are the same object, and a restore changes that."""
+
+    def __init__(self):
+        self.lock, self.values = threading.Lock(), []
+
+    def apply(self, command):
+        self.values.append("a string")
+
+    def snapshot(self):
+        return pickle.dumps(self.values)
+
+    def restore(self, data):
+        self.values = pickle.loads(data)
+
+
+class RepliesWithEqualDecimals(Store):
+    zero = Decimal(0)
+
+    def apply(self, command):
+        return self.zero
+
+    def restore(self, data):
+        self.zero = Decimal("0.00")
+
+
 COMMANDS = st.sampled_from([b"put a", b"put b", b"del a"])
 QUIET = ClusterRun.of(
     "raft", nodes=3, seed=0, settings={}, actions=[], commands=[b"put a", b"put b", b"del a"]
@@ -234,9 +264,30 @@ def test_the_default_examples_find_a_restore_that_merges(number):
     assert "the attribute `values` is" in str(first_error(number, machine=Merges))
 
 
-@pytest.mark.parametrize("machine", [Store, CountsCalls, InSqlite])
+@pytest.mark.parametrize(
+    "machine", [Store, CountsCalls, InSqlite, PicklesBesideALock, RepliesWithEqualDecimals]
+)
 def test_a_correct_machine_needs_no_view(machine):
     assert len(QUIET.check(machine)) == 3
+
+
+@pytest.mark.parametrize(
+    "reply", [range, KeyError, lambda n: array("i", [n]), lambda n: [{n: n}.items()]]
+)
+def test_a_reply_of_a_standard_type_is_compared(reply):
+    class ShowsItsCalls(CountsCalls):
+        def apply(self, command):
+            super().apply(command)
+            return reply(self.calls)
+
+    assert "the reply is" in failure_of(QUIET, machine=ShowsItsCalls)
+
+
+def test_a_database_is_compared_beside_other_attributes():
+    class Named(SqliteIgnoresSnapshots):
+        name = "keys"
+
+    assert "the snapshot is" in failure_of(QUIET, machine=Named)
 
 
 def test_a_view_says_what_is_state():

@@ -155,7 +155,8 @@ class SteadyLoad:
         return is_moving or is_full or request.node not in self._members
 
     def _may_lose(self, request: Request) -> bool:
-        is_cut_off = request.term in self._ending or request.node not in self._members
+        is_for_a_former_leader = request.term != self._leads.term or self._hands_over()
+        is_cut_off = is_for_a_former_leader or request.node not in self._members
         if isinstance(request, Command):
             return request.is_forwarded and (is_cut_off or self._adapter.may_overload())
         return isinstance(request, Read) and is_cut_off
