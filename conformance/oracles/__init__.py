@@ -16,6 +16,7 @@ tests check it.
 **Liveness** (`liveness.py`). At the end of most runs, all but a few faults stop
 (`permanent_faults.py`). A cluster that then does not serve its clients is stuck.
 `liveness_adapter.py` connects `impl/liveness_oracle` to the hosts and links of `driven_cluster.py`.
+`steady_load/` demands more without faults: an answer to every request, without a retry.
 
 - `reads.py` checks that reads are linearizable, and `elections.py` that timers keep their bounds.
 - `safety.py` is a cross-check for Raft: a safety monitor that reads only the nodes.

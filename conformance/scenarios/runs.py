@@ -80,6 +80,29 @@ def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
     return note
 
 
+def _long_timeouts(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+    """Messages can take ticks. Half of the runs have the default limits."""
+    timers = {"election_ticks": 20, "heartbeat_ticks": random.choice([1, 1, 2])}
+    return random.choice([{}, drawn]) | timers
+
+
+def _few_spares(nodes: int, random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
+    """Members can change, and mostly a quorum can do without one of them."""
+    settings = random.choice([{}, drawn]) | {"election_ticks": 5, "heartbeat_ticks": 1}
+    return settings | {"spares": random.choice([0, 0, nodes // 2])}
+
+
+_LOADED = Focus(
+    "propose",
+    0,
+    others=(0, 0, 3, 8),
+    endings=(LivenessCheck.STEADY_LOAD,),
+    features=0.6,
+    settings=_long_timeouts,
+    boost=2,
+)
+
+
 class Route(typing.Protocol):
     """A behaviour of the spec that a cluster can follow."""
 
@@ -256,24 +279,10 @@ class Runs:
         def with_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
             return drawn | SHORT_TIMEOUTS | {"spares": random.randrange(nodes)}
 
-        def with_some_spares(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-            timers = {"election_ticks": 5, "heartbeat_ticks": 1}
-            return (
-                random.choice([{}, drawn]) | timers | {"spares": random.choice([0, 0, nodes // 2])}
-            )
-
         def roomy(random: Random, _: dict[str, Any]) -> dict[str, Any]:
             # Only the default limits leave room for steady writes.
             return SHORT_TIMEOUTS | ({"spares": 1} if self.interruption else {})
 
-        def patient(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-            # Messages take ticks, and half of the runs have the default limits.
-            timers = {"election_ticks": 20, "heartbeat_ticks": random.choice([1, 1, 2])}
-            return random.choice([{}, drawn]) | timers
-
-        loaded = partial(
-            Focus, others=(0, 0, 3, 8), endings=(LivenessCheck.STEADY_LOAD,), settings=patient
-        )
         brief = (LivenessCheck.BARE_MAJORITY, LivenessCheck.ALL_NODES)
         mostly_brief = (LivenessCheck.FULL, *brief * self.full_ends)
         faulty = (LivenessCheck.BARE_MAJORITY, LivenessCheck.OUTAGE, LivenessCheck.NONE)
@@ -300,8 +309,8 @@ class Runs:
             cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.2 if mixed else 0, endings=steady, settings=roomy, boost=8),
-            loaded("propose", self.loaded_runs, features=0.6, boost=2),
-            short("overlap", 3, (3,), features=0.3, settings=with_some_spares, boost=2),
+            _LOADED._replace(runs=self.loaded_runs),
+            short("overlap", 3, (3,), features=0.3, settings=partial(_few_spares, nodes), boost=2),
             cold("diverge_logs", 25 if nodes >= 5 else 2, boost=3),  # it rarely works with fewer
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
