@@ -42,6 +42,8 @@ class StateHash:
     def __init__(
         self, codec: Codec, defaults: Mapping[type, Mapping[str, object]], pace: Callable[[], None]
     ) -> None:
+        self.used: set[str] = set()
+        """After both steps: the names of the dataclasses in the state."""
         self._pace = pace
         self._codec = codec
         self._member = cache(self._of_member)
@@ -50,6 +52,7 @@ class StateHash:
         self._open = dict(defaults)
         for kind in sorted(defaults, key=attrgetter("__name__")):
             self._omitted_in(kind)
+        self.used.clear()
 
     def collect(self, state: object) -> Callable[[], bytes]:
         """The first step. Returns the second. Both raise an error if no snapshot could be taken."""
@@ -90,6 +93,7 @@ class StateHash:
         if kind in SCALARS:
             return self._scalars(values)
         if record := self._codec.declared.records.get(kind):
+            self.used.add(kind.__name__)
             names = sorted(record.fields)
             columns = [self._forms(list(map(attrgetter(name), values)), room) for name in names]
             return self._records(kind, names, columns, len(values), self._omitted_in(kind))

@@ -9,32 +9,37 @@ from __future__ import annotations
 from collections.abc import Iterator
 from itertools import islice
 from types import CodeType
-from typing import Any
+from typing import Any, TypeAlias
 from zlib import crc32
 
-from ionian.impl.runtime.machine.defaults import Defaults
+from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
 _DEPTH = 3
-_WIDTH = 64
+_MAX_PATHS = 256
+
+_Path: TypeAlias = tuple[str | int, ...]
 
 
-def of_classes(defaults: Defaults) -> int:
-    """For the fields of the declared classes, and the defaults that are not settled yet."""
-    records = defaults.for_log.declared.records
-    fields = sorted((kind.__name__, sorted(record.fields)) for kind, record in records.items())
-    unsettled = sorted(defaults.provisional.union(defaults.unrecorded()))
-    return _checksum([fields, [(key, defaults.own[key]) for key in unsettled]])
+def of_classes(defaults: Defaults) -> dict[str, int]:
+    """For each dataclass: its fields, and those of its defaults that are not settled yet."""
+    unsettled = {key: defaults.own[key] for key in (*defaults.provisional, *defaults.unrecorded())}
+    return {
+        kind.__name__: _checksum(
+            [(name, unsettled.get(key_of(kind.__name__, name))) for name in sorted(record.fields)]
+        )
+        for kind, record in defaults.for_log.declared.records.items()
+    }
 
 
-def of_initial_state(state: object) -> int:
-    """For the outermost containers of a new object's snapshot, without the values in them."""
-    return _checksum(_outline(state, _DEPTH))
+def of_initial_state(state: object) -> frozenset[int]:
+    """For each field in the outermost containers of a new object's snapshot: its path."""
+    return frozenset(map(_checksum, _paths(state)))
 
 
 def of_code(machine: object, state: object) -> int:
     """For what a new object and its code call the parts of that snapshot."""
     names = set(getattr(machine, "__dict__", ()))
-    keys = set(_names(_outline(state, _DEPTH)))
+    keys = {key for path in _paths(state) for key in path if isinstance(key, str)}
     for owner in type(machine).__mro__:
         for method in ("__init__", "snapshot", "restore"):
             found = _names(getattr(vars(owner).get(method), "__code__", None))
@@ -43,13 +48,22 @@ def of_code(machine: object, state: object) -> int:
     return _checksum(sorted(names))
 
 
-def _outline(value: Any, depth: int) -> object:
-    if depth and type(value) is dict and len(value) <= _WIDTH:
-        named = sorted(key for key in value if type(key) is str)
-        return {key: _outline(value[key], depth - 1) for key in named}
-    if depth and type(value) in (list, tuple):
-        return [_outline(item, depth - 1) for item in islice(value, _WIDTH)]
-    return None
+def _paths(state: object) -> list[_Path]:
+    return list(islice(_leaves(state, ()), _MAX_PATHS))
+
+
+def _leaves(value: Any, path: _Path) -> Iterator[_Path]:
+    """An empty container is a leaf, so a state in which it is filled has not gained a field."""
+    items: list[tuple[Any, object]] = []
+    if type(value) in (dict, list, tuple) and len(path) < _DEPTH and len(value) <= _MAX_PATHS:
+        if type(value) is dict:
+            items = [(key, value[key]) for key in sorted(k for k in value if type(k) is str)]
+        else:
+            items = list(enumerate(value))
+    if not items:
+        yield path
+    for key, item in items:
+        yield from _leaves(item, (*path, key))
 
 
 def _names(constant: object) -> Iterator[str]:
@@ -57,9 +71,7 @@ def _names(constant: object) -> Iterator[str]:
         yield constant
     elif isinstance(constant, CodeType):
         yield from _names((constant.co_names, constant.co_consts))
-    elif isinstance(constant, dict):
-        yield from _names(list(constant.items()))
-    elif isinstance(constant, tuple | list):
+    elif isinstance(constant, tuple):
         for item in constant:
             yield from _names(item)
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from operator import attrgetter
 from typing import Annotated, Literal, TypeAlias
 
-from msgspec import Meta, Struct, msgpack
+from msgspec import Meta, Struct, field, msgpack
 from msgspec.structs import asdict
 
 from ionian.impl.raft import Entries
@@ -117,9 +117,11 @@ class Hashed(_Frame, tag=31):
     """Why there is no hash; empty if there is one."""
     seconds: Annotated[float, Meta(ge=0, le=1e9)] = 0.0
     """What the attempt has cost."""
-    classes: int = 0
-    """This checksum and the next two are those of `state_layout.py`."""
-    initial_state: int = 0
+    used: frozenset[str] = frozenset()
+    """The names of the dataclasses in the state."""
+    classes: dict[str, int] = field(default_factory=dict)
+    """This field and the next two are the checksums of `state_layout.py`."""
+    initial_state: frozenset[int] = frozenset()
     code: int = 0
 
 

@@ -36,7 +36,7 @@ class Status:
     """The commands and reads that wait here."""
     error: str | None
     """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
-    results on which no majority agrees, or `difference`."""
+    results on which no majority agrees, or a state that differs from the majority's."""
     answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
     """The seconds since each other member last answered; None if it has not since this start."""
     sync_age: float = field(default=0, compare=False)
@@ -92,7 +92,10 @@ def status_of(driver: Driver) -> Status:
 def _error(driver: Driver) -> str:
     if driver.ending is not None:
         return "" if driver.error is None else described(driver.error)
-    problems = [driver.comparison.problem, str(driver.state_check.difference or "")]
+    problems = [driver.comparison.problem]
+    # Local data makes all nodes differ. It must not fail all their health checks.
+    if driver.state_check.difference and driver.state_check.is_outvoted:
+        problems.append(str(driver.state_check.difference))
     if trouble := driver.trouble():
         problems.append(f"node {driver.id}: {trouble}")
     if (failure := driver.snapshot_machine.failure) is not None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -150,7 +151,7 @@ def _compare(address: str, found: Visit, json_file: Path | None) -> int:
     except msgspec.DecodeError as error:
         raise IonianError(f"{address} has sent an invalid comparison: {error}") from None
     write_json(json_file, msgspec.to_builtins(result) | {"differs": result.differs})
-    put(console(), str(result), 0)
+    put(console(), str(replace(result, skipped={})), 0)
     for node, reason in result.skipped.items():
         fix = " with --may-pause" if reason == CHANGING else ""
         put(console(), f"not compared: node {node}, since {reason}{fix}", 0)
@@ -201,8 +202,8 @@ def _of_node(status: Status) -> Iterator[str]:
 
 
 def _problem(status: Status) -> str:
-    if status.error:
-        return status.error
+    if status.error or status.difference:
+        return status.error or str(status.difference)
     if status.leader is None:
         return "the node does not know of a leader"
     return "some members are unreachable" if status.unreachable else ""

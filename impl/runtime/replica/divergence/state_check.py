@@ -81,6 +81,8 @@ class StateCheck:
     ) -> None:
         self.difference: StateComparison | None = None
         """The last difference, until its nodes agree again."""
+        self.is_outvoted = False
+        """Whether a majority has another state than this node in that difference."""
         self.compared_index: int | None = None
         """Where this node's state was last compared with another."""
         self.rounds: dict[int, Round] = {}
@@ -158,9 +160,10 @@ class StateCheck:
         earlier = self.difference
         if found.differs:
             self.difference = found
+            self.is_outvoted = self._is_outvoted(each, found)
             if earlier is None or earlier.groups != found.groups:
                 logger.error("node %d: %s; %s", self._node.id, found, ADVICE)
-            if self._policy == "stop" and self._is_outvoted(each, found):
+            if self._policy == "stop" and self.is_outvoted:
                 fix = f"start it again with the right code. If it still differs, {REPLACE_IT}"
                 raise Diverged(f"node {self._node.id} differs from the majority: {found}; {fix}")
         elif earlier is not None and set(earlier.compared) <= set(found.compared):

@@ -36,7 +36,8 @@ class StateComparison:
             sides = " versus ".join(map(named, self.groups))
             return f"the states differ at index {self.index}: {sides}"
         if len(self.compared) > 1:
-            return f"{named(self.compared)} have the same state at index {self.index}"
+            rest = f"; not compared: {named(self.skipped)}" if self.skipped else ""
+            return f"{named(self.compared)} have the same state at index {self.index}{rest}"
         return f"no two states were compared at index {self.index}"
 
 
@@ -61,9 +62,15 @@ def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -
 
 
 def conflict(one: Hashed, other: Hashed) -> bool:
-    """Whether two states differ, and no upgrade explains that.
+    """Whether two states differ, and no upgrade explains that."""
+    return one.state != other.state and not _has_other_fields(one, other)
 
-    Another initial state alone is no excuse: it is a common cause of a real difference.
-    """
-    has_new_layout = one.initial_state != other.initial_state and one.code != other.code
-    return one.state != other.state and one.classes == other.classes and not has_new_layout
+
+def _has_other_fields(one: Hashed, other: Hashed) -> bool:
+    if any(one.classes.get(name) != other.classes.get(name) for name in one.used | other.used):
+        return True
+    ours, theirs = one.initial_state, other.initial_state
+    if ours < theirs or theirs < ours:
+        return True
+    # A container that only one node has filled is no excuse: it is a common real difference.
+    return ours != theirs and one.code != other.code

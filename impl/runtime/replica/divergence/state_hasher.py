@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from typing import NamedTuple, Protocol
 
@@ -36,9 +36,9 @@ _GIVEN_UP = 10
 
 
 class Layout(NamedTuple):
-    """What the start has found out about the new object: two checksums, and a duration."""
+    """What the start has found out about the new object. See `state_layout.py`."""
 
-    initial_state: int
+    initial_state: frozenset[int]
     code: int
     snapshot_seconds: float
 
@@ -147,15 +147,23 @@ class Hasher:
 
     def _hash(self, work: _Work, indexes: list[int]) -> None:
         classes = state_layout.of_classes(self._sessions.reading.defaults)
-        checksums = (classes, self._layout.initial_state, self._layout.code)
 
         async def finish() -> None:
             await in_thread(work.finish)
             self._running -= 1
             is_slow = self._sessions.snapshot_seconds > self._max_pause
-            seconds = work.seconds + (self._sessions.snapshot_seconds if is_slow else 0)
-            for at in indexes:
-                self._deliver(Hashed(at, work.state, work.problem, seconds, *checksums))
+            for index in indexes:
+                answer = Hashed(
+                    index=index,
+                    state=work.state,
+                    problem=work.problem,
+                    seconds=work.seconds + (self._sessions.snapshot_seconds if is_slow else 0),
+                    used=frozenset(work.used),
+                    classes=classes,
+                    initial_state=self._layout.initial_state,
+                    code=self._layout.code,
+                )
+                self._deliver(answer)
 
         self._running += 1
         self._tasks.spawn(finish())
@@ -168,6 +176,7 @@ class _Work:
     sessions: Sessions
     tasks: Tasks
     state: bytes = b""
+    used: set[str] = field(default_factory=set)
     problem: str = ""
     seconds: float = 0
     """The processor time so far."""
@@ -194,6 +203,7 @@ class _Work:
     def _collect(self, limit: float | None) -> None:
         defaults = self.sessions.reading.defaults
         hasher = StateHash(defaults.for_copies, defaults.first_values(), self._pace)
+        self.used = hasher.used
         snapshot = self.sessions.timed_snapshot()
         if type(snapshot) is Copy:
             self._rest = partial(hasher.at_once, snapshot.state)

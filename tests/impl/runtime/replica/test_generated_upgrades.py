@@ -121,6 +121,11 @@ class Story:
         random, release = self.random, self.running[1]
         size = random.choice((500, 50_000))
         await self.virtual.found(len(self.ids), release.machine, snapshot_bytes=size, timeout=10)
+        if self.may_differ:  # only the nodes without a snapshot get the new limit
+            await self.virtual[1].snapshot()
+            release = replace(release, limit=next(self.numbers))
+            await self.roll_out(release, self.ids[::-1], removes=False)
+            await self.check()
         for _ in range(RELEASES):
             later, wrong = successor(release, random, next(self.numbers), self.may_differ)
             order = random.sample(self.ids, len(self.ids))

@@ -2,6 +2,7 @@
 
 import asyncio
 from itertools import combinations
+from typing import ClassVar
 
 import pytest
 from msgspec.structs import replace
@@ -15,7 +16,7 @@ from ionian.impl.runtime.testing.virtual.process import _Worker
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.machine.test_constructed_defaults import bank, roll_out
 from tests.impl.runtime.machine.test_defaults import ALL
-from tests.impl.runtime.replica.test_changing_classes import restart
+from tests.impl.runtime.replica.test_changing_classes import Tagged, restart
 from tests.impl.runtime.worlds import in_virtual_time
 
 
@@ -60,7 +61,7 @@ async def test_a_difference_is_reported_once_at_each_node_until_it_is_gone(virtu
         await asyncio.sleep(11)
         for status in map(virtual.status, ALL):
             assert status.difference.groups == ((1, 2), (3,))
-            assert status.error == str(status.difference)
+            assert status.error == (str(status.difference) if status.id == 3 else None)
     assert len(alarms(virtual)) == 3
     await virtual[3].submit("clear")
     await asyncio.sleep(11)
@@ -103,9 +104,11 @@ async def test_only_a_node_outside_a_majority_stops(virtual, size):
     virtual.node(2).store.items.append("stray")
     await asyncio.sleep(12)
     status = Replica.status(replica)
-    assert (
-        (status.role == "stopped") == ("differs from the majority" in status.error) == (size == 3)
-    )
+    assert status.difference.differs
+    if size == 3:
+        assert (status.role, "differs from the majority" in status.error) == ("stopped", True)
+    else:
+        assert (status.role, status.error) == ("follower", None)
     assert virtual.status(1).role == "leader"
     if size == 3:
         await restart(virtual, Journal, 2)
@@ -165,12 +168,13 @@ async def test_a_release_with_a_new_field_is_compared_as_far_as_possible(virtual
 @in_virtual_time
 async def test_a_new_key_in_a_plain_state_raises_no_alarm(virtual):
     class Old(Journal):
-        def __init__(self):
-            self.items = {"users": []}
+        first: ClassVar = {"users": []}
 
-    class New(Journal):
         def __init__(self):
-            self.items = {"users": [], "groups": []}
+            self.items = dict(self.first)
+
+    class New(Old):
+        first: ClassVar = {"users": [], "groups": []}
 
     await virtual.found(machine=Old)
     for n in ALL:
@@ -178,6 +182,29 @@ async def test_a_new_key_in_a_plain_state_raises_no_alarm(virtual):
         await asyncio.sleep(3)
     assert (await virtual[1].compare_states()).groups == (ALL,)
     assert not alarms(virtual)
+
+
+@in_virtual_time
+async def test_a_class_that_is_not_in_the_state_excuses_nothing(virtual):
+    class WithCommand(Quiet):
+        replicated_types = (Tagged,)
+
+    await virtual.found(machine=Quiet)
+    await restart(virtual, WithCommand, 3)
+    await virtual[3].submit("odd")
+    assert (await virtual[3].compare_states()).groups == ((1, 2), (3,))
+
+
+@in_virtual_time
+async def test_local_data_is_no_error(virtual):
+    class Local(Journal):
+        def snapshot(self):
+            return self.items, system().computer.name
+
+    await virtual.found(machine=Local, on_difference="stop")
+    await asyncio.sleep(2)
+    for status in map(virtual.status, ALL):
+        assert (status.difference.groups, status.error) == (((1,), (2,), (3,)), None)
 
 
 @in_virtual_time
