@@ -50,6 +50,7 @@ from ionian.spec.language.introspection.parse_record import (
     until_read_again,
 )
 from ionian.spec.language.parsing.parser import read_protocol, with_sorts
+from ionian.spec.language.rewriting.origins import copy_node
 from ionian.spec.language.scope_bounds.running import run
 from ionian.spec.language.source import class_text
 from ionian.spec.language.types import SortType, elements_of
@@ -441,7 +442,7 @@ def joined_class(
     notes = {"__module__": named.__module__, "ir": named.ir, "is_variant": False}
     made: type[Protocol] = type(named.__name__, bases, {**notes, **settings})
     text = class_text(named)
-    empty = copy.copy(text.tree)
+    empty = copy_node(text.tree)
     empty.body = [ast.Pass()]
     type.__setattr__(made, "__text__", replace(text, cls=made, tree=empty))
     avoid_clashes(made, _read)

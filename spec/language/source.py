@@ -18,6 +18,7 @@ from typing import Any, NoReturn
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.ir import Place
 from ionian.spec.language.rewriting.conversions import Conversion, Site
+from ionian.spec.language.rewriting.origins import origin_of
 
 
 @functools.lru_cache(maxsize=256)
@@ -180,7 +181,7 @@ class Source:
 
     def error(self, node: ast.AST, found: str, instead: str) -> NoReturn:
         """Refuse a construct: what was found, and what to write instead."""
-        if vars(node).get("made"):
+        if origin_of(node).made:
             found = self._in_written_terms(node, found)
         raise self.place(node).error(f"{found}; {instead}")
 

@@ -466,6 +466,13 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "spec.language.execution.states": {"": "Overgrown=OverflowedState"},
     "spec.language.introspection.marks": {"": "PROGRESS_KINDS=LIVENESS_KINDS"},
     "spec.language.parsing.checks": {"": "where_turns_meet=order_dependent"},
+    "spec.language.parsing.expressions.calls": {
+        "spec.language.parsing.body_parser": "ExpressionParser=BodyParser"
+    },
+    "spec.language.parsing.expressions.operators": {
+        "spec.language.parsing.context": "SET_METHODS map_form"
+    },
+    "spec.language.parsing.statements.bodies": {"spec.language.parsing.body_parser": "BodyParser"},
     "spec.language.protocol": {
         "spec.language.declarations.decorators": "*",
         "spec.language.declarations.scope_sizes": "*",

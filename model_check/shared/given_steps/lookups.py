@@ -8,13 +8,13 @@ members that it needs, not on all messages ever sent.
 from __future__ import annotations
 
 import ast
-import copy
 import functools
 from collections.abc import Callable, Iterator, Mapping
 from itertools import takewhile
 
 from ionian.spec.language import Protocol
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
+from ionian.spec.language.rewriting.origins import copy_tree
 
 
 class _Rewritten:
@@ -39,7 +39,7 @@ def with_lookups(protocol: type[Protocol], sets: frozenset[str]) -> type:
         if not any(isinstance(loop, ast.Attribute) and loop.attr in sets for loop in loops):
             continue  # copying a tree takes long
         rewriter = _Lookups(sets, trees)
-        tree = rewriter.visit(copy.deepcopy(method.tree))
+        tree = rewriter.visit(copy_tree(method.tree))
         if rewriter.count:
             methods[name] = method.compiled(tree, method.owner or protocol)
     return type(protocol.__name__, (_Rewritten, protocol), methods) if methods else protocol

@@ -24,7 +24,6 @@ if one is undefined.
 from __future__ import annotations
 
 import ast
-import copy
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace
@@ -39,6 +38,7 @@ from ionian.spec.language.execution.states import OverflowedState
 from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.parsing.sharing.notes import Loop
 from ionian.spec.language.parsing.statements.local_names import names_set_by
+from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.scope_bounds.conditions import has_assertion
 
 _Change: TypeAlias = ir.Store | ir.Insert | ir.Remove
@@ -294,7 +294,7 @@ def _methods(cls: type[Protocol], owner: type, places: _Updates) -> type:
     """
     made = type(owner.__name__, (), {"__copy_of__": owner})
     for method in (found for found in reading_of(cls).definitions() if found.owner is owner):
-        tree = copy.deepcopy(method.tree)
+        tree = copy_tree(method.tree)
         for block in (
             block
             for node in ast.walk(tree)

@@ -10,7 +10,6 @@ part is off.
 from __future__ import annotations
 
 import ast
-import copy
 import inspect
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -24,6 +23,7 @@ from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.functions import names_of, read_function
 from ionian.spec.language.introspection.marks import is_generated
 from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.rewriting.origins import copy_node
 from ionian.spec.language.source import class_text
 
 
@@ -114,7 +114,7 @@ def _copy(cls: type, bases: tuple[type, ...]) -> type:
         elif not name.startswith("__"):
             setattr(made, name, member)
     text = class_text(cls)
-    tree = copy.copy(text.tree)
+    tree = copy_node(text.tree)
     # A `pass` keeps the description of a lost variable from the variable before it.
     tree.body = [ast.Pass() if _name_of(item) in gone else item for item in tree.body]
     type.__setattr__(made, "__text__", replace(text, cls=made, tree=tree))

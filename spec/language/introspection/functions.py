@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import ast
-import copy
 import functools
 from collections.abc import Iterator
 from dataclasses import dataclass, field
@@ -15,6 +14,7 @@ from ionian.spec.language.introspection.marks import Mark
 from ionian.spec.language.ir import Place
 from ionian.spec.language.rewriting.conversions import converted, written_code
 from ionian.spec.language.rewriting.desugaring import stored_names
+from ionian.spec.language.rewriting.origins import copy_node
 from ionian.spec.language.rewriting.statements import simplified
 from ionian.spec.language.source import Source, first_line, read_text, tree_of_text
 
@@ -126,7 +126,7 @@ def read_function(function: FunctionType, name: str) -> Definition:
             f"`{name}` runs code that is not a plain `def` at this line; "
             "write one, or import the file again if it has changed"
         )
-    tree = copy.copy(written)
+    tree = copy_node(written)
     tree.name, tree.body = name, simplified(written)
     names = function.__globals__
     used, assigned = _names_in(tuple(tree.body))

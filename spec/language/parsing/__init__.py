@@ -1,12 +1,17 @@
 """Parses the source of a spec into the IR. Start at `parser.py`.
 
+Each part imports only those below it:
+
 - `parser.py`: a whole class.
-- `action_parser.py`, `property_parser.py`, `signatures.py`: its methods.
-- `statements/`, `expressions/`: the bodies of the methods.
+- `action_parser.py`, `property_parser.py`: its methods.
+- `body_parser.py`: one body. It assembles the parts below, and gives each form to its part.
+- `statements/`, `expressions/`: these parts.
 - `idioms/`: Python idioms whose meaning depends on types, such as `x.copy()`.
+- `context.py`: the interface through which a part has an inner expression or statement parsed.
+- `definitions.py`: the variables, helpers and rules of the class.
 - `environment.py`, `narrowing.py`: the visible names, and which of them cannot be None.
+- `signatures.py`, `tuples.py`: parameters and arguments; the IR for tuples.
 - `super_calls.py`: finds the method that `super()` calls. `results.py` splits its result.
-- `tuples.py`: the IR for tuples.
 - `sharing/`: refuses a change in place that Python would show through another name.
 - `checks.py`: checks beyond types, such as that no guard reads history.
 """

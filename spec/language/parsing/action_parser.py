@@ -1,22 +1,21 @@
-"""Parses a protocol's actions, and what a subclass adds to them."""
+"""Parses a protocol's actions, and finds the values that their parameters range over."""
 
 from __future__ import annotations
 
 import ast
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.captions import read_caption
-from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.parsing.body_parser import BodyParser
+from ionian.spec.language.parsing.context import map_form
+from ionian.spec.language.parsing.definitions import Definitions
 from ionian.spec.language.parsing.environment import Environment
-from ionian.spec.language.parsing.expressions.operators import map_form
-from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
-from ionian.spec.language.parsing.statements.bodies import BodyParser
+from ionian.spec.language.parsing.statements.inherited import action_body, parameter_names
 from ionian.spec.language.parsing.statements.loops import refuse_members_beyond_scope
-from ionian.spec.language.rewriting.desugaring import without_jumps
-from ionian.spec.language.source import Source, docstring, without_docstring
+from ionian.spec.language.source import Source, docstring
 from ionian.spec.language.types import (
     KeyType,
     MapType,
@@ -28,14 +27,6 @@ from ionian.spec.language.types import (
     Type,
     WindowType,
     closure,
-)
-
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.parser import Definitions
-
-_EXTENSION = (
-    "set only history variables and variables of this class, "
-    "or declare a variant: `class Name(Base, variant=True)`"
 )
 
 
@@ -143,86 +134,9 @@ def _caption(method: Definition) -> str:
     An action without one inherits it from the action that it extends, if their parameters match.
     """
     own = read_caption(method.source, method.tree) if method.kind == "action" else ""
-    if own or method.above is None or _parameter_names(method.above) != _parameter_names(method):
+    if own or method.above is None or parameter_names(method.above) != parameter_names(method):
         return own
     return _caption(method.above)
-
-
-def _parameter_names(method: Definition) -> list[str]:
-    return [argument.arg for argument in method.tree.args.args]
-
-
-def action_body(method: Definition, parser: BodyParser) -> list[ir.Statement]:
-    """An action's statements. Only a variant may change what the inherited action does."""
-    tree, above, env = method.tree, method.above, parser.env
-    body = without_jumps(tree.body, ast.Return)
-    statements = without_docstring(body)
-    calls = [_plain_call(method, statement) for statement in statements]
-    call = next(filter(None, calls), None)
-    if call is None:
-        if above is not None and above.kind in ("action", "init") and not method.may_replace:
-            form = f"super().{tree.name}({', '.join(_parameter_names(method)[1:])})"
-            method.source.error(
-                tree,
-                f"`{tree.name}` would replace the method of the base class",
-                f"begin with `{form}`, then set only history variables and variables of this "
-                "class; or declare a variant: `class Name(Base, variant=True)`",
-            )
-        return list(parser.block(body))
-    at = calls.index(call)
-    # The inherited statements are read first, so that their names and rules are those of the base.
-    with env.inner():
-        env.known = frozenset()
-        inherited = parser.inherited_statements(call)
-    with env.inner():
-        before = parser.statements(statements[:at])
-        env.known = after(inherited, env.known)
-        added = parser.statements(statements[at + 1 :])
-    if not method.may_replace:
-        _check_extension(parser.definitions, method, (*before, *added))
-    front = _tests_of_members(inherited) if all(isinstance(s, ir.Let) for s in before) else 0
-    return [*inherited[:front], *before, *inherited[front:], *added]
-
-
-def _plain_call(method: Definition, statement: ast.stmt) -> ast.Call | None:
-    """The call, if a statement passes all parameters on to the same method of the base class."""
-    match statement:
-        case ast.Expr(value=ast.Call() as call) if name_after_super(call) == method.tree.name:
-            if list(map(ast.unparse, call.args)) == _parameter_names(method)[1:]:
-                return call
-    return None
-
-
-def _tests_of_members(body: list[ir.Statement]) -> int:
-    """The number of leading guards, up to the last that may give a parameter its values."""
-    count = 0
-    for number, statement in enumerate(body, start=1):
-        if not isinstance(statement, ir.Require):
-            break
-        if isinstance(statement.condition, ir.Member):
-            count = number
-    return count
-
-
-def _check_extension(
-    definitions: Definitions, method: Definition, added: tuple[ir.Statement, ...]
-) -> None:
-    """Refuse whatever could change what the extended action does."""
-    name = method.tree.name
-    for item in ir.walk_all(added):
-        if isinstance(item, ir.Require):
-            raise item.place.error(
-                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
-            )
-        if (
-            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
-            and definitions.variables[item.variable].kind != "history"
-        ):
-            if definitions.members.adds(method, definitions.owners[item.variable]):
-                continue
-            raise item.place.error(
-                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
-            )
 
 
 def _membership_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> ir.Domain | None:

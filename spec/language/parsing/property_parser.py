@@ -3,22 +3,17 @@
 from __future__ import annotations
 
 import ast
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.parsing.body_parser import BodyParser
+from ionian.spec.language.parsing.definitions import Definitions
 from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.results import PAIRS, mapped_by, side_of
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
-from ionian.spec.language.parsing.statements.bodies import BodyParser
 from ionian.spec.language.scope_bounds.capping import capped
 from ionian.spec.language.source import docstring
-from ionian.spec.language.types import (
-    BOOL,
-)
-
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.parser import Definitions
+from ionian.spec.language.types import BOOL
 
 
 def parse_property(definitions: Definitions, method: Definition) -> ir.Property:

@@ -1,17 +1,17 @@
 """Splits the results that are not one value: pairs of conditions, and abstract states.
 
 Each part of an inherited result becomes `super().name(...)[0]` or `super().name().variable`, for
-which `parsing/statements/bodies.py` parses that part of the inherited method.
+which `parsing/statements/inherited.py` parses that part of the inherited method.
 """
 
 from __future__ import annotations
 
 import ast
-import copy
 from collections.abc import Iterable
 
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import Type
 
@@ -70,7 +70,7 @@ def _item(call: ast.Call, side: int) -> ast.expr:
 
 
 def _written_out(method: Definition) -> list[ast.stmt]:
-    tree = copy.deepcopy(method.tree)
+    tree = copy_tree(method.tree)
     _Unpacking(tree).visit(tree)
     return tree.body
 

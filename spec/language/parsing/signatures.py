@@ -1,22 +1,14 @@
-"""Reads the decorator and the parameters of a spec's method."""
+"""Reads the parameters of a spec's method, and checks the number of arguments in a call."""
 
 from __future__ import annotations
 
 import ast
 
 from ionian.spec.language import ir
-from ionian.spec.language.declarations.annotations import (
-    read_type,
-)
+from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums, named_by
-from ionian.spec.language.source import Source
-from ionian.spec.language.types import (
-    BOOL,
-    EnumType,
-    SetType,
-    SortType,
-    Type,
-)
+from ionian.spec.language.source import Source, count
+from ionian.spec.language.types import BOOL, EnumType, SetType, SortType, Type
 from ionian.spec.language.values.functions import members_of_kind
 
 
@@ -71,3 +63,33 @@ def parameter_type(
     if isinstance(type_, SetType) and isinstance(type_.of, SortType):
         return type_, ir.SubsetDomain(type_.of)
     return type_, None
+
+
+def plain_arguments(
+    source: Source, node: ast.Call, number: int, what: str, example: str
+) -> list[ast.expr]:
+    """The arguments of a function that takes a fixed number of them, by position."""
+    if len(node.args) != number or node.keywords:
+        source.error(
+            node,
+            f"`{ast.unparse(node.func)}` takes {what}, got {arguments_given(node)}",
+            f"write {example}",
+        )
+    return node.args
+
+
+def arguments_given(node: ast.Call) -> str:
+    """How many arguments a call has."""
+    return count(len(node.args) + len(node.keywords), "argument")
+
+
+def check_arguments(source: Source, node: ast.Call, name: str, parameters: list[str]) -> None:
+    """Refuse a call unless it has one argument for each parameter, by position."""
+    if len(node.args) != len(parameters) or node.keywords:
+        given = "keyword arguments" if node.keywords else arguments_given(node)
+        form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
+        source.error(
+            node,
+            f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
+            f"write {form}",
+        )

@@ -1,7 +1,7 @@
 """Finds the method that a call of `super()` runs, as Python does.
 
 An inherited helper becomes an ordinary helper of the IR. The body of an inherited action or
-property is inlined (`parsing/statements/bodies.py`). So no engine knows about `super()`.
+property is inlined (`parsing/statements/inherited.py`). So no engine knows about `super()`.
 """
 
 from __future__ import annotations

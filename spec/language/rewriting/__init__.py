@@ -3,6 +3,6 @@
 - `statements.py`, `accumulators.py`: replace `match`, `:=` and loops that build up a result.
   Both the parser and CPython use the new statements.
 - `desugaring.py`: removes an early `return` or `continue`, and finds the names that code uses.
-- `templates.py`: builds the new syntax.
+- `templates.py`: builds the new syntax. `origins.py` remembers how each new node was made.
 - `conversions.py`: recompiles a function, so that CPython converts plain values as the parser did.
 """

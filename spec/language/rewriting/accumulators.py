@@ -14,6 +14,7 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from ionian.spec.language.rewriting.desugaring import used_as, without_jumps
+from ionian.spec.language.rewriting.origins import ORIGINS, Origin
 from ionian.spec.language.rewriting.templates import assignment, expression, names_in, union_of
 
 Loops = list[ast.comprehension]
@@ -52,7 +53,7 @@ def without_loop(
         return None
     for result in results:
         # Another name for the same set would see the earlier iterations (`parsing/sharing/`).
-        vars(result.statement)["read_in_loop"] = read
+        ORIGINS[result.statement] = Origin(read_in_loop=frozenset(read))
     return [*above, *(result.statement for result in results)]
 
 

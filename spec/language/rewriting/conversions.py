@@ -9,13 +9,13 @@ content of its value, and every line keeps its number. A function that needs non
 from __future__ import annotations
 
 import ast
-import copy
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from types import CodeType, FunctionType
 from typing import Any, NamedTuple, TypeVar
 
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.rewriting.origins import copy_node, copy_tree, origin_of
 
 N = TypeVar("N", bound=ast.AST)
 
@@ -29,14 +29,14 @@ class Site(NamedTuple):
     local: str = ""
     """Of an `if`: the local name that is converted after it."""
     made: tuple[object, ...] = ()
-    """Tells apart the nodes that a rewrite has put at one place (`templates.py`)."""
+    """See `origins.py`."""
 
     @classmethod
     def of(cls, node: ast.expr | ast.stmt, local: str = "") -> Site:
         """The site of a node. One that the parser has made may have no place."""
         start = getattr(node, "lineno", 0), getattr(node, "col_offset", 0)
         end = node.end_lineno or 0, node.end_col_offset or 0
-        return cls(type(node), start, end, local, getattr(node, "made", ()))
+        return cls(type(node), start, end, local, origin_of(node).made)
 
 
 class Conversion(NamedTuple):
@@ -81,7 +81,7 @@ def install(function: FunctionType, tree: ast.FunctionDef, edits: Edits) -> None
     if edits.keys() <= known.edits.keys() and known.running is not known.written:
         return
     edits = {**known.edits, **edits}
-    function.__code__ = _code_of(converted(copy.copy(tree), edits), known.written)
+    function.__code__ = _code_of(converted(copy_node(tree), edits), known.written)
     vars(function)["__converted__"] = _Compiled(known.written, function.__code__, edits)
 
 
@@ -109,18 +109,8 @@ def converted(node: N, edits: Edits) -> N:
     """A part of a function with the edits that apply to it. The given tree does not change."""
     if not edits:
         return node
-    found: N = _Editor(edits).visit(_unshared(node))
+    found: N = _Editor(edits).visit(copy_tree(node))
     return ast.fix_missing_locations(found)
-
-
-def _unshared(node: Any) -> Any:
-    """A copy of a tree. A part that a rewrite has used twice becomes two, each edited once."""
-    if isinstance(node, list):
-        return list(map(_unshared, node))
-    if isinstance(node, ast.AST):
-        node = copy.copy(node)
-        vars(node).update({name: _unshared(part) for name, part in ast.iter_fields(node)})
-    return node
 
 
 class _Editor(ast.NodeTransformer):
@@ -132,9 +122,9 @@ class _Editor(ast.NodeTransformer):
             return self.generic_visit(node)
         edit = self.edits.get(Site.of(node))
         if isinstance(edit, ast.stmt):
-            return self.generic_visit(_unshared(edit))
+            return self.generic_visit(copy_tree(edit))
         if isinstance(simpler := self.edits.get(Site.of(node, REPLACED)), ast.expr):
-            node = self.visit(_unshared(simpler))
+            node = self.visit(copy_tree(simpler))
         else:
             node = self.generic_visit(node)
         if isinstance(node, ast.If):

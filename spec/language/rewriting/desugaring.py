@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import ast
-import copy
 from collections.abc import Sequence
 
 from ionian.spec.language import ir
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.origins import copy_node
 
 _IGNORE_REPEATS = ("all", "any", "min", "max", "set", "Set", "frozenset", "bool", "require")
 
@@ -19,6 +20,15 @@ class Parsed(ast.expr):
     def __init__(self, expr: ir.Expr, value: ast.expr) -> None:
         self.expr, self.value = expr, value
         ast.copy_location(self, value)
+
+
+class Branch(ast.expr):
+    """The value that a branch gives to a name, after the branch's other assignments."""
+
+    _fields = ("value",)
+
+    def __init__(self, others: list[ast.stmt], value: ast.expr, site: Site) -> None:
+        self.others, self.value, self.site = others, value, site
 
 
 def without_jumps(body: list[ast.stmt], jump: type[ast.Return | ast.Continue]) -> list[ast.stmt]:
@@ -68,7 +78,7 @@ def written_out(statement: ast.AugAssign) -> ast.Assign:
 
 def used_as(node: ast.expr, context: ast.expr_context) -> ast.expr:
     """A name, a field or an entry as a value to read, or as the target of an assignment."""
-    found = copy.copy(node)
+    found = copy_node(node)
     if isinstance(found, ast.Name | ast.Attribute | ast.Subscript):
         found.ctx = context
     return found

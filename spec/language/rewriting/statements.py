@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import ast
-import copy
 import functools
 
 from ionian.spec.language.rewriting.accumulators import without_loop
 from ionian.spec.language.rewriting.desugaring import stored_names, used_as
+from ionian.spec.language.rewriting.origins import copy_node, copy_tree
 from ionian.spec.language.rewriting.templates import assignment, expression, moved, names_in
 
 _SET_CHANGES = {
@@ -51,7 +51,7 @@ class _Simplifier:
             return line
         if isinstance(line, ast.For):
             outer = outer | names_in(line.target)
-        found = copy.copy(line)
+        found = copy_node(line)
         found.body, found.orelse = self.block(line.body, outer), self.block(line.orelse, outer)
         return line if (found.body, found.orelse) == (line.body, line.orelse) else found
 
@@ -135,7 +135,7 @@ def _with_name_above(line: ast.stmt) -> list[ast.stmt]:
             hoisted.append(assignment(node.target, node.value))
             return used_as(node.target, ast.Load())
 
-    rest = Hoister().visit(copy.deepcopy(line))
+    rest = Hoister().visit(copy_tree(line))
     return [*hoisted, rest]
 
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import ast
-import copy
 from typing import TypeVar
 
-from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.rewriting.origins import ORIGINS, copy_tree, origin_of
 
 N = TypeVar("N", bound=ast.AST)
 
@@ -26,11 +25,11 @@ def expression(at: ast.expr | ast.stmt, text: str, /, **parts: ast.expr) -> ast.
 
 def moved(tree: N, at: ast.expr | ast.stmt, purpose: str) -> N:
     """A copy of a tree at another place. Each of its nodes can have a conversion of its own."""
-    tree = copy.deepcopy(tree)
+    tree = copy_tree(tree)
     for number, node in enumerate(ast.walk(tree)):
         if isinstance(node, ast.expr | ast.stmt):
             ast.copy_location(node, at)
-            vars(node)["made"] = (*Site.of(at).made, purpose, number)
+            ORIGINS[node] = origin_of(node)._replace(made=(*origin_of(at).made, purpose, number))
     return tree
 
 

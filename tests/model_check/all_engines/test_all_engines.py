@@ -99,8 +99,8 @@ MUTANTS = {
         lambda self, state: "",
     ),
     "native": (
-        "ionian.spec.language.parsing.expressions.operators.Operators._IfExp",
-        lambda self, node, type_: self.parse(node.orelse, type_),
+        "ionian.spec.language.parsing.expressions.operators.Operators.conditional",
+        lambda self, node, type_: self.parser.parse(node.orelse, type_),
     ),
     "bmc": (
         "ionian.model_check.bounded.unrolling.Unrolling.value",

@@ -1,16 +1,15 @@
 """Parses expressions.
 
-Each of these modules has a class that extends the one before:
+Each of these modules imports only those below it:
 
-- `operators.py`: types, conversions, `and`, `or` and `if`.
-- `sequences.py`: lists, entries and slices.
-- `names.py`: literals, names and fields.
+- `calls.py`: finds out what a call means.
+- `arithmetic.py`, `extrema.py`, `maps.py`: `+`, `|`, `len` and `sum`; `min` and `max`; new maps.
 - `comparisons.py`: `==`, `<` and `in`.
 - `binders.py`: sets, and the `for` of comprehensions.
-- `arithmetic.py`: `+`, `|`, `len` and `sum`.
-- `maps.py`: new maps.
-- `extrema.py`: `min` and `max`.
-- `calls.py`: all other calls.
+- `names.py`: literals, names and fields.
+- `sequences.py`: lists, entries and slices.
+- `operators.py`: conditions, `and`, `or` and `if`.
+- `coercions.py`, `helper_calls.py`: conversions between types; calls of the spec's own methods.
 
 The others translate a construct into simpler IR, so that no engine needs a case for it:
 

@@ -14,8 +14,14 @@ from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
+from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.expressions.binders import Binders
-from ionian.spec.language.source import count
+from ionian.spec.language.parsing.expressions.coercions import as_number, coerce
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.operators import size_of
+from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
+from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.signatures import plain_arguments
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -35,23 +41,32 @@ SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-", ast.BitXor: "^"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
 
 
-class Arithmetic(Binders):
+class Arithmetic(Part):
     """Turns arithmetic into IR."""
 
-    def _BinOp(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
+    def __init__(
+        self, parser: Parser, fixed: FixedValues, sequences: Sequences, binders: Binders
+    ) -> None:
+        super().__init__(parser)
+        self.fixed, self.sequences, self.binders = fixed, sequences, binders
+
+    def binary(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
+        """An operator between two numbers, elements, sets or sequences."""
         if isinstance(expected, SetType) or type(node.op) not in _ARITHMETIC:
             return self._set_operation(node, expected)
         if isinstance(node.left, ast.List) and isinstance(node.op, ast.Add):
-            rest = self.parse(node.right, expected and content_of(expected))
-            return ir.Concat(type=rest.type, left=self.parse(node.left, rest.type), right=rest)
-        left = self.parse_empty(node.left, expected) or self.value(node.left)
+            rest = self.parser.parse(node.right, expected and content_of(expected))
+            return ir.Concat(
+                type=rest.type, left=self.parser.parse(node.left, rest.type), right=rest
+            )
+        left = empty_sequence(self.parser, node.left, expected) or self.parser.value(node.left)
         if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
             return self._joined(node, left, left.type)
         if left.type != INT and not is_ordered(left.type):
             return self._set_operation(node, expected)
         operator = _ARITHMETIC[type(node.op)]
-        by = self.parse(node.right)
-        right = self.number(node.right, by)
+        by = self.parser.parse(node.right)
+        right = as_number(self.parser, node.right, by)
         if is_ordered(left.type) and operator in ("+", "-"):
             if is_ordered(by.type) and by.type != left.type:
                 instead = f"write int({ast.unparse(node.right)}) if you mean its number"
@@ -62,17 +77,17 @@ class Arithmetic(Binders):
         if operator in ("//", "%"):
             self._check_divisor(node, right)
         return ir.Arithmetic(
-            type=INT, operator=operator, left=self.number(node.left, left), right=right
+            type=INT, operator=operator, left=as_number(self.parser, node.left, left), right=right
         )
 
     def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         operator = SET_OPERATORS.get(type(node.op))
-        left = self.parse(node.left, expected if isinstance(expected, SetType) else None)
-        left = self._unwrapped(left)
+        left = self.parser.parse(node.left, expected if isinstance(expected, SetType) else None)
+        left = unwrap(left)
         if operator is None or not isinstance(left.type, SetType):
             self._refuse_operator(node, left.type)
-        right = self.parse(node.right, None if is_undecided(left.type) else left.type)
-        left = self.coerce(node.left, left, right.type)
+        right = self.parser.parse(node.right, None if is_undecided(left.type) else left.type)
+        left = coerce(self.parser, node.left, left, right.type)
         found = ir.SetOperation(type=left.type, operator=operator, left=left, right=right)
         if operator != "^":
             return found
@@ -107,13 +122,14 @@ class Arithmetic(Binders):
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """The concatenation of two sequences."""
         if isinstance(node.right, ast.List | ast.Tuple):
-            return self.appended(left, node.right)
-        right = self.parse(node.right, type_)
+            return self.sequences.appended(left, node.right)
+        right = self.parser.parse(node.right, type_)
         return ir.Concat(type=type_, left=left, right=right)
 
-    def _UnaryOp(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
+    def unary(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
+        """`not x` or `-x`."""
         if isinstance(node.op, ast.Not):
-            return ir.Not(type=BOOL, operand=self.condition(node.operand))
+            return ir.Not(type=BOOL, operand=self.parser.condition(node.operand))
         if not isinstance(node.op, ast.USub):
             self._refuse_arithmetic(node)
         zero = ir.Const(type=INT, value=0)
@@ -121,7 +137,7 @@ class Arithmetic(Binders):
             type=INT,
             operator="-",
             left=zero,
-            right=self.number(node.operand, self.parse(node.operand)),
+            right=as_number(self.parser, node.operand, self.parser.parse(node.operand)),
         )
 
     @staticmethod
@@ -144,12 +160,12 @@ class Arithmetic(Binders):
                 "divide by a positive literal, by a constant of the module, or by len(Node)",
             )
 
-    def _in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
+    def in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
         """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
-        (argument,) = self._plain_arguments(
-            node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)"
+        (argument,) = plain_arguments(
+            self.source, node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)"
         )
-        of, place = self.value(argument), self.source.place(node)
+        of, place = self.parser.value(argument), self.source.place(node)
         if not is_ordered(of.type):
             self.source.error(
                 argument,
@@ -159,7 +175,7 @@ class Arithmetic(Binders):
         moved = ir.Arithmetic(
             type=INT,
             operator=operator,
-            left=self.number(argument, of),
+            left=as_number(self.parser, argument, of),
             right=ir.Const(type=INT, value=1),
             place=place,
         )
@@ -174,11 +190,12 @@ class Arithmetic(Binders):
             type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place
         )
 
-    def _len(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._plain_arguments(
-            node, 1, "a set, a sequence or a sort", "len(self.votes)"
+    def length(self, node: ast.Call) -> ir.Expr:
+        """`len(x)`."""
+        (argument,) = plain_arguments(
+            self.source, node, 1, "a set, a sequence or a sort", "len(self.votes)"
         )
-        if isinstance(cls := self._global(argument), type):
+        if isinstance(cls := self.parser.global_value(argument), type):
             sort = type_of_class(self.source, argument, cls)
             if isinstance(sort, EnumType):
                 return ir.Const(type=INT, value=len(sort.members))
@@ -191,13 +208,15 @@ class Arithmetic(Binders):
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
-        argument = self.simplified(argument)
+        argument = simplified(self.parser, argument)
         if isinstance(argument, ast.ListComp):
             with self.env.inner():
-                binders = self.binders(argument.generators)
-                one = self.after_evaluating([self.parse(argument.elt)], ir.Const(type=INT, value=1))
+                binders = self.binders.bind(argument.generators)
+                one = self.parser.after_evaluating(
+                    [self.parser.parse(argument.elt)], ir.Const(type=INT, value=1)
+                )
             return ir.Total(type=INT, binders=binders, body=one)
-        of = self.value(argument)
+        of = self.parser.value(argument)
         if (
             isinstance(argument, ast.Name)
             and isinstance(of, ir.Name)
@@ -205,54 +224,32 @@ class Arithmetic(Binders):
         ):
             return self.env.lengths[of.name]
         if isinstance(of.type, TupleType):
-            return self.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
+            return self.parser.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
             self.source.error(
                 argument,
                 f"`{ast.unparse(argument)}` has type {of.type}, so it has no length",
                 "use len on a set, a sequence or a sort",
             )
-        return self.size_of(of, self.source.place(node))
+        return size_of(of, self.source.place(node))
 
-    def _int(self, node: ast.Call) -> ir.Expr:
-        (argument,) = self._plain_arguments(
-            node, 1, "an element of an ordered sort", "int(self.term[n])"
-        )
-        return self._counted(argument)
-
-    def _counted(self, node: ast.expr) -> ir.Expr:
+    def integer(self, node: ast.expr) -> ir.Expr:
         """A plain number for `int`, which counts True as 1."""
-        found = self.parse(node)
+        found = self.parser.parse(node)
         if found.type != BOOL:
-            return self.number(node, found)
+            return as_number(self.parser, node, found)
         one, zero = ir.Const(type=INT, value=1), ir.Const(type=INT, value=0)
         return ir.Conditional(type=INT, condition=found, then=one, otherwise=zero)
 
-    def _plain_arguments(
-        self, node: ast.Call, number: int, what: str, example: str
-    ) -> list[ast.expr]:
-        """The arguments of a function that takes a fixed number of them, by position."""
-        if len(node.args) != number or node.keywords:
-            self.source.error(
-                node,
-                f"`{ast.unparse(node.func)}` takes {what}, got {self._given(node)}",
-                f"write {example}",
-            )
-        return node.args
-
-    @staticmethod
-    def _given(node: ast.Call) -> str:
-        """How many arguments a call has."""
-        return count(len(node.args) + len(node.keywords), "argument")
-
-    def _sum(self, node: ast.Call, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
+    def total(self, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
+        """`sum(... for ...)`."""
         with self.env.inner():
-            binders = self.binders(generator.generators)
-            body = self.parse(generator.elt)
+            binders = self.binders.bind(generator.generators)
+            body = self.parser.parse(generator.elt)
             if body.type == BOOL:
                 # As a filter, the reductions can see that the sum rises with the condition.
                 *outer, last = binders
                 binders = (*outer, replace(last, filters=(*last.filters, body)))
                 body = ir.Const(type=INT, value=1)
-            body = self.number(generator.elt, body)
+            body = as_number(self.parser, generator.elt, body)
         return ir.Total(type=INT, binders=binders, body=body)

@@ -8,9 +8,12 @@ from typing import NoReturn
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type, type_of_class
-from ionian.spec.language.parsing.expressions.comparisons import Comparisons
+from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.names import entry_of, unpacked
 from ionian.spec.language.parsing.expressions.ranges import range_binder
-from ionian.spec.language.parsing.idioms.pairs import iterations_of
+from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.idioms.pairs import Iterations, iterations_of
 from ionian.spec.language.parsing.narrowing import shown
 from ionian.spec.language.parsing.sharing.notes import Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
@@ -29,23 +32,27 @@ from ionian.spec.language.types import (
 )
 
 
-class Binders(Comparisons):
+class Binders(Part):
     """Turns sets and bound variables into IR."""
 
-    # --- sets
+    def __init__(self, parser: Parser, fixed: FixedValues) -> None:
+        super().__init__(parser)
+        self.fixed = fixed
 
-    def _Set(self, node: ast.Set, expected: Type | None) -> ir.Expr:
+    def set_literal(self, node: ast.Set, expected: Type | None) -> ir.Expr:
+        """`{a, b}`."""
         wanted = _member_of(expected)
         elements = [self._element(node.elts[0], wanted)]
-        elements += [self.kept(e, elements[0].type) for e in node.elts[1:]]
+        elements += [self.parser.kept(e, elements[0].type) for e in node.elts[1:]]
         return ir.SetExpr(type=SetType(elements[0].type), elements=tuple(elements))
 
-    def _SetComp(
+    def set_comprehension(
         self, node: ast.SetComp | ast.GeneratorExp | ast.ListComp, expected: Type | None
     ) -> ir.Expr:
+        """`{x for ...}`, or the set of the values of a generator or a list."""
         wanted = _member_of(expected)
         with self.env.inner():
-            binders = self.binders(node.generators)
+            binders = self.bind(node.generators)
             element = self._element(node.elt, wanted)
             found = ir.SetComprehension(
                 type=SetType(element.type), element=element, binders=binders
@@ -54,16 +61,16 @@ class Binders(Comparisons):
                 self.env.without_none.add(found)
         return noted(found, Listed()) if isinstance(node, ast.ListComp) else found
 
-    def _ListComp(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
+    def list_comprehension(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
         """A selection from a set or a sort has no order and no repetitions, so it is a set."""
         if isinstance(expected, SeqType):
             self.refuse_as_sequence(node)
-        found = self._SetComp(node, expected)
+        found = self.set_comprehension(node, expected)
         match found:
             case ir.SetComprehension(element=ir.Name(name=name), binders=[only]) if (
                 name == only.name
             ):
-                self.convert(node, found.type)
+                self.parser.convert(node, found.type)
                 return found
         members = ast.unparse(ast.SetComp(node.elt, node.generators))
         instead = f"put it directly inside len or sum, or write {members} if a set will do"
@@ -79,7 +86,7 @@ class Binders(Comparisons):
 
     def generator_over(self, node: ast.expr) -> ast.GeneratorExp | ast.ListComp:
         """The `for` inside a call. `max(s)` means `max(x for x in s)`."""
-        node = self.simplified(node)
+        node = simplified(self.parser, node)
         if isinstance(node, ast.GeneratorExp | ast.ListComp):
             return node
         each = ast.Name("each")
@@ -88,7 +95,7 @@ class Binders(Comparisons):
 
     def _element(self, node: ast.expr, wanted: Type | None) -> ir.Expr:
         """An element of a new set."""
-        found = self.kept(node, wanted)
+        found = self.parser.kept(node, wanted)
         if found.type == INT:
             self.source.error(
                 node,
@@ -99,14 +106,14 @@ class Binders(Comparisons):
 
     # --- binders
 
-    def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
+    def bind(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
         """Bind the variables of `for ... in ... if ...` in the environment's innermost block."""
         found: list[ir.Binder] = []
         for generator in generators:
             *outer, last = self._targets(generator)
             filters = list(last.filters)
             for test in generator.ifs:
-                filters.append(self.condition(test))
+                filters.append(self.parser.condition(test))
                 self.env.known |= shown(filters[-1], True)
             found += [*outer, replace(last, filters=tuple(filters))]
         return tuple(found)
@@ -115,9 +122,11 @@ class Binders(Comparisons):
         """Bind the names between `for` and `in`."""
         match generator.iter:
             case ast.Call(function, [inner], []) if self._only_lists(function, inner):
-                self.replace(generator.iter, inner)
+                self.parser.replace(generator.iter, inner)
                 return self._targets(ast.comprehension(generator.target, inner, [], 0))
-            case ast.Call() as call if iterations := iterations_of(self, call):
+            case ast.Call() as call if iterations := iterations_of(
+                self.parser, call, self._product
+            ):
                 if not isinstance(generator.target, ast.Tuple):
                     self.source.error(generator.target, "each value needs a name", "write a, b")
                 self._bind_parts(generator.target, tuple_of(iterations.values))
@@ -126,18 +135,18 @@ class Binders(Comparisons):
             pairs := self.fixed.collection(generator.iter)
         ):
             return self.fixed.binders(pairs, generator.target)
-        if self.called_on_value(generator.iter) in ("items", "values"):
+        if self.parser.called_on_value(generator.iter) in ("items", "values"):
             return self._through_map(generator.target, generator.iter)
         match generator.target, generator.iter:
             case ast.Name(id=name), ast.Call(args=[_, *_], keywords=[]) as call if (
-                self._global(call.func) is range
+                self.parser.global_value(call.func) is range
             ):
-                return [range_binder(self, name, call)]
+                return [range_binder(self.parser, name, call)]
         domain, type_ = self.domain(generator.iter)
         target = generator.target
         is_name = isinstance(target, ast.Name)
         name = self.env.bind(ast.unparse(target), type_) if is_name else self.env.unique("each")
-        value = self.visited(generator.iter, domain, ir.Name(type=type_, name=name))
+        value = self._visited(generator.iter, domain, ir.Name(type=type_, name=name))
         if isinstance(value, ir.At):
             self.env.entries[name] = value
         if isinstance(domain, ir.SetDomain) and self._has_no_none(domain.set):
@@ -146,12 +155,26 @@ class Binders(Comparisons):
             self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
 
+    def _product(self, collections: list[ast.expr]) -> Iterations:
+        found = Iterations([], [])
+        for node in collections:
+            if self.fixed.find(node):
+                text = ast.unparse(node)
+                self.source.error(
+                    node, f"`{text}` is fixed", f"write a `for` of its own: for x in {text}"
+                )
+            domain, type_ = self.domain(node)
+            name = ir.Name(type=type_, name=self.env.unique("each"))
+            found.binders.append(ir.Binder(name.name, type_, domain))
+            found.values.append(self._visited(node, domain, name))
+        return found
+
     def _only_lists(self, function: ast.expr, given: ast.expr) -> bool:
         """Whether a call lists the same values. No accepted `for` depends on their order."""
-        return self.called(function) in (list, tuple, sorted) and not self.fixed.find(given)
+        return self.parser.called(function) in (list, tuple, sorted) and not self.fixed.find(given)
 
     @staticmethod
-    def visited(node: ast.expr, domain: ir.Domain, bound: ir.Name) -> ir.Expr:
+    def _visited(node: ast.expr, domain: ir.Domain, bound: ir.Name) -> ir.Expr:
         """The value of an iteration. In a sequence, the bound variable is its position."""
         if not isinstance(domain, ir.IndexDomain) or _asks_for_indices(node):
             return bound
@@ -168,7 +191,7 @@ class Binders(Comparisons):
         if isinstance(target, ast.Tuple) and may_be_none:
             found = f"`{ast.unparse(target)}` cannot unpack a value that may be None"
             self.source.error(target, found, "use one name, and check that it is not None")
-        for name, part in self.unpacked(target, value):
+        for name, part in unpacked(self.source, target, value):
             if not isinstance(name, ast.Name):
                 self.source.error(name, f"`for` cannot set `{ast.unparse(name)}`", "use a new name")
             self.env.entries[self.env.bind(name.id, part.type)] = part
@@ -178,14 +201,14 @@ class Binders(Comparisons):
         assert isinstance(call, ast.Call)
         assert isinstance(call.func, ast.Attribute)
         if self.fixed.find(call.func.value):
-            self.parse(call)  # raises the error that says how to use a table
-        whole = self.value(call.func.value)
+            self.parser.parse(call)  # raises the error that says how to use a table
+        whole = self.parser.value(call.func.value)
         if not isinstance(whole.type, MapType):
             found = f"a value of type {whole.type} has no `.{call.func.attr}()`"
             self.source.error(call, found, f"write {ast.unparse(call.func.value)}")
-        binders = self.key_binders(whole.type)
+        binders = self.parser.key_binders(whole.type)
         keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
-        value = self.entry_of(whole, keys)
+        value = entry_of(whole, keys)
         if call.func.attr == "items":
             if not isinstance(target, ast.Tuple) or (keys[1:] and ast.Name is type(target.elts[0])):
                 instead = f"write {'(k, l)' if keys[1:] else 'k'}, value"
@@ -201,7 +224,7 @@ class Binders(Comparisons):
         if (
             isinstance(node, ast.Name)
             and node.id in self.source.names
-            and self._global(node) is not None
+            and self.parser.global_value(node) is not None
         ):
             type_ = type_of_class(self.source, node, self.source.names[node.id])
             if isinstance(type_, RecordType):
@@ -213,7 +236,7 @@ class Binders(Comparisons):
             return ir.SortDomain(type_), type_
         if isinstance(node, ast.Call) and (called := self._called_domain(node)):
             return called
-        if isinstance(node, ast.Subscript) and self._global(node.value) is frozenset:
+        if isinstance(node, ast.Subscript) and self.parser.global_value(node.value) is frozenset:
             self.source.error(
                 node,
                 f"`for` cannot iterate over the type `{ast.unparse(node)}`",
@@ -222,7 +245,7 @@ class Binders(Comparisons):
         if isinstance(node, ast.Tuple | ast.List) and node.elts:
             instead = f"write {ast.unparse(ast.Set(node.elts))}, which has each value once"
             self.source.error(node, f"`for` cannot iterate over `{ast.unparse(node)}`", instead)
-        members = self.value(node)
+        members = self.parser.value(node)
         if members.type == SetType(NoneType()):
             self.source.error(node, f"`{ast.unparse(node)}` is always empty", "remove the `for`")
         if isinstance(members.type, MapType):
@@ -240,12 +263,12 @@ class Binders(Comparisons):
 
     def _called_domain(self, node: ast.Call) -> tuple[ir.Domain, Type] | None:
         """The domain of `quorums`, `subsets` or `indices`. None for another call."""
-        if self._global(node.func) is values.quorums:
+        if self.parser.global_value(node.func) is values.quorums:
             if len(node.args) != 1 or node.keywords:
                 self.source.error(node, "`quorums` takes one sort", "write quorums(Node)")
             quorums = self.definitions.quorums.domain(self.source, node.args[0])
             return quorums, SetType(quorums.sort)
-        if self._global(node.func) is values.subsets:
+        if self.parser.global_value(node.func) is values.subsets:
             if len(node.args) != 1 or node.keywords:
                 self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")
             of = read_type(self.source, node.args[0])
@@ -258,7 +281,7 @@ class Binders(Comparisons):
                 )
             return ir.SubsetDomain(of), SetType(of)
         if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":
-            sequence = self.value(node.func.value)
+            sequence = self.parser.value(node.func.value)
             if isinstance(sequence.type, (SeqType, WindowType)):
                 return ir.IndexDomain(sequence), sequence.type.index
         return None

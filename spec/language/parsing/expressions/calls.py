@@ -5,29 +5,36 @@ from __future__ import annotations
 import ast
 import dataclasses
 import inspect
-import itertools
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.action_arguments import enabled
-from ionian.spec.language.introspection.functions import unwrapped
+from ionian.spec.language.parsing.context import SET_METHODS, Parser, Part
+from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.coercions import element_for
+from ionian.spec.language.parsing.expressions.enabled_actions import Enabling
 from ionian.spec.language.parsing.expressions.extrema import Extrema
 from ionian.spec.language.parsing.expressions.fixed_constants import NAMED_ELEMENTS
-from ionian.spec.language.parsing.expressions.operators import SET_METHODS
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.helper_calls import helper_call
+from ionian.spec.language.parsing.expressions.maps import Maps
+from ionian.spec.language.parsing.expressions.operators import size_of
+from ionian.spec.language.parsing.expressions.sequences import Sequences
 from ionian.spec.language.parsing.expressions.usage import (
     has_method,
     other_form,
     usage_of,
     usage_of_method,
 )
-from ionian.spec.language.parsing.idioms.calls import with_defaults
-from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
+from ionian.spec.language.parsing.idioms.calls import simplified, with_defaults
+from ionian.spec.language.parsing.signatures import arguments_given, plain_arguments
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.rewriting.templates import names_in
-from ionian.spec.language.source import class_text, count
+from ionian.spec.language.source import Source, class_text, count
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -50,36 +57,59 @@ _OF_PYTHON = ("all", "any", "min", "max", "len", "sum")
 _CALLABLE = (*_OF_PYTHON, "first", "is_quorum", "is_majority", "in_force", "enabled")
 
 
-class ExpressionParser(Extrema):
-    """Turns the expressions of one definition into IR."""
+class Calls(Part):
+    """Turns calls into IR, or hands them to the part for their function."""
 
-    def _Call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+    def __init__(
+        self,
+        parser: Parser,
+        fixed: FixedValues,
+        sequences: Sequences,
+        binders: Binders,
+        arithmetic: Arithmetic,
+        maps: Maps,
+        extrema: Extrema,
+    ) -> None:
+        super().__init__(parser)
+        self.fixed, self.sequences, self.binders = fixed, sequences, binders
+        self.arithmetic, self.maps, self.extrema = arithmetic, maps, extrema
+
+    def call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        """A call of a function, a class or a method."""
         if self.source.value_of(node.func) is dataclasses.replace:
             return self._changed_record(node)
-        if isinstance(node.func, ast.Attribute) and not self.called(node.func):
-            if node.func.attr == "filled" and self._global(node.func.value) is values.Map:
-                return self._filled_map(node, expected)
+        if isinstance(node.func, ast.Attribute) and not self.parser.called(node.func):
+            if (
+                node.func.attr == "filled"
+                and self.parser.global_value(node.func.value) is values.Map
+            ):
+                return self.maps.filled(node, expected)
             return self._method(node, node.func)
-        function = self._global(node.func)
+        function = self.parser.global_value(node.func)
         if function in (all, any):
             return self._quantifier(node, "all" if function is all else "any")
         if function in (min, max):
-            extreme = self._extremum(node, "min" if function is min else "max")
-            self.note_choice(node, Site.of(node), extreme.type)
+            extreme = self.extrema.extremum(node, "min" if function is min else "max")
+            self.parser.note_choice(node, Site.of(node), extreme.type)
             return extreme
         if function is len:
-            return self._len(node)
+            return self.arithmetic.length(node)
         if function is int:
-            return self._int(node)
+            (given,) = plain_arguments(
+                self.source, node, 1, "an element of an ordered sort", "int(self.term[n])"
+            )
+            return self.arithmetic.integer(given)
         if function is bool:
-            (tested,) = self._plain_arguments(node, 1, "a set or a sequence", "bool(self.votes)")
-            return self.condition(tested)
+            (tested,) = plain_arguments(
+                self.source, node, 1, "a set or a sequence", "bool(self.votes)"
+            )
+            return self.parser.condition(tested)
         if function is enabled:
             return self._enabled(node)
         if function is sum:
-            return self._sum(node, self._generator(node))
+            return self.arithmetic.total(self._generator(node))
         if function in (values.next_in_ring, values.previous_in_ring):
-            return self._in_ring(node, "+" if function is values.next_in_ring else "-")
+            return self.arithmetic.in_ring(node, "+" if function is values.next_in_ring else "-")
         if function is values.first:
             return self._first(node)
         if function is values.is_quorum:
@@ -87,12 +117,14 @@ class ExpressionParser(Extrema):
         if function is values.is_majority:
             return self._is_majority(node)
         if function is values.in_force:
-            (rule,) = self._plain_arguments(node, 1, "one rule", 'in_force("vote once per term")')
+            (rule,) = plain_arguments(
+                self.source, node, 1, "one rule", 'in_force("vote once per term")'
+            )
             return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
         if function in (set, frozenset):
             return self._set_call(node, expected)
         if function is values.Map:
-            return self._map_call(node, expected)
+            return self.maps.map_call(node, expected)
         if (
             isinstance(function, type)
             and function.__module__ != "itertools"
@@ -102,9 +134,13 @@ class ExpressionParser(Extrema):
         if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
             "ionian.spec.language"
         ):
-            return self._helper(node, self.definitions.function(function), primed=False)
-        if isinstance(expected, SeqType) and self.called(node.func) in (list, sorted) and node.args:
-            self.refuse_as_sequence(node)
+            return helper_call(self.parser, node, self.definitions.function(function), primed=False)
+        if (
+            isinstance(expected, SeqType)
+            and self.parser.called(node.func) in (list, sorted)
+            and node.args
+        ):
+            self.binders.refuse_as_sequence(node)
         self._refuse_function(node)
 
     def _refuse_function(self, node: ast.Call) -> NoReturn:
@@ -129,14 +165,14 @@ class ExpressionParser(Extrema):
         )
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
-        members, of = self._plain_arguments(
-            node, 2, "a set and its sort", "is_quorum(members, Node)"
+        members, of = plain_arguments(
+            self.source, node, 2, "a set and its sort", "is_quorum(members, Node)"
         )
         if names_in(of) & {*self.env.locals, *self.env.states}:
             instead = f"write is_majority({ast.unparse(members)}, {ast.unparse(of)})"
             self.source.error(node, f"`{ast.unparse(node)}` needs a sort, not a set", instead)
         quorums = self.definitions.quorums.domain(self.source, of)
-        tested = self.parse(members, SetType(quorums.sort))
+        tested = self.parser.parse(members, SetType(quorums.sort))
         if quorums.sort.ordered:
             # A sum may have put a member beyond the scope into the set.
             each = ir.Name(type=quorums.sort, name=self.env.unique("each"))
@@ -146,21 +182,23 @@ class ExpressionParser(Extrema):
         return ir.IsQuorum(type=BOOL, members=tested, sort=quorums.sort, kind=quorums.kind)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
-        members, whole = self._plain_arguments(node, 2, "two sets", "is_majority(members, of)")
-        if isinstance(self._global(whole), type):
+        members, whole = plain_arguments(
+            self.source, node, 2, "two sets", "is_majority(members, of)"
+        )
+        if isinstance(self.parser.global_value(whole), type):
             instead = f"write is_quorum({ast.unparse(members)}, {ast.unparse(whole)})"
             self.source.error(node, f"`{ast.unparse(node)}` needs a set, not a sort", instead)
-        of = self.parse(whole)
+        of = self.parser.parse(whole)
         if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType):
             found = f"`{ast.unparse(whole)}` has type {of.type}"
             self.source.error(whole, found, "`is_majority` needs a set of a sort's elements here")
-        tested, place = self.parse(members, of.type), self.source.place(node)
+        tested, place = self.parser.parse(members, of.type), self.source.place(node)
         if not of.type.of.ordered:
             return ir.IsMajority(type=BOOL, members=tested, of=of)
         both = ir.SetOperation(type=of.type, operator="&", left=tested, right=of)
-        two, size = ir.Const(type=INT, value=2), self.size_of(both, place)
+        two, size = ir.Const(type=INT, value=2), size_of(both, place)
         twice = ir.Arithmetic(type=INT, operator="*", left=two, right=size, place=place)
-        return ir.Compare(type=BOOL, operator=">", left=twice, right=self.size_of(of, place))
+        return ir.Compare(type=BOOL, operator=">", left=twice, right=size_of(of, place))
 
     def _generator(self, node: ast.Call) -> ast.GeneratorExp | ast.ListComp:
         """The `for` inside a call of `all`, `any`, `sum` or `first`."""
@@ -168,14 +206,16 @@ class ExpressionParser(Extrema):
         match node:
             case ast.Call(args=[ast.GeneratorExp() as generator], keywords=[]):
                 return generator
-            case ast.Call(args=[given], keywords=[]) if self._global(node.func) is not values.first:
-                is_of_map = self.called_on_value(given) == "values"
+            case ast.Call(args=[given], keywords=[]) if (
+                self.parser.global_value(node.func) is not values.first
+            ):
+                is_of_map = self.parser.called_on_value(given) == "values"
                 if (
                     name == "sum"
                     or is_of_map
-                    or isinstance(self.simplified(given), ast.ListComp | ast.GeneratorExp)
+                    or isinstance(simplified(self.parser, given), ast.ListComp | ast.GeneratorExp)
                 ):
-                    return self.generator_over(given)
+                    return self.binders.generator_over(given)
         inside = "value" if name == "sum" else "condition"
         instead = _FIRST if name == "first" else f"write {name}({inside} for x in some_set)"
         self.source.error(node, f"`{name}` needs a `for` inside", instead)
@@ -183,14 +223,14 @@ class ExpressionParser(Extrema):
     def _quantifier(self, node: ast.Call, operator: str) -> ir.Expr:
         generator = self._generator(node)
         with self.env.inner():
-            binders = self.binders(generator.generators)
-            body = self.condition(generator.elt)
+            binders = self.binders.bind(generator.generators)
+            body = self.parser.condition(generator.elt)
         found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
         if isinstance(generator, ast.ListComp):
             # Python builds the whole list, even if its first entry decides.
-            each = self.after_evaluating([body], ir.Const(type=BOOL, value=True))
+            each = self.parser.after_evaluating([body], ir.Const(type=BOOL, value=True))
             whole = dataclasses.replace(found, operator="all", body=each)
-            return self.after_evaluating([whole], found)
+            return self.parser.after_evaluating([whole], found)
         return found
 
     def _refuse_fixed_order(
@@ -215,23 +255,25 @@ class ExpressionParser(Extrema):
                     node, "`enabled` takes an action, and then its arguments", instead
                 )
         if action is None:
-            return self.after_evaluating(
-                [*map(self.parse, given)], ir.Const(type=BOOL, value=False)
+            return self.parser.after_evaluating(
+                [*map(self.parser.parse, given)], ir.Const(type=BOOL, value=False)
             )
         if len(given) > len(action.parameters):
             found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
             self.source.error(
                 node, f"{found}, got {count(len(given), 'argument')}", "remove the extra ones"
             )
-        helper = self.definitions.enabled(action, len(given), self.source.place(node))
+        variables, place = self.definitions.variables, self.source.place(node)
+        helper = Enabling(action, variables, self.definitions.generated, place).helper(len(given))
+        self.definitions.enabling.add(helper.name)
         typed = zip(given, helper.parameters, strict=True)
-        arguments = tuple(self.kept(argument, type_) for argument, (_, type_) in typed)
+        arguments = tuple(self.parser.kept(argument, type_) for argument, (_, type_) in typed)
         return ir.Call(type=BOOL, helper=helper, arguments=arguments, primed=self.env.states[owner])
 
     def _first(self, node: ast.Call) -> ir.Expr:
         generator = self._generator(node)
         with self.env.inner():
-            (binder, *more) = self.binders(generator.generators)
+            (binder, *more) = self.binders.bind(generator.generators)
             same = (
                 isinstance(generator.elt, ast.Name)
                 and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
@@ -249,34 +291,34 @@ class ExpressionParser(Extrema):
         if len(node.args) > 1 or node.keywords:
             self.source.error(
                 node,
-                f"`Set` takes one set, got {self._given(node)}",
+                f"`Set` takes one set, got {arguments_given(node)}",
                 "write Set({a, b}), or Set() for the empty set",
             )
         if not node.args:
             type_ = expected if isinstance(expected, SetType) else SetType(NoneType())
             return ir.SetExpr(type=type_, elements=())
-        if isinstance(self._global(node.args[0]), type):
-            domain, of = self.domain(node.args[0])
+        if isinstance(self.parser.global_value(node.args[0]), type):
+            domain, of = self.binders.domain(node.args[0])
             each = ir.Name(type=of, name=self.env.unique("each"))
             return ir.SetComprehension(
                 type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),)
             )
         if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
-        given = self.simplified(node.args[0])
+        given = simplified(self.parser, node.args[0])
         if isinstance(given, ast.GeneratorExp | ast.ListComp):
-            return self._SetComp(given, expected)
+            return self.binders.set_comprehension(given, expected)
         if isinstance(given, ast.List | ast.Tuple) and given.elts:
-            return self._Set(ast.Set(given.elts), expected)
-        if self.called_on_value(given) in ("values", "indices"):
-            return self._SetComp(self.generator_over(given), None)
+            return self.binders.set_literal(ast.Set(given.elts), expected)
+        if self.parser.called_on_value(given) in ("values", "indices"):
+            return self.binders.set_comprehension(self.binders.generator_over(given), None)
         is_read = isinstance(given, ast.Name | ast.Attribute | ast.Subscript)
         if is_read and not self.fixed.find(given):
-            found = self.value(given)
+            found = self.parser.value(given)
         else:
-            found = self.parse(given, expected if isinstance(expected, SetType) else None)
+            found = self.parser.parse(given, expected if isinstance(expected, SetType) else None)
         if isinstance(found.type, SeqType | WindowType):
-            return self._SetComp(self.generator_over(given), None)
+            return self.binders.set_comprehension(self.binders.generator_over(given), None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
             self.source.error(
@@ -293,7 +335,7 @@ class ExpressionParser(Extrema):
             text = class_text(cls)
             fields = (line for line in text.tree.body if isinstance(line, ast.AnnAssign))
             defaults = {ast.unparse(line.target): line.value for line in fields}
-            return self._record(with_defaults(self, node, defaults, text.source), type_)
+            return self._record(with_defaults(self.parser, node, defaults, text.source), type_)
         if isinstance(type_, EnumType):
             self.source.error(
                 node,
@@ -304,11 +346,11 @@ class ExpressionParser(Extrema):
             found = f"a spec cannot name the element `{ast.unparse(node)}`"
             instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
             self.source.error(node, found, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
-        (argument,) = self._plain_arguments(node, 1, "one number", f"{type_}(0)")
-        number = self.written_number(argument)
+        (argument,) = plain_arguments(self.source, node, 1, "one number", f"{type_}(0)")
+        number = self.parser.written_number(argument)
         if (
             number is None
-            and isinstance(constant := self.parse(argument), ir.Constant)
+            and isinstance(constant := self.parser.parse(argument), ir.Constant)
             and constant.type == INT
         ):
             self.definitions.named_elements.append(
@@ -316,8 +358,8 @@ class ExpressionParser(Extrema):
             )
             return self.definitions.named_elements[-1]
         if number is None or number < 0:
-            self.convert(node, type_)
-            return self._element_for(argument, self._counted(argument), type_)
+            self.parser.convert(node, type_)
+            return element_for(self.parser, argument, self.arithmetic.integer(argument), type_)
         return self.definitions.element(type_, number, place)
 
     def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
@@ -333,15 +375,15 @@ class ExpressionParser(Extrema):
         if len(given) != len(names) or len(node.args) + len(node.keywords) != len(names):
             self.source.error(
                 node,
-                f"{type_} has {count(len(names), 'field')}, got {self._given(node)}",
+                f"{type_} has {count(len(names), 'field')}, got {arguments_given(node)}",
                 f"write {type_}({', '.join(names)})",
             )
-        fields = tuple(self.kept(given[n], t) for n, t in type_.fields)
+        fields = tuple(self.parser.kept(given[n], t) for n, t in type_.fields)
         return ir.RecordExpr(type=type_, fields=fields)
 
     def _changed_record(self, node: ast.Call) -> ir.Expr:
         """`dataclasses.replace(record, field=value)`."""
-        old = self.value(node.args[0]) if len(node.args) == 1 else None
+        old = self.parser.value(node.args[0]) if len(node.args) == 1 else None
         if old is None or type(old.type) is not RecordType:
             self.source.error(node, "`replace` takes one record", "write replace(m, field=value)")
         changed = {keyword.arg for keyword in node.keywords}
@@ -351,7 +393,7 @@ class ExpressionParser(Extrema):
             if name not in changed
         ]
         call = ast.copy_location(ast.Call(node.func, [], [*kept, *node.keywords]), node)
-        return self.after_evaluating([] if kept else [old], self._record(call, old.type))
+        return self.parser.after_evaluating([] if kept else [old], self._record(call, old.type))
 
     def _method(self, node: ast.Call, func: ast.Attribute) -> ir.Expr:
         owner = func.value
@@ -359,9 +401,11 @@ class ExpressionParser(Extrema):
             if owner.id in self.env.states:
                 member = inspect.getattr_static(self.definitions.members.cls, func.attr, None)
                 if type(member) is staticmethod and inspect.isfunction(member.__func__):
-                    return self._helper(node, self.definitions.function(member.__func__), False)
+                    return helper_call(
+                        self.parser, node, self.definitions.function(member.__func__), False
+                    )
                 helper = self.definitions.method(self.source, node, func.attr)
-                return self._helper(node, helper, primed=self.env.states[owner.id])
+                return helper_call(self.parser, node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
                 self.source.error(
                     node,
@@ -371,7 +415,7 @@ class ExpressionParser(Extrema):
         if (
             func.attr in ("send", "receive")
             and isinstance(owner, ast.Subscript)
-            and are_channels(self.parse(owner.value).type)
+            and are_channels(self.parser.parse(owner.value).type)
         ):
             owner = owner.value
         if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
@@ -379,18 +423,18 @@ class ExpressionParser(Extrema):
                 f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
             )
             self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
-        sequence = self.value(owner)
+        sequence = self.parser.value(owner)
         if type(sequence.type) is RecordType:
             member = vars(sequence.type.cls).get(func.attr)
             if inspect.isfunction(member):
                 helper = self.definitions.function(member, sequence.type)
-                return self._helper(node, helper, False, sequence)
+                return helper_call(self.parser, node, helper, False, sequence)
         if isinstance(sequence.type, SeqType):
             return self._sequence_operation(node, func.attr, sequence, sequence.type)
         if isinstance(sequence.type, SetType) and (written := _with_operators(node, func)):
-            return self.parse(written)
+            return self.parser.parse(written)
         if are_channels(sequence.type):
-            self.refuse_use_of_channels(node, owner, sequence.type)
+            refuse_use_of_channels(self.source, node, owner, sequence.type)
         instead = "write a method of the protocol that takes the value as a parameter"
         if isinstance(sequence.type, SetType):
             instead = "combine sets with |, &, - and ^"
@@ -403,24 +447,6 @@ class ExpressionParser(Extrema):
         if has_method(sequence.type, func.attr):
             found = other_form(node)
         self.source.error(node, found, instead)
-
-    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
-        """The value of a `@property` of a record, or of the protocol. None for another member."""
-        type_ = record.type if record else None
-        if type_ is None and node.attr in (
-            *self.definitions.variables,
-            *self.definitions.constants,
-        ):
-            return None
-        members = self.definitions.members
-        cls = type_.cls if isinstance(type_, RecordType) else members.cls
-        member = inspect.getattr_static(cls, node.attr, None)
-        is_own = type(member) is property and member is not vars(members.base).get(node.attr)
-        if not is_own or not inspect.isfunction(function := unwrapped(member)):
-            return None
-        helper = self.definitions.function(function, type_, method=record is None)
-        primed = record is None and self.env.states[ast.unparse(node.value)]
-        return self._helper(ast.copy_location(ast.Call(node, [], []), node), helper, primed, record)
 
     def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
         """Refuse a call on channels, and say which methods they have."""
@@ -438,30 +464,34 @@ class ExpressionParser(Extrema):
         window = WindowType(type_.index, type_.of)
         match name, node.args:
             case "append", [entry]:
-                return ir.Append(type=type_, sequence=sequence, entry=self.kept(entry, type_.of))
+                return ir.Append(
+                    type=type_, sequence=sequence, entry=self.parser.kept(entry, type_.of)
+                )
             case "window", [after, last]:
                 return ir.Slice(
                     type=window,
                     sequence=sequence,
-                    after=self.parse(after, type_.index),
-                    last=self.parse(last, type_.index),
+                    after=self.parser.parse(after, type_.index),
+                    last=self.parser.parse(last, type_.index),
                 )
             case "part", [first, last]:
                 return ir.Part(
                     type=type_,
                     sequence=sequence,
-                    first=self.position(first, type_.index),
-                    last=self.position(last, type_.index, least=0),
+                    first=self.sequences.position(first, type_.index),
+                    last=self.sequences.position(last, type_.index, least=0),
                 )
             case "splice", [at, other]:
                 return ir.Splice(
                     type=type_,
                     sequence=sequence,
-                    at=self.parse(at, type_.index),
-                    window=self.parse(other, window),
+                    at=self.parser.parse(at, type_.index),
+                    window=self.parser.parse(other, window),
                 )
             case "extend", [other]:
-                return ir.Extend(type=type_, sequence=sequence, window=self.parse(other, window))
+                return ir.Extend(
+                    type=type_, sequence=sequence, window=self.parser.parse(other, window)
+                )
             case "pop", [] | [ast.Constant(0)]:
                 instead = f"write entry = {ast.unparse(node)} on a line of its own"
                 self.source.error(node, "an expression cannot change a sequence", instead)
@@ -475,64 +505,10 @@ class ExpressionParser(Extrema):
                     self.source.error(node, other_form(node), usage_of_method(name))
                 self.source.error(
                     node,
-                    f"a sequence has no `.{name}(...)` with {self._given(node)}",
+                    f"a sequence has no `.{name}(...)` with {arguments_given(node)}",
                     "it has append(entry), part(first, last), window(after, last), splice(at, "
                     "window), extend(window), indices()",
                 )
-
-    def _helper(
-        self,
-        node: ast.Call,
-        helper: ir.Helper | ir.Procedure,
-        primed: bool,
-        record: ir.Expr | None = None,
-    ) -> ir.Expr:
-        if isinstance(helper, ir.Procedure):
-            self.source.error(
-                node,
-                f"`{helper.name}` returns no value",
-                "call it on a line of its own, in an action",
-            )
-        arguments, place = self.arguments(node, helper.name, record), self.source.place(node)
-        numbers = itertools.count()
-
-        def call(body: ir.Expr) -> ir.Expr:
-            called = helper
-            if is_split(helper.body.type):
-                name = f"{helper.name}_{next(numbers)}"
-                part = dataclasses.replace(helper, name=name, body=body, part_of=helper.name)
-                called = self.definitions.generated(part)
-            return ir.Call(
-                type=body.type, helper=called, arguments=arguments, primed=primed, place=place
-            )
-
-        return rebuilt(helper.body, call)
-
-    def arguments(
-        self, node: ast.Call, name: str, record: ir.Expr | None = None
-    ) -> tuple[ir.Expr, ...]:
-        """The arguments of a helper's call, in the order of its parameters."""
-        own, text = [record] if record else [], self.definitions.texts[name]
-        parameters = dict(list(self.definitions.signatures[name].items())[len(own) :])
-        defaults = dict(zip(reversed(parameters), reversed(text.tree.args.defaults), strict=False))
-        node = with_defaults(self, node, {p: defaults.get(p) for p in parameters}, text.source)
-        given = dict(zip(parameters, node.args, strict=False))
-        given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
-        if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
-            self.check_arguments(node, name, list(parameters))
-        values_ = (self.kept(given[parameter], type_) for parameter, type_ in parameters.items())
-        return tuple(part for value in (*own, *values_) for part in split(value))
-
-    def check_arguments(self, node: ast.Call, name: str, parameters: list[str]) -> None:
-        """Refuse a call unless it has one argument for each parameter, by position."""
-        if len(node.args) != len(parameters) or node.keywords:
-            given = "keyword arguments" if node.keywords else self._given(node)
-            form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
-            self.source.error(
-                node,
-                f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
-                f"write {form}",
-            )
 
 
 def _with_operators(call: ast.Call, method: ast.Attribute) -> ast.expr | None:
@@ -561,3 +537,16 @@ def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:
         some = ir.Some(type=option, value=member)
         found = ir.Conditional(type=option, condition=test, then=some, otherwise=found)
     return found
+
+
+def refuse_use_of_channels(
+    source: Source, node: ast.Call, owner: ast.expr, type_: Type
+) -> NoReturn:
+    """Refuse a call on channels, and say which methods they have."""
+    assert isinstance(type_, MapType)
+    name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
+    instead = (
+        f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
+        "line of its own"
+    )
+    source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)

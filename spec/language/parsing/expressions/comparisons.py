@@ -9,8 +9,11 @@ from dataclasses import replace
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.errors import SpecError
-from ionian.spec.language.introspection.functions import name_after_super
-from ionian.spec.language.parsing.expressions.names import Names
+from ionian.spec.language.parsing.context import Parser, Part, unwrap
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.coercions import coerce
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.operators import Operators, is_untyped
 from ionian.spec.language.parsing.tuples import parts
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import (
@@ -35,22 +38,28 @@ from ionian.spec.language.types import (
 _COMPARE = {ast.Eq: "==", ast.NotEq: "!=", ast.Lt: "<", ast.LtE: "<=", ast.Gt: ">", ast.GtE: ">="}
 
 
-class Comparisons(Names):
+class Comparisons(Part):
     """Turns comparisons into IR."""
 
-    def _Compare(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
+    def __init__(
+        self, parser: Parser, fixed: FixedValues, operators: Operators, binders: Binders
+    ) -> None:
+        super().__init__(parser)
+        self.fixed, self.operators, self.binders = fixed, operators, binders
+
+    def chain(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
+        """`a < b`, or `a < b <= c`."""
         lefts = [node.left, *node.comparators[:-1]]
         tests = tuple(
-            self._comparison(node, left, op, right)
+            self.comparison(node, left, op, right)
             for left, op, right in zip(lefts, node.ops, node.comparators, strict=True)
         )
         return (
             tests[0] if len(tests) == 1 else ir.Junction(type=BOOL, operator="and", operands=tests)
         )
 
-    def _comparison(
-        self, node: ast.expr, left: ast.expr, op: ast.cmpop, right: ast.expr
-    ) -> ir.Expr:
+    def comparison(self, node: ast.expr, left: ast.expr, op: ast.cmpop, right: ast.expr) -> ir.Expr:
+        """One comparison. Errors point at `node`."""
         place = self.source.place(node)
         if isinstance(op, (ast.Is, ast.IsNot)):
             test = self._identity(node, left, right)
@@ -62,13 +71,16 @@ class Comparisons(Names):
             return self._tuples(node, left.elts, op, right.elts)
         operator = _COMPARE[type(op)]
         a, b = self._compared(left, right)
-        kinds, is_order = {self.listed_as(left), self.listed_as(right)}, operator[0] in "<>"
+        kinds, is_order = (
+            {listed_as(self.parser, left), listed_as(self.parser, right)},
+            operator[0] in "<>",
+        )
         is_unlike = isinstance(a.type, SetType) and any(kinds) and (is_order or len(kinds) > 1)
         if is_unlike or kinds == {"list", "tuple"}:
             found = f"`{ast.unparse(node)}` compares a list by its order or its type"
             self.source.error(node, found, "put set(...) around both sides to compare the members")
         if operator not in ("==", "!="):
-            a, b = self._unwrapped(a), self._unwrapped(b)
+            a, b = unwrap(a), unwrap(b)
         if isinstance(a.type, TupleType):
             lefts, rights = parts(a), parts(b)
             return self._tuples(
@@ -92,7 +104,7 @@ class Comparisons(Names):
         match node:
             case ast.ListComp():
                 return "list"
-            case ast.Call(func=function) if self.called(function) in (list, tuple):
+            case ast.Call(func=function) if self.parser.called(function) in (list, tuple):
                 return ast.unparse(function)
             case ast.Name(id=name) if name in self.env.locals:
                 return self.env.listed.get(name, "")
@@ -101,12 +113,12 @@ class Comparisons(Names):
     def _identity(self, node: ast.expr, left: ast.expr, right: ast.expr) -> ir.Expr:
         """`x is None`, or `role is Role.LEADER`."""
         if not (isinstance(right, ast.Constant) and right.value is None):
-            type_ = content_of(self.parse(right).type)
+            type_ = content_of(self.parser.parse(right).type)
             if type_ != BOOL and not isinstance(type_, EnumType):
                 found = f"`is` cannot compare values of type {type_}"
                 self.source.error(node, found, "write == instead")
-            return self._comparison(node, left, ast.Eq(), right)
-        option = self.parse(left)
+            return self.comparison(node, left, ast.Eq(), right)
+        option = self.parser.parse(left)
         if option.type == NoneType():
             return ir.Const(type=BOOL, value=True)
         if not isinstance(option.type, OptionType):
@@ -131,10 +143,10 @@ class Comparisons(Names):
             and a.type.cls.__bases__ == (enum.IntEnum,)
             and {"__lt__", "__le__", "__gt__", "__ge__"}.isdisjoint(vars(a.type.cls))
         ):
-            return self.after_evaluating([a, b], _order_of_members(test.ascending, a.type))
+            return self.parser.after_evaluating([a, b], _order_of_members(test.ascending, a.type))
         if a.type != INT and not is_ordered(a.type):
             found = f"values of type {a.type} have no order"
-            self.source.error(node, found, self.instead_of_order(a.type))
+            self.source.error(node, found, instead_of_order(a.type))
         if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
             # The number may be beyond the scope.
             return replace(test, left=self._plain(a), right=self._plain(b))
@@ -156,15 +168,18 @@ class Comparisons(Names):
 
         Only here may a number represent an element of an ordered sort.
         """
-        if self.written_number(left) is not None and self.written_number(right) is None:
+        if (
+            self.parser.written_number(left) is not None
+            and self.parser.written_number(right) is None
+        ):
             b, a = self._compared(right, left)
             return a, b
-        number = self.written_number(right)
+        number = self.parser.written_number(right)
         if number is None or number < 0:
-            return self._alike(left, right, None, compared=True)
-        a = self.parse(left)
+            return self.operators.alike(left, right, None, compared=True)
+        a = self.parser.parse(left)
         if a.type == INT:
-            return a, self.parse(right)
+            return a, self.parser.parse(right)
         type_ = a.type.of if isinstance(a.type, OptionType) else a.type
         if not is_ordered(type_):
             self.source.error(
@@ -172,8 +187,11 @@ class Comparisons(Names):
                 f"the number {number} is compared with a value of type {a.type}",
                 "only values of an ordered sort compare with numbers",
             )
-        return a, self.coerce(
-            right, ir.Const(type=type_, value=number, place=self.source.place(right)), a.type
+        return a, coerce(
+            self.parser,
+            right,
+            ir.Const(type=type_, value=number, place=self.source.place(right)),
+            a.type,
         )
 
     def _tuples(
@@ -193,15 +211,17 @@ class Comparisons(Names):
         )
         for a, b in reversed(list(zip(left, right, strict=True))):
             equal, decided = (
-                self._comparison(node, a, ast.Eq(), b),
-                self._comparison(node, a, op, b),
+                self.comparison(node, a, ast.Eq(), b),
+                self.comparison(node, a, op, b),
             )
             found = ir.Conditional(
                 type=BOOL, condition=equal, then=found, otherwise=decided, place=found.place
             )
         # Python evaluates all values before it compares the first.
-        for part in reversed([part for part in (*left, *right) if not self._untyped(part)]):
-            found = self.after_evaluating([self.parse(part)], found)
+        for part in reversed(
+            [part for part in (*left, *right) if not is_untyped(self.parser, part)]
+        ):
+            found = self.parser.after_evaluating([self.parser.parse(part)], found)
         return found
 
     @staticmethod
@@ -218,15 +238,17 @@ class Comparisons(Names):
             return self.fixed.contains(fixed, left)
         if isinstance(right, ast.Tuple | ast.List):
             return self._among(left, right, place)
-        if isinstance(self._global(right), type):
+        if isinstance(self.parser.global_value(right), type):
             return self._of_sort(left, right, place)
-        if self.called_on_value(right) in ("indices", "values"):
+        if self.parser.called_on_value(right) in ("indices", "values"):
             return self._among_entries(left, right)
         try:
-            members = self.value(right)
+            members = self.parser.value(right)
         except SpecError:
             # No set of the language holds plain numbers, but the test is the same as for a tuple.
-            if isinstance(right, ast.Set) and any(self.parse(e).type == INT for e in right.elts):
+            if isinstance(right, ast.Set) and any(
+                self.parser.parse(e).type == INT for e in right.elts
+            ):
                 return self._among(left, right, place)
             raise
         if isinstance(members.type, SeqType | WindowType):
@@ -246,43 +268,31 @@ class Comparisons(Names):
         if not self._is_element(left, members.type.of):
             return self._among_entries(left, right)
         return ir.Member(
-            type=BOOL, element=self.parse(left, members.type.of), set=members, place=place
+            type=BOOL, element=self.parser.parse(left, members.type.of), set=members, place=place
         )
 
     def _is_element(self, node: ast.expr, type_: Type) -> bool:
         """False for a value that Python can test for membership, but that may have another type."""
-        if self._untyped(node) or not isinstance(type_, SortType | EnumType | TupleType):
+        if is_untyped(self.parser, node) or not isinstance(type_, SortType | EnumType | TupleType):
             return True
         # This is only a trial, so it must not use up names.
         taken = set(self.env.taken)
-        found = self.parse(node)
+        found = self.parser.parse(node)
         self.env.forget_names_except(taken)
         if isinstance(found.type, OptionType):
             return found in self.env.known
         return INT not in closure([found.type])
 
-    def called_on_value(self, node: ast.expr) -> str:
-        """The name in a call such as `self.log.indices()`. Empty for a helper, and all else."""
-        match node:
-            case ast.Call(func=ast.Attribute(value=owner, attr=name), args=[], keywords=[]):
-                is_helper = name_after_super(node) or ast.unparse(owner) in self.env.states
-                return "" if is_helper else name
-        return ""
-
     def _among_entries(self, left: ast.expr, right: ast.expr) -> ir.Expr:
         """`x in s` as `any(x == each for each in s)`."""
-        value = self.parse(left)
+        value = self.parser.parse(left)
         each = ast.copy_location(ast.Name("each", ast.Load()), right)
         with self.env.inner():
-            binders = self.binders([ast.comprehension(each, right, [], 0)])
-            entry = Parsed(self.parse(each), right)
-            same = self._comparison(left, entry, ast.Eq(), Parsed(value, left))
+            binders = self.binders.bind([ast.comprehension(each, right, [], 0)])
+            entry = Parsed(self.parser.parse(each), right)
+            same = self.comparison(left, entry, ast.Eq(), Parsed(value, left))
         found = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same)
-        return self.after_evaluating([value], found)
-
-    def binders(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
-        """See `binders.py`."""
-        raise NotImplementedError
+        return self.parser.after_evaluating([value], found)
 
     def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         """`n in Node`, which is true unless n is a sum beyond the last element."""
@@ -291,9 +301,11 @@ class Comparisons(Names):
             self.source.error(right, f"`in` needs a set, got the type {type_}", "remove the test")
         if not self._is_element(left, type_):
             return self._among_entries(left, right)
-        element = self.parse(left, type_)
+        element = self.parser.parse(left, type_)
         if not type_.ordered:
-            return self.after_evaluating([element], ir.Const(type=BOOL, value=True, place=place))
+            return self.parser.after_evaluating(
+                [element], ir.Const(type=BOOL, value=True, place=place)
+            )
         each = ir.Name(type=type_, name=self.env.unique("each"))
         same = ir.Compare(type=BOOL, operator="==", left=element, right=each, place=place)
         binders = (ir.Binder(each.name, type_, ir.SortDomain(type_)),)
@@ -307,9 +319,9 @@ class Comparisons(Names):
             self.source.error(right, "`in ()` is always false", "write the values: x in (a, b)")
         pairs = [self._compared(left, choice) for choice in right.elts]
         if any(isinstance(a.type, TupleType) for a, _ in pairs):
-            equal = tuple(self._comparison(left, left, ast.Eq(), choice) for choice in right.elts)
+            equal = tuple(self.comparison(left, left, ast.Eq(), choice) for choice in right.elts)
             some = ir.Junction(type=BOOL, operator="or", operands=equal, place=place)
-            return self.after_evaluating([choice for _, choice in pairs], some)
+            return self.parser.after_evaluating([choice for _, choice in pairs], some)
         later = [choice for _, choice in pairs[1:]]
         partial = ir.may_lack_value(*later) or ir.may_leave_scope(*later)
         if ir.may_lack_value(*later) and all(choice.type != INT for _, choice in pairs):
@@ -319,7 +331,7 @@ class Comparisons(Names):
         ]
         found = ir.Junction(type=BOOL, operator="or", operands=tuple(tests), place=place)
         # No set holds plain numbers. Local names evaluate them all before the first comparison.
-        return self.after_evaluating([*pairs[0], *later] if partial else [], found)
+        return self.parser.after_evaluating([*pairs[0], *later] if partial else [], found)
 
     @staticmethod
     def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
@@ -358,3 +370,26 @@ def _order_of_members(test: ir.Compare, type_: EnumType) -> ir.Expr:
     )
     never = ir.Const(type=BOOL, value=False)
     return ir.Junction(type=BOOL, operator="or", operands=(never, *cases), place=test.place)
+
+
+def listed_as(parser: Parser, node: ast.expr) -> str:
+    """`list` or `tuple` if Python makes one for a value that is a set or a sequence here."""
+    match node:
+        case ast.ListComp():
+            return "list"
+        case ast.Call(func=function) if parser.called(function) in (list, tuple):
+            return ast.unparse(function)
+        case ast.Name(id=name) if name in parser.env.locals:
+            return parser.env.listed.get(name, "")
+    return ""
+
+
+def instead_of_order(type_: Type) -> str:
+    """How to compare values of a type that has no order."""
+    if isinstance(type_, SortType):
+        return f"declare `class {type_}(Ordered)`"
+    if isinstance(type_, RecordType):
+        fields = [f"x.{name}" for name, of in type_.fields if is_ordered(of)]
+        if fields:
+            return f"compare their fields: ({', '.join(fields)})"
+    return "only numbers, elements of an Ordered sort and tuples of these are ordered"

@@ -6,16 +6,24 @@ import ast
 from dataclasses import replace
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.expressions.maps import Maps
+from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.coercions import coerce, common_type
+from ionian.spec.language.parsing.expressions.comparisons import Comparisons, instead_of_order
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import BOOL, INT, TupleType, Type, content_of, is_ordered
 
 
-class Extrema(Maps):
+class Extrema(Part):
     """Turns the calls of `min` and `max` into IR."""
 
-    def _extremum(self, node: ast.Call, operator: str) -> ir.Expr:
+    def __init__(self, parser: Parser, binders: Binders, comparisons: Comparisons) -> None:
+        super().__init__(parser)
+        self.binders, self.comparisons = binders, comparisons
+
+    def extremum(self, node: ast.Call, operator: str) -> ir.Expr:
+        """A call of `min` or `max`, as `operator` says."""
         options = {keyword.arg: keyword.value for keyword in node.keywords}
         default = options.pop("default", None) if len(node.args) == 1 else None
         if "key" in options and node.args:
@@ -43,13 +51,15 @@ class Extrema(Maps):
         self.source.error(node, found, f"make `{name}` a parameter of the action, with {guard}")
 
     def _of_values(self, node: ast.Call, operator: str, given: list[ast.expr]) -> ir.Expr:
-        found, *others = (self.value(each) for each in given)
+        found, *others = (self.parser.value(each) for each in given)
         for other in others:
             found, other = self._of_one_type(node, found, other)
             self._check_order(node, operator, found.type)
             if isinstance(found.type, TupleType):
                 wins = ast.GtE() if operator == "max" else ast.LtE()
-                test = self._comparison(node, Parsed(found, node), wins, Parsed(other, node))
+                test = self.comparisons.comparison(
+                    node, Parsed(found, node), wins, Parsed(other, node)
+                )
                 found = ir.Conditional(type=found.type, condition=test, then=found, otherwise=other)
             else:
                 found = ir.Extremum(type=found.type, operator=operator, left=found, right=other)
@@ -57,28 +67,28 @@ class Extrema(Maps):
 
     def _of_one_type(self, node: ast.Call, a: ir.Expr, b: ir.Expr) -> tuple[ir.Expr, ir.Expr]:
         """Two values, either of which a call may return."""
-        type_ = self.common_type(a, b)
+        type_ = common_type(a, b)
         if a.type != b.type:
-            self.convert(node, type_)
+            self.parser.convert(node, type_)
         first, last = Parsed(a, node.args[0]), Parsed(b, node.args[-1])
-        return self.coerce(first, a, type_), self.coerce(last, b, type_)
+        return coerce(self.parser, first, a, type_), coerce(self.parser, last, b, type_)
 
     def _of_generator(self, node: ast.Call, operator: str, default: ast.expr | None) -> ir.Expr:
-        generator = self.generator_over(node.args[0])
+        generator = self.binders.generator_over(node.args[0])
         with self.env.inner():
-            binders = self.binders(generator.generators)
-            body = self.parse(generator.elt)
+            binders = self.binders.bind(generator.generators)
+            body = self.parser.parse(generator.elt)
             # Python returns a single None without comparing it.
-            body = self.coerce(generator.elt, body, content_of(body.type))
+            body = coerce(self.parser, generator.elt, body, content_of(body.type))
         self._check_order(node, operator, body.type)
         found = self._over(operator, binders, body)
         if default is None:
             return found
-        found, otherwise = self._of_one_type(node, found, self.parse(default))
+        found, otherwise = self._of_one_type(node, found, self.parser.parse(default))
         true = ir.Const(type=BOOL, value=True)
         exists = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=true)
         chosen = ir.Conditional(type=found.type, condition=exists, then=found, otherwise=otherwise)
-        return self.after_evaluating([otherwise], chosen)
+        return self.parser.after_evaluating([otherwise], chosen)
 
     def _over(self, operator: str, binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
         """Each value of an extreme tuple is extreme among the tuples that tie before it."""
@@ -92,7 +102,9 @@ class Extrema(Maps):
             if isinstance(part.type, TupleType):
                 return tuple_of(map(extreme, parts(part)))
             tied = (*outer, replace(last, filters=(*last.filters, *ties)))
-            value = self._over(operator, tied, self.after_evaluating([] if ties else [body], part))
+            value = self._over(
+                operator, tied, self.parser.after_evaluating([] if ties else [body], part)
+            )
             name = ir.Name(type=part.type, name=self.env.unique(operator))
             lets.append(ir.Let(name=name.name, value=replace(value, place=body.place)))
             ties.append(ir.Compare(type=BOOL, operator="==", left=part, right=name))
@@ -107,4 +119,4 @@ class Extrema(Maps):
                 self._check_order(node, operator, part)
         elif type_ != INT and not is_ordered(type_):
             found = f"`{operator}` cannot compare values of type {type_}"
-            self.source.error(node, found, self.instead_of_order(type_))
+            self.source.error(node, found, instead_of_order(type_))

@@ -8,13 +8,13 @@ from __future__ import annotations
 import ast
 import enum
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, NoReturn
+from typing import Any, NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.declarations.tables import Row, missing_key, value_of_row
 from ionian.spec.language.introspection.snapshots import contents, is_record
+from ionian.spec.language.parsing.context import Fixed, Part
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -30,35 +30,12 @@ from ionian.spec.language.types import (
 )
 from ionian.spec.language.values import Map, Ordered, Sort, sort_key
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.expressions.operators import Operators
-
 EMPTY = SetType(NoneType())
 NAMED_ELEMENTS = "to name them, declare `class {0}(Ordered)` or an enumeration"
 
 
-@dataclass(frozen=True)
-class Fixed:
-    """A fixed value, or the entry of a fixed table that some keys select."""
-
-    name: str
-    node: ast.expr
-    keys: tuple[ir.Expr, ...]
-    rows: tuple[tuple[tuple[Any, ...], Any], ...]
-    """Each choice of the keys, with the value for it."""
-    default: ast.expr | None = None
-    """After `.get`: the value for all other keys."""
-
-    def has(self, *classes: type) -> bool:
-        """Whether the value may be of one of these classes."""
-        return any(isinstance(value, classes) for _, value in self.rows)
-
-
-class Constants:
+class Constants(Part):
     """Turns the parts of fixed values into IR."""
-
-    def __init__(self, parser: Operators) -> None:
-        self.parser, self.source, self.definitions = parser, parser.source, parser.definitions
 
     def _refuse(self, fixed: Fixed, found: str, instead: str) -> NoReturn:
         self.source.error(fixed.node, f"`{fixed.name}` {found}", instead)

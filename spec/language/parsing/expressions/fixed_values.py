@@ -11,16 +11,17 @@ import ast
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from operator import itemgetter
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.tables import Row, has_row, value_of_row
 from ionian.spec.language.introspection.snapshots import is_fixed
+from ionian.spec.language.parsing.context import Fixed
+from ionian.spec.language.parsing.expressions.coercions import coerce
 from ionian.spec.language.parsing.expressions.fixed_constants import (
     EMPTY,
     NAMED_ELEMENTS,
     Constants,
-    Fixed,
     merged_type,
     order,
 )
@@ -42,25 +43,17 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import Map, Ordered, sort_key
 from ionian.spec.language.values.tuples import FIELDS
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.expressions.operators import Operators
-
 _COLLECTIONS = (set, frozenset, tuple, list, dict)
 
 
 class FixedValues(Constants):
     """Finds the fixed values in the expressions of one definition, and turns them into IR."""
 
-    def __init__(self, parser: Operators, named: Callable[[ast.expr], Any]) -> None:
-        super().__init__(parser)
-        self.named = named
-        """Gives the object that a name of the file or the class denotes."""
-
     def find(self, node: ast.expr) -> Fixed | None:
         """The fixed value that an expression names. None for any other expression."""
         match node:
             case ast.Name(id=name) | ast.Attribute(attr=name):
-                value = self.named(node)
+                value = self.parser.global_value(node)
                 if is_fixed(value):
                     self.definitions.note_fixed(value)
                     return Fixed(name, node, (), (((), value),))
@@ -102,7 +95,7 @@ class FixedValues(Constants):
     def _key(self, node: ast.expr, key: ir.Expr) -> ir.Expr:
         """A key for which a table must have an entry, so it cannot be None."""
         if isinstance(key.type, OptionType):
-            return self.parser.coerce(node, key, key.type.of)
+            return coerce(self.parser, node, key, key.type.of)
         return key
 
     def _parts(self, fixed: Fixed, value: Any, node: ast.expr) -> tuple[Any, ...]:

@@ -5,28 +5,34 @@ from __future__ import annotations
 import ast
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
+from ionian.spec.language.parsing.context import Parser, Part, map_form
+from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.fixed_constants import numbers
-from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.names import map_keys
+from ionian.spec.language.parsing.signatures import plain_arguments
 from ionian.spec.language.types import KeyType, MapType, SetType, SortType, Type
 
 
-class Maps(Arithmetic):
+class Maps(Part):
     """Turns the calls of `Map` into IR."""
 
-    def _DictComp(self, node: ast.DictComp | ast.Dict, expected: Type | None) -> ir.Expr:
+    def __init__(self, parser: Parser, fixed: FixedValues, binders: Binders) -> None:
+        super().__init__(parser)
+        self.fixed, self.binders = fixed, binders
+
+    def dictionary(self, node: ast.DictComp | ast.Dict, expected: Type | None) -> ir.Expr:
+        """`{k: value for k in Node}` or `{Node(0): a}`, without `Map` around it."""
         if isinstance(node, ast.Dict) and not node.keys:
             form = "set()" if isinstance(expected, SetType) else map_form(expected)
             self.source.error(node, "`{}` is a dictionary without keys", f"write {form}")
         call = ast.copy_location(ast.Call(ast.Name("Map"), [node], []), node)
-        found = self._map_call(call, expected)
-        self.convert(node, found.type)
+        found = self.map_call(call, expected)
+        self.parser.convert(node, found.type)
         return found
 
-    def _Dict(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
-        return self._DictComp(node, expected)
-
-    def _map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+    def map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        """`Map(...)` of a comprehension, a literal or a fixed table."""
         match node:
             case ast.Call(args=[ast.Dict() as literal], keywords=[]) if literal.keys:
                 return self._literal_map(literal, expected)
@@ -43,14 +49,14 @@ class Maps(Arithmetic):
             self.source.error(node, "a spec cannot use `**`", f"write {map_form(expected)}")
         wanted = expected.value if isinstance(expected, MapType) else None
         with self.env.inner():
-            binders = self.binders(comprehension.generators)
-            value = self.kept(comprehension.value, wanted)
+            binders = self.binders.bind(comprehension.generators)
+            value = self.parser.kept(comprehension.value, wanted)
             keys = (
                 comprehension.key.elts
                 if isinstance(comprehension.key, ast.Tuple)
                 else [comprehension.key]
             )
-            used = [self.parse(k) if isinstance(k, ast.Name) else None for k in keys]
+            used = [self.parser.parse(k) if isinstance(k, ast.Name) else None for k in keys]
         names = [key.name if isinstance(key, ir.Name) else "" for key in used]
         total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
         if sorted(names) != sorted(b.name for b in binders) or not total:
@@ -63,12 +69,15 @@ class Maps(Arithmetic):
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
         return ir.MapComprehension(type=type_, binders=binders, value=value)
 
-    def _filled_map(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+    def filled(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        """`Map.filled(sorts, value)`."""
         form = "Map.filled((Term, Index), value)"
-        sorts, given = self._plain_arguments(node, 2, "the sorts of the keys, and a value", form)
+        sorts, given = plain_arguments(
+            self.source, node, 2, "the sorts of the keys, and a value", form
+        )
         binders = []
         for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
-            domain, of = self.domain(sort)
+            domain, of = self.binders.domain(sort)
             binders.append(ir.Binder(self.env.unique("key"), of, domain))
         keys = tuple(
             b.type
@@ -79,7 +88,7 @@ class Maps(Arithmetic):
             self.source.error(
                 sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}"
             )
-        value = self.kept(given, expected.value if isinstance(expected, MapType) else None)
+        value = self.parser.kept(given, expected.value if isinstance(expected, MapType) else None)
         return ir.MapComprehension(
             type=MapType(keys, value.type), binders=tuple(binders), value=value
         )
@@ -93,7 +102,7 @@ class Maps(Arithmetic):
             keys = self._literal_keys(key, wanted)
             if keys in entries:
                 self.source.error(key, f"the key `{ast.unparse(key)}` appears twice", "remove one")
-            entries[keys] = self.kept(value, wanted.value if wanted else None)
+            entries[keys] = self.parser.kept(value, wanted.value if wanted else None)
             types = tuple(part.type for part in keys if isinstance(part.type, KeyType))
             wanted = wanted or MapType(types, entries[keys].type)
         assert wanted is not None
@@ -102,7 +111,11 @@ class Maps(Arithmetic):
 
     def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:
         parts = node.elts if isinstance(node, ast.Tuple) else [node]
-        keys = self.keys(node, wanted, node) if wanted else tuple(map(self.parse, parts))
+        keys = (
+            map_keys(self.parser, node, wanted, node)
+            if wanted
+            else tuple(map(self.parser.parse, parts))
+        )
         if not keys or not all(
             isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys
         ):

@@ -9,11 +9,13 @@ from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.plain_values import TUPLE
+from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.expressions.fixed_constants import number
-from ionian.spec.language.parsing.expressions.sequences import Sequences
+from ionian.spec.language.parsing.expressions.helper_calls import property_value
+from ionian.spec.language.parsing.expressions.sequences import Sequences, end_of
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.conversions import Site
-from ionian.spec.language.source import count
+from ionian.spec.language.source import Source, count
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -31,10 +33,15 @@ from ionian.spec.language.values import Ordered, Sort
 from ionian.spec.language.values.tuples import FIELDS
 
 
-class Names(Sequences):
+class Names(Part):
     """Turns whatever reads a value into IR."""
 
-    def _Constant(self, node: ast.Constant, expected: Type | None) -> ir.Expr:
+    def __init__(self, parser: Parser, sequences: Sequences) -> None:
+        super().__init__(parser)
+        self.sequences = sequences
+
+    def literal(self, node: ast.Constant, expected: Type | None) -> ir.Expr:
+        """A bool, a number or None."""
         if isinstance(node.value, bool):
             return ir.Const(type=BOOL, value=node.value)
         if node.value is None:
@@ -47,7 +54,8 @@ class Names(Sequences):
             "use an enumeration or an element of a sort",
         )
 
-    def _Name(self, node: ast.Name, expected: Type | None) -> ir.Expr:
+    def name(self, node: ast.Name, expected: Type | None) -> ir.Expr:
+        """A local name, or a number of the module."""
         if node.id in self.env.locals:
             unique, type_ = self.env.locals[node.id]
             return self.env.entries.get(unique) or ir.Name(type=type_, name=unique)
@@ -73,10 +81,14 @@ class Names(Sequences):
                 "a function outside the class has no `self`",
                 "write it as a method of the protocol",
             )
-        if any(self._global(node) is owner for owner in self.definitions.members.owners):
+        if any(
+            self.parser.global_value(node) is owner for owner in self.definitions.members.owners
+        ):
             instead = "write self.name for a member, or super().name(...) for an inherited method"
             self.source.error(node, f"`{node.id}` is a class, not a state", instead)
-        if isinstance(sort := self._global(node), type) and issubclass(sort, Sort | Ordered):
+        if isinstance(sort := self.parser.global_value(node), type) and issubclass(
+            sort, Sort | Ordered
+        ):
             instead = f"write set({node.id}) for all its elements"
             self.source.error(node, f"`{node.id}` is a sort, not a value", instead)
         if node.id in self.source.local and node.id not in self.source.names:
@@ -98,18 +110,19 @@ class Names(Sequences):
 
     def _fixed_number(self, node: ast.expr) -> ir.Expr | None:
         """A number or a truth value that the module or the class sets."""
-        value = self._global(node)
+        value = self.parser.global_value(node)
         if type(value) is int:
             return number(value)
         return ir.Const(type=BOOL, value=value) if type(value) is bool else None
 
-    def _Attribute(self, node: ast.Attribute, expected: Type | None) -> ir.Expr:
+    def attribute(self, node: ast.Attribute, expected: Type | None) -> ir.Expr:
+        """A variable, a member of an enumeration, a field, or an end of a sequence."""
         if isinstance(node.value, ast.Name) and node.value.id not in self.env.locals:
             if node.value.id in self.env.states:
                 primed = self.env.states[node.value.id]
-                known = self._fixed_number(node) or self._property(node, None)
-                return known or self._variable(node, primed)
-            owner = self._global(node.value)
+                known = self._fixed_number(node) or property_value(self.parser, node, None)
+                return known or variable_read(self.parser, node, primed)
+            owner = self.parser.global_value(node.value)
             if isinstance(owner, type) and issubclass(owner, enum.Enum):
                 type_ = type_of_class(self.source, node, owner)
                 assert isinstance(type_, EnumType)
@@ -120,14 +133,14 @@ class Names(Sequences):
                         nearest_or(node.attr, type_.members, f"it has {', '.join(type_.members)}"),
                     )
                 return ir.Const(type=type_, value=type_.members.index(node.attr))
-        owner_expr = self.value(node.value)
+        owner_expr = self.parser.value(node.value)
         if isinstance(owner_expr.type, TupleType):
             instead = f"write {ast.unparse(node.value)}[0] for its first value"
             self.source.error(node, f"a tuple has no field `{node.attr}`", instead)
         if isinstance(owner_expr.type, RecordType):
             field_type = owner_expr.type.field_type(node.attr)
             if field_type is None:
-                if computed := self._property(node, owner_expr):
+                if computed := property_value(self.parser, node, owner_expr):
                     return computed
                 fields = [name for name, _ in owner_expr.type.fields]
                 self.source.error(
@@ -139,34 +152,11 @@ class Names(Sequences):
         if isinstance(owner_expr.type, (SeqType, WindowType)) and node.attr in ("last", "after"):
             return ir.Bound(type=owner_expr.type.index, sequence=owner_expr, which=node.attr)
         if isinstance(owner_expr.type, SeqType) and node.attr in ("head", "tail"):
-            return self._end(owner_expr, owner_expr.type, node.attr, self.source.place(node))
+            return end_of(owner_expr, owner_expr.type, node.attr, self.source.place(node))
         self.source.error(
             node,
             f"a value of type {owner_expr.type} has no `.{node.attr}`",
             "only records have fields; a sequence has .last, .head, .tail and .indices()",
-        )
-
-    def _property(self, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
-        """See `calls.py`."""
-        raise NotImplementedError
-
-    @staticmethod
-    def _end(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:
-        """The first entry of a sequence, or all others."""
-        if which == "head":
-            return ir.At(
-                type=type_.of,
-                sequence=sequence,
-                position=ir.Const(type=type_.index, value=1),
-                place=place,
-            )
-        last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=place)
-        return ir.Part(
-            type=type_,
-            sequence=sequence,
-            first=ir.Const(type=type_.index, value=2),
-            last=last,
-            place=place,
         )
 
     def _variable(self, node: ast.Attribute, primed: bool) -> ir.Expr:
@@ -193,14 +183,15 @@ class Names(Sequences):
             self.source.error(node, f"unknown variable `{node.attr}`", instead)
         return ir.Read(type=variable.type, variable=node.attr, primed=primed)
 
-    def _Subscript(self, node: ast.Subscript, expected: Type | None) -> ir.Expr:
-        base = self.value(node.value)
+    def subscript(self, node: ast.Subscript, expected: Type | None) -> ir.Expr:
+        """An entry of a map, a sequence or a tuple."""
+        base = self.parser.value(node.value)
         if isinstance(base.type, MapType):
-            return self.entry_of(base, self.keys(node.slice, base.type, node))
+            return entry_of(base, map_keys(self.parser, node.slice, base.type, node))
         if isinstance(base.type, (SeqType, WindowType)):
-            return self.subscript_of_sequence(node, base)
+            return self.sequences.subscript(node, base)
         if isinstance(base.type, TupleType):
-            return self._item(node, base, self.signed_number(node.slice))
+            return self._item(node, base, self.parser.signed_number(node.slice))
         self.source.error(
             node,
             f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries",
@@ -216,17 +207,18 @@ class Names(Sequences):
             return ir.Entry(type=type_, map=whole, keys=keys)
         return ir.Read(type=type_, variable=whole.variable, keys=keys, primed=whole.primed)
 
-    def _Tuple(self, node: ast.Tuple, expected: Type | None) -> ir.Expr:
+    def tuple_literal(self, node: ast.Tuple, expected: Type | None) -> ir.Expr:
+        """`(a, b)`, which is a sequence where one is expected."""
         wanted = expected and content_of(expected)
         if isinstance(wanted, SeqType):
-            return self._List(node, wanted)
+            return self.sequences.literal(node, wanted)
         if not 0 < len(node.elts) <= len(FIELDS):
             found = f"a tuple has 1 to {len(FIELDS)} values, got {len(node.elts)}"
             self.source.error(node, found, "use a @record")
         if isinstance(wanted, TupleType) and len(wanted.parts) == len(node.elts):
-            whole = tuple_of(map(self.kept, node.elts, wanted.parts))
+            whole = tuple_of(map(self.parser.kept, node.elts, wanted.parts))
         else:
-            whole = tuple_of(map(self.kept, node.elts))
+            whole = tuple_of(map(self.parser.kept, node.elts))
         self.source.edits.setdefault(Site.of(node), TUPLE)
         return whole
 
@@ -237,13 +229,13 @@ class Names(Sequences):
             self.source.error(node.slice, found, f"write a number from 0 to {len(values) - 1}")
         chosen = values.pop(index)
         is_field = isinstance(chosen, ir.Field) and chosen.record is whole
-        return chosen if is_field else self.after_evaluating(values, chosen)
+        return chosen if is_field else self.parser.after_evaluating(values, chosen)
 
     def unpacked(self, target: ast.expr, value: ir.Expr) -> list[tuple[ast.expr, ir.Expr]]:
         """Each simple target within one such as `a, (b, c)`, with its part of a value."""
         if not isinstance(target, ast.Tuple):
             return [(target, value)]
-        value, text = self._unwrapped(value), ast.unparse(target)
+        value, text = unwrap(value), ast.unparse(target)
         if not isinstance(value.type, TupleType):
             instead = "use one name"
             if isinstance(value.type, RecordType):
@@ -258,8 +250,10 @@ class Names(Sequences):
     def keys(self, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
         """The keys between the brackets of a map read or store."""
         given = node.elts if isinstance(node, ast.Tuple) else [node]
-        if len(given) == 1 < len(type_.keys) and isinstance(self.parse(node).type, TupleType):
-            return tuple(parts(self.parse(node, TupleType.of(type_.keys))))
+        if len(given) == 1 < len(type_.keys) and isinstance(
+            self.parser.parse(node).type, TupleType
+        ):
+            return tuple(parts(self.parser.parse(node, TupleType.of(type_.keys))))
         if len(given) != len(type_.keys):
             keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
             self.source.error(
@@ -267,4 +261,72 @@ class Names(Sequences):
                 f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
                 f"this map takes {keys}, separated by commas",
             )
-        return tuple(self.parse(part, key) for part, key in zip(given, type_.keys, strict=True))
+        return tuple(
+            self.parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True)
+        )
+
+
+def variable_read(parser: Parser, node: ast.Attribute, primed: bool) -> ir.Expr:
+    """`self.x` for a variable or a constant of the scope. `primed` means the next state."""
+    if node.attr in parser.definitions.refused:
+        raise parser.definitions.refused[node.attr]
+    if node.attr in parser.definitions.constants:
+        return ir.Constant(
+            type=BOOL if node.attr in parser.definitions.switches else INT, name=node.attr
+        )
+    variable = parser.definitions.variables.get(node.attr)
+    if variable is None:
+        known = [*parser.definitions.variables, *parser.definitions.constants]
+        instead = nearest_or(
+            node.attr,
+            known,
+            f"declare it in the class body, which has {', '.join(known) or 'none'}",
+        )
+        if node.attr in parser.definitions.methods:
+            instead = f"it is a method: call it, self.{node.attr}(...)"
+            if parser.definitions.methods[node.attr].mark:
+                instead = f"to ask whether an action is enabled, write enabled({ast.unparse(node)})"
+        parser.source.error(node, f"unknown variable `{node.attr}`", instead)
+    return ir.Read(type=variable.type, variable=node.attr, primed=primed)
+
+
+def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
+    """The entry of a map at some keys."""
+    assert isinstance(whole.type, MapType)
+    type_ = whole.type.value
+    if not isinstance(whole, ir.Read) or whole.keys:
+        return ir.Entry(type=type_, map=whole, keys=keys)
+    return ir.Read(type=type_, variable=whole.variable, keys=keys, primed=whole.primed)
+
+
+def unpacked(source: Source, target: ast.expr, value: ir.Expr) -> list[tuple[ast.expr, ir.Expr]]:
+    """Each simple target within one such as `a, (b, c)`, with its part of a value."""
+    if not isinstance(target, ast.Tuple):
+        return [(target, value)]
+    value, text = unwrap(value), ast.unparse(target)
+    if not isinstance(value.type, TupleType):
+        instead = "use one name"
+        if isinstance(value.type, RecordType):
+            instead += f", then read its fields: m.{value.type.fields[0][0]}"
+        source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+    values = parts(value)
+    if len(values) != len(target.elts) or any(isinstance(e, ast.Starred) for e in target.elts):
+        instead = f"write {count(len(values), 'name')}, with _ for a value that is not needed"
+        source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+    pairs = zip(target.elts, values, strict=True)
+    return [pair for name, part in pairs for pair in unpacked(source, name, part)]
+
+
+def map_keys(parser: Parser, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
+    """The keys between the brackets of a map read or store."""
+    given = node.elts if isinstance(node, ast.Tuple) else [node]
+    if len(given) == 1 < len(type_.keys) and isinstance(parser.parse(node).type, TupleType):
+        return tuple(parts(parser.parse(node, TupleType.of(type_.keys))))
+    if len(given) != len(type_.keys):
+        keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
+        parser.source.error(
+            whole,
+            f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
+            f"this map takes {keys}, separated by commas",
+        )
+    return tuple(parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True))

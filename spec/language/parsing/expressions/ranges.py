@@ -3,23 +3,21 @@
 from __future__ import annotations
 
 import ast
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import conversion_of_range
+from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.parsing.environment import Environment
+from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.scope_bounds.conditions import TRUE, defined_if
 from ionian.spec.language.types import BOOL, INT, SeqType, SortType
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.environment import Environment
-    from ionian.spec.language.parsing.expressions.operators import Operators
 
-
-def range_binder(parser: Operators, name: str, call: ast.Call) -> ir.Binder:
+def range_binder(parser: Parser, name: str, call: ast.Call) -> ir.Binder:
     """Bind the name. A range is undefined if its bound x or x + 1 has an x beyond the scope."""
     source, place = parser.source, parser.source.place(call)
-    *starts, stop = (parser.number(bound, parser.parse(bound)) for bound in call.args)
+    *starts, stop = (as_number(parser, bound, parser.parse(bound)) for bound in call.args)
     sort = sort_of_number(stop, parser.env)
     if starts[1:] or sort is None or not all(map(ir.never_negative, starts)):
         found = "`range` needs bounds that are elements of an ordered sort, and takes no step"

@@ -10,18 +10,21 @@ import ast
 from dataclasses import replace
 from typing import NoReturn
 
-from ionian.spec.language import ir
+from ionian.spec.language import ir, values
+from ionian.spec.language.declarations.annotations import read_type
+from ionian.spec.language.parsing.context import Parser, Part
 from ionian.spec.language.parsing.expressions.elements import moved
-from ionian.spec.language.parsing.expressions.operators import Operators, in_sum
+from ionian.spec.language.parsing.expressions.operators import in_sum, size_of
 from ionian.spec.language.types import BOOL, INT, SeqType, SortType, Type, WindowType, content_of
 
 _FURTHEST_FROM_END = 16
 
 
-class Sequences(Operators):
+class Sequences(Part):
     """Turns the uses of sequences that look like those of lists into IR."""
 
-    def _List(self, node: ast.List | ast.Tuple, expected: Type | None) -> ir.Expr:
+    def literal(self, node: ast.List | ast.Tuple, expected: Type | None) -> ir.Expr:
+        """`[a, b]`, which takes its type from its place."""
         type_ = expected and content_of(expected)
         if not isinstance(type_, SeqType):
             found = f"the list `{ast.unparse(node)}` is not used as a Seq here"
@@ -35,13 +38,13 @@ class Sequences(Operators):
         """`sequence + [a, b]`."""
         type_, place = sequence.type, self.source.place(entries)
         assert isinstance(type_, SeqType)
-        self.convert(entries, type_)
+        self.parser.convert(entries, type_)
         for node in entries.elts:
-            entry = self.kept(node, type_.of)
+            entry = self.parser.kept(node, type_.of)
             sequence = ir.Append(type=type_, sequence=sequence, entry=entry, place=place)
         return sequence
 
-    def subscript_of_sequence(self, node: ast.Subscript, sequence: ir.Expr) -> ir.Expr:
+    def subscript(self, node: ast.Subscript, sequence: ir.Expr) -> ir.Expr:
         """An entry or a slice."""
         type_, text = sequence.type, ast.unparse(node.value)
         assert isinstance(type_, SeqType | WindowType)
@@ -59,9 +62,9 @@ class Sequences(Operators):
 
     def position(self, node: ast.expr, index: SortType, least: int = 1) -> ir.Expr:
         """A position in a sequence."""
-        number = self.signed_number(node)
+        number = self.parser.signed_number(node)
         if number is None:
-            return self.parse(node, index)
+            return self.parser.parse(node, index)
         if number < least:
             instead = "positions count from 1: write 1 for the first entry"
             self.source.error(node, f"a sequence has no entry at {number}", instead)
@@ -69,7 +72,7 @@ class Sequences(Operators):
 
     def _from_end(self, node: ast.expr | None) -> int:
         """2 for the index -2. It is 0 for anything but a negative number."""
-        if node is None or (number := self.signed_number(node)) is None or number >= 0:
+        if node is None or (number := self.parser.signed_number(node)) is None or number >= 0:
             return 0
         if number < -_FURTHEST_FROM_END:
             found = f"an index cannot be below -{_FURTHEST_FROM_END}"
@@ -87,7 +90,7 @@ class Sequences(Operators):
             return sequence
         back, one = self._from_end(given[0]), ir.Const(type=last.type, value=1)
         whole = ir.Part(type=sequence.type, sequence=sequence, first=one, last=last, place=place)
-        size, most = self.size_of(sequence, place), ir.Const(type=INT, value=back)
+        size, most = size_of(sequence, place), ir.Const(type=INT, value=back)
         is_short = ir.Compare(type=BOOL, operator="<", left=size, right=most, place=place)
         if bounds.lower:
             if_short, part = sequence, replace(whole, first=moved(last, 1 - back))
@@ -112,7 +115,50 @@ class Sequences(Operators):
 
     def _position_after(self, skipped: ast.expr, last: str) -> str:
         """The text of the first position of a slice that begins at an index."""
-        number = self.signed_number(skipped)
+        number = self.parser.signed_number(skipped)
         if number is None:
             return f"{in_sum(skipped)} + 1"
         return str(number + 1) if number >= 0 else f"{last} - {-number - 1}"
+
+
+def empty_sequence(parser: Parser, node: ast.expr, expected: Type | None) -> ir.Expr | None:
+    """`Seq.empty(Index)` where the context knows the type of the entries, else None."""
+    if not (
+        isinstance(node, ast.Call)
+        and isinstance(node.func, ast.Attribute)
+        and node.func.attr == "empty"
+        and isinstance(expected, SeqType)
+    ):
+        return None
+    if parser.global_value(node.func.value) is not values.Seq:
+        return None
+    if (
+        len(node.args) != 1
+        or node.keywords
+        or read_type(parser.source, node.args[0]) != expected.index
+    ):
+        parser.source.error(
+            node,
+            f"`{ast.unparse(node)}` is not of type {expected}",
+            f"write Seq.empty({expected.index})",
+        )
+    return ir.EmptySeq(type=expected, place=parser.source.place(node))
+
+
+def end_of(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:
+    """The first entry of a sequence, or all others."""
+    if which == "head":
+        return ir.At(
+            type=type_.of,
+            sequence=sequence,
+            position=ir.Const(type=type_.index, value=1),
+            place=place,
+        )
+    last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=place)
+    return ir.Part(
+        type=type_,
+        sequence=sequence,
+        first=ir.Const(type=type_.index, value=2),
+        last=last,
+        place=place,
+    )

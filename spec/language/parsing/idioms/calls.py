@@ -5,18 +5,23 @@ from __future__ import annotations
 import ast
 import copy
 import itertools
-from typing import TYPE_CHECKING
 
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.idioms.operands import with_entry, without_operator
 from ionian.spec.language.rewriting.templates import expression, moved, names_in
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.expressions.operators import Operators
+
+def simplified(parser: Parser, node: ast.expr) -> ast.expr:
+    """The simpler expression that an idiom means, which CPython then runs, too."""
+    simpler = meaning_of(parser, node)
+    if simpler is not None:
+        parser.replace(node, simpler)
+    return simpler or node
 
 
-def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
+def meaning_of(parser: Parser, node: ast.expr) -> ast.expr | None:
     """A simpler expression of the same value. None if there is none."""
     match node:
         case ast.Call(ast.Attribute(owner, "fromkeys"), [keys, *value], []) if (
@@ -57,8 +62,8 @@ def meaning_of(parser: Operators, node: ast.expr) -> ast.expr | None:
 _COPYING = (list, tuple, dict, copy.copy, copy.deepcopy)
 
 
-def _method(parser: Operators, call: ast.Call, owner: ast.expr, name: str) -> ast.expr | None:
-    if fixed := parser.fixed.find(owner):
+def _method(parser: Parser, call: ast.Call, owner: ast.expr, name: str) -> ast.expr | None:
+    if fixed := parser.find_fixed(owner):
         is_copy = name == "copy" and not call.args and fixed.has(set, frozenset)
         return expression(call, "set(S)", S=owner) if is_copy else None
     is_listed = isinstance(meaning_of(parser, owner) or owner, ast.ListComp)
@@ -81,7 +86,7 @@ def _method(parser: Operators, call: ast.Call, owner: ast.expr, name: str) -> as
     return None
 
 
-def _copy(parser: Operators, call: ast.Call, given: ast.expr) -> ast.expr | None:
+def _copy(parser: Parser, call: ast.Call, given: ast.expr) -> ast.expr | None:
     function = parser.called(call.func)
     given = meaning_of(parser, given) or given
     is_list = function in (list, tuple)
@@ -90,7 +95,7 @@ def _copy(parser: Operators, call: ast.Call, given: ast.expr) -> ast.expr | None
             return ast.copy_location(ast.ListComp(entry, loops), call) if is_list else None
         case ast.Call(ast.Attribute(attr="values"), []) if is_list:
             return expression(call, "[each for each in S]", S=given)
-    if isinstance(parser.called(given), type) or parser.fixed.find(given):
+    if isinstance(parser.called(given), type) or parser.find_fixed(given):
         return None
     match parser.type_of(given):
         case MapType(keys=keys) if not is_list:
@@ -101,7 +106,7 @@ def _copy(parser: Operators, call: ast.Call, given: ast.expr) -> ast.expr | None
     return given if function in (copy.copy, copy.deepcopy) else None
 
 
-def _over_both_orders(parser: Operators, call: ast.Call, each: ast.GeneratorExp) -> ast.expr | None:
+def _over_both_orders(parser: Parser, call: ast.Call, each: ast.GeneratorExp) -> ast.expr | None:
     """`all(... for a, b in combinations(s, 2))`, if a and b can be swapped."""
     match each.generators:
         case [
@@ -141,7 +146,7 @@ def _form(node: object, renamed: dict[str, str]) -> str:
 
 
 def with_defaults(
-    parser: Operators, call: ast.Call, defaults: dict[str, ast.expr | None], origin: Source
+    parser: Parser, call: ast.Call, defaults: dict[str, ast.expr | None], origin: Source
 ) -> ast.Call:
     """A call that names the default of each argument that it leaves out, for its conversion."""
     given = {*list(defaults)[: len(call.args)], *(keyword.arg for keyword in call.keywords)}
@@ -158,7 +163,7 @@ def with_defaults(
     return whole
 
 
-def _means_the_same(parser: Operators, value: ast.expr, origin: Source) -> bool:
+def _means_the_same(parser: Parser, value: ast.expr, origin: Source) -> bool:
     names = names_in(value)
     is_hidden = names & {*parser.env.locals, *parser.env.states, *parser.source.local}
     return not is_hidden and all(parser.source.names.get(n) is origin.names.get(n) for n in names)

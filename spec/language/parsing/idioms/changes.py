@@ -3,18 +3,16 @@
 from __future__ import annotations
 
 import ast
-from typing import TYPE_CHECKING
 
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.idioms.operands import with_entry
 from ionian.spec.language.rewriting.desugaring import used_as, written_out
+from ionian.spec.language.rewriting.origins import ORIGINS, Origin
 from ionian.spec.language.rewriting.templates import assignment, expression, names_in
 from ionian.spec.language.types import SeqType, SetType
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.statements.assignments import Stores
 
-
-def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
+def as_assignment(parser: Parser, line: ast.stmt) -> ast.Assign | None:
     """The assignment that a statement means. None if it is no such change."""
     match line:
         case ast.AugAssign(target=ast.Subscript(ast.Subscript())):
@@ -30,17 +28,17 @@ def as_assignment(parser: Stores, line: ast.stmt) -> ast.Assign | None:
             return None
     if found is not None:
         ast.copy_location(found, line)
-        vars(found)["made"] = ("assignment",)
+        ORIGINS[found] = Origin(made=("assignment",))
     return found
 
 
 def _after_call(
-    parser: Stores, call: ast.Call, owner: ast.expr, result: ast.Name | None
+    parser: Parser, call: ast.Call, owner: ast.expr, result: ast.Name | None
 ) -> ast.Assign | None:
     assert isinstance(call.func, ast.Attribute)
     if call.keywords or not isinstance(owner, ast.Attribute | ast.Subscript):
         return None
-    if parser.fixed.find(owner) or (result and result.id in names_in(owner)):
+    if parser.find_fixed(owner) or (result and result.id in names_in(owner)):
         return None
     target = used_as(owner, ast.Store())
     match parser.type_of(owner), call.func.attr, call.args:

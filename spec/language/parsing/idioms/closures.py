@@ -3,19 +3,17 @@
 from __future__ import annotations
 
 import ast
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_value_type
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.environment import Closure
+from ionian.spec.language.parsing.signatures import check_arguments
 from ionian.spec.language.rewriting.desugaring import free_names, stored_names
 from ionian.spec.language.types import Type
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.statements.bodies import BodyParser
 
-
-def define(parser: BodyParser, line: ast.stmt) -> bool:
+def define(parser: Parser, line: ast.stmt) -> bool:
     """Record the function that a statement defines. False if it defines none that can be read."""
     function: ast.FunctionDef | ast.Lambda
     match line:
@@ -36,11 +34,11 @@ def define(parser: BodyParser, line: ast.stmt) -> bool:
     return True
 
 
-def called(parser: BodyParser, call: ast.Call, closure: Closure) -> ir.Expr:
+def called(parser: Parser, call: ast.Call, closure: Closure) -> ir.Expr:
     """The value of a call."""
     env, function = parser.env, closure.function
     names = [parameter.arg for parameter in function.args.args]
-    parser.check_arguments(call, ast.unparse(call.func), names)
+    check_arguments(parser.source, call, ast.unparse(call.func), names)
     values = [parser.kept(given) for given in call.args]
     types: list[Type] = [value.type for value in values]
     closure.types[:] = closure.types or types

@@ -4,13 +4,11 @@ from __future__ import annotations
 
 import ast
 import functools
-from typing import TYPE_CHECKING
 
+from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.rewriting.origins import ORIGINS, origin_of
 from ionian.spec.language.rewriting.templates import expression, moved, union_of
 from ionian.spec.language.types import MapType, OptionType, is_ordered
-
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.expressions.operators import Operators
 
 
 def without_operator(node: ast.expr) -> ast.expr | None:
@@ -42,7 +40,7 @@ def _joined(parts: list[ast.expr], starred: str, single: str, both: str) -> ast.
     return functools.reduce(lambda a, b: expression(b, both, A=a, B=b), operands)
 
 
-def as_choice(parser: Operators, node: ast.BoolOp) -> ast.expr | None:
+def as_choice(parser: Parser, node: ast.BoolOp) -> ast.expr | None:
     """`x if x else y` for `x or y`, where x is an Option."""
     option, other, *more = node.values
     is_read = isinstance(option, ast.Name | ast.Attribute | ast.Subscript)
@@ -55,12 +53,12 @@ def as_choice(parser: Operators, node: ast.BoolOp) -> ast.expr | None:
     return expression(node, f"V if {test} else Y", X=option, V=moved(option, option, "or"), Y=other)
 
 
-def with_entry(parser: Operators, old: ast.expr, key: ast.expr, value: ast.expr) -> ast.expr | None:
+def with_entry(parser: Parser, old: ast.expr, key: ast.expr, value: ast.expr) -> ast.expr | None:
     """A map with one entry changed. The old entry is read, so the key must exist."""
-    type_ = None if parser.fixed.find(old) else parser.type_of(old)
+    type_ = None if parser.find_fixed(old) else parser.type_of(old)
     if not isinstance(type_, MapType) or type_.keys[1:]:
         return None
     text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
     found = expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
-    vars(found)["has_one_new_entry"] = True
+    ORIGINS[found] = origin_of(found)._replace(has_one_new_entry=True)
     return found

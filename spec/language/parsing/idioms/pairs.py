@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import ast
 import itertools
+from collections.abc import Callable
 from dataclasses import replace
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 
 from ionian.spec.language import ir
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.types import BOOL, INT, SeqType
-
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.expressions.binders import Binders
 
 
 class Iterations(NamedTuple):
@@ -21,7 +20,11 @@ class Iterations(NamedTuple):
     values: list[ir.Expr]
 
 
-def iterations_of(parser: Binders, call: ast.Call) -> Iterations | None:
+Product = Callable[[list[ast.expr]], Iterations]
+"""Gives the iterations over all combinations of the members of some collections."""
+
+
+def iterations_of(parser: Parser, call: ast.Call, product: Product) -> Iterations | None:
     """The iterations of a `for` over a call of one of these functions. None for any other."""
     function = parser.called(call.func)
     options = {keyword.arg: ast.unparse(keyword.value) for keyword in call.keywords}
@@ -29,15 +32,15 @@ def iterations_of(parser: Binders, call: ast.Call) -> Iterations | None:
     if not call.args:
         return None
     if function is zip and len(call.args) == 2 and options in ({}, {"strict": "False"}):
-        return _side_by_side(parser, *call.args)
+        return _side_by_side(parser, product, *call.args)
     if function is enumerate and others == ["1"]:
-        (binder,), (entry,) = _each(parser, call.args[:1])
+        (binder,), (entry,) = product(call.args[:1])
         if isinstance(entry, ir.At) and isinstance(entry.sequence.type, SeqType):
             return Iterations([binder], [ir.Ordinal(type=INT, of=entry.position), entry])
     if function is itertools.product and options in ({}, {"repeat": "2"}):
-        return _each(parser, call.args * (2 if options else 1))
+        return product(call.args * (2 if options else 1))
     if function in (itertools.permutations, itertools.combinations) and others == ["2"]:
-        (first, second), values = _each(parser, call.args[:1] * 2)
+        (first, second), values = product(call.args[:1] * 2)
         a, b = (ir.Name(type=binder.type, name=binder.name) for binder in (first, second))
         operator = "!=" if function is itertools.permutations else "<"
         if operator == "!=" or isinstance(first.domain, ir.IndexDomain):
@@ -46,23 +49,10 @@ def iterations_of(parser: Binders, call: ast.Call) -> Iterations | None:
     return None
 
 
-def _each(parser: Binders, collections: list[ast.expr]) -> Iterations:
-    found = Iterations([], [])
-    for node in collections:
-        if parser.fixed.find(node):
-            text = ast.unparse(node)
-            parser.source.error(
-                node, f"`{text}` is fixed", f"write a `for` of its own: for x in {text}"
-            )
-        domain, type_ = parser.domain(node)
-        name = ir.Name(type=type_, name=parser.env.unique("each"))
-        found.binders.append(ir.Binder(name.name, type_, domain))
-        found.values.append(parser.visited(node, domain, name))
-    return found
-
-
-def _side_by_side(parser: Binders, left: ast.expr, right: ast.expr) -> Iterations | None:
-    (binder, other), (a, b) = _each(parser, [left, right])
+def _side_by_side(
+    parser: Parser, product: Product, left: ast.expr, right: ast.expr
+) -> Iterations | None:
+    (binder, other), (a, b) = product([left, right])
     if not (isinstance(a, ir.At) and isinstance(b, ir.At) and binder.type == other.type):
         return None
     if not all(isinstance(entry.sequence.type, SeqType) for entry in (a, b)):

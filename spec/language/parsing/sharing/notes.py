@@ -11,6 +11,7 @@ from typing import TypeVar
 
 from ionian.spec.language import ir
 from ionian.spec.language.rewriting.desugaring import written_out
+from ionian.spec.language.rewriting.origins import origin_of
 from ionian.spec.language.types import MapType, SeqType, SetType, Type, closure, content_of
 
 N = TypeVar("N", ir.Expr, ir.Statement)
@@ -129,7 +130,7 @@ def note_for(
 ) -> ir.Note | None:
     """The note for an expression. `function` is what it calls, if that is a global name."""
     match node:
-        case ast.Name(id=name) if not vars(node).get("made"):
+        case ast.Name(id=name) if not origin_of(node).made:
             return Named(name, place)
         case ast.Call() if function in (frozenset, tuple):
             return Frozen()
@@ -141,7 +142,7 @@ def note_for(
             return Copied(place) if method == "copy" else OneValue()
         case ast.Subscript(slice=ast.Slice()) | ast.BinOp(right=ast.List() | ast.Tuple()):
             return Copied(place)
-    return OneNewEntry() if vars(node).get("has_one_new_entry") else None
+    return OneNewEntry() if origin_of(node).has_one_new_entry else None
 
 
 def noted(node: N, note: ir.Note) -> N:

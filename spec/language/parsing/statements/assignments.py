@@ -3,15 +3,15 @@
 from __future__ import annotations
 
 import ast
-import copy
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import IS_MEMBER
+from ionian.spec.language.parsing.context import Parser, Part, map_form
 from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
-from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.expressions.names import map_keys, unpacked, variable_read
 from ionian.spec.language.parsing.idioms.changes import as_assignment
 from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.sharing import notes
@@ -19,16 +19,10 @@ from ionian.spec.language.parsing.statements.local_names import LocalNames
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed, used_as, written_out
+from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.rewriting.templates import expression
 from ionian.spec.language.scope_bounds.conditions import assertion
-from ionian.spec.language.types import (
-    MapType,
-    RecordType,
-    SeqType,
-    SetType,
-    TupleType,
-    Type,
-)
+from ionian.spec.language.types import MapType, RecordType, SeqType, SetType, TupleType, Type
 from ionian.spec.language.values.tuples import FIELDS
 
 
@@ -55,28 +49,32 @@ _IN_PLACE = {
 }
 
 
-class Stores(LocalNames):
+class Stores(Part):
     """Turns the changes of variables into IR."""
 
-    def _target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
+    def __init__(self, parser: Parser, local_names: LocalNames) -> None:
+        super().__init__(parser)
+        self.local_names = local_names
+
+    def target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
         """A variable or an entry of one, as the target of a store."""
         base, key = (
             (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
         )
         if isinstance(base, ast.Name) and key:
-            self.refuse_change_of_name(target, base.id)
+            self.local_names.refuse_change_of_name(target, base.id)
         owned = (
             isinstance(base, ast.Attribute)
             and isinstance(base.value, ast.Name)
             and self.env.states.get(base.value.id) is False
         )
-        if isinstance(base, ast.Subscript) and isinstance(self.parse(base).type, MapType):
+        if isinstance(base, ast.Subscript) and isinstance(self.parser.parse(base).type, MapType):
             self.source.error(
                 target,
                 f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
                 "give the variable two keys: Map[tuple[K, L], T]",
             )
-        is_part = owned and key and isinstance(self.parse(base).type, SeqType | TupleType)
+        is_part = owned and key and isinstance(self.parser.parse(base).type, SeqType | TupleType)
         if not owned or is_part or not isinstance(base, ast.Attribute):
             self.source.error(
                 target,
@@ -89,7 +87,7 @@ class Stores(LocalNames):
                 "only an action can change a variable",
                 "assign in an action, or in a method that returns None",
             )
-        read = self._variable(base, False)
+        read = variable_read(self.parser, base, False)
         if isinstance(read, ir.Constant):
             self.source.error(
                 target,
@@ -104,12 +102,12 @@ class Stores(LocalNames):
                 f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to",
                 f"write {ast.unparse(base)} = ...",
             )
-        return base.attr, self.keys(key, read.type, target), read.type.value
+        return base.attr, map_keys(self.parser, key, read.type, target), read.type.value
 
     def _instead_of(self, target: ast.expr) -> str:
         """What to write instead of an assignment to something that cannot change."""
         if isinstance(target, ast.Attribute | ast.Subscript):
-            owner, type_ = ast.unparse(target.value), self.value(target.value).type
+            owner, type_ = ast.unparse(target.value), self.parser.value(target.value).type
             if not self._is_variable(target.value):
                 return "values are immutable: build a new one, and assign it to the variable"
             if isinstance(type_, TupleType):
@@ -123,24 +121,22 @@ class Stores(LocalNames):
 
     def _is_variable(self, node: ast.expr) -> bool:
         """Whether an expression names a variable, or an entry of one."""
-        return not isinstance(node, ast.Name) and isinstance(self.parse(node), ir.Read)
+        return not isinstance(node, ast.Name) and isinstance(self.parser.parse(node), ir.Read)
 
-    def _store_each(
-        self, node: ast.stmt, targets: ast.Tuple, value: ast.expr
-    ) -> list[ir.Statement]:
+    def store_each(self, node: ast.stmt, targets: ast.Tuple, value: ast.expr) -> list[ir.Statement]:
         """`self.a, b = x, y`. Python evaluates all values, and then assigns from left to right."""
         place = self.source.place(node)
         found: list[ir.Statement] = []
         assigned = []
-        for target, part in self.unpacked(targets, self._values_for(targets, value)):
-            lets, named = self.evaluated_once("new", part, place)
+        for target, part in unpacked(self.source, targets, self._values_for(targets, value)):
+            lets, named = self.parser.evaluated_once("new", part, place)
             found += lets
             assigned.append((target, named))
         for target, part in assigned:
             if isinstance(target, ast.Name):
-                found += self._let(node, target.id, part)
+                found += self.local_names.let(node, target.id, part)
             else:
-                found.append(replace(self._store(target, Parsed(part, value)), place=place))
+                found.append(replace(self.store(target, Parsed(part, value)), place=place))
                 self.env.known = after(found[-1:], self.env.known)
         return found
 
@@ -148,25 +144,25 @@ class Stores(LocalNames):
         """A value whose parts have the types of the variables that get them."""
         match target, value:
             case ast.Name() | ast.Starred(), _:
-                return self.kept(value)
+                return self.parser.kept(value)
             case ast.Tuple(elts=targets), ast.Tuple(elts=given) if (
                 len(targets) == len(given) <= len(FIELDS)
             ):
                 return tuple_of(map(self._values_for, targets, given))
             case ast.Tuple(elts=targets), _:
-                whole = self.value(value)
-                self.unpacked(target, whole)  # refuses a value of another shape
+                whole = self.parser.value(value)
+                unpacked(self.source, target, whole)  # refuses a value of another shape
                 values = (Parsed(part, value) for part in parts(whole))
                 found = tuple_of(map(self._values_for, targets, values))
-                self.convert(value, found.type)
+                self.parser.convert(value, found.type)
                 return found
-        _, keys, type_ = self._target(target)
+        _, keys, type_ = self.target(target)
         if isinstance(type_, MapType) and not keys:
             found_text = f"`{ast.unparse(target)}` is a whole map"
             self.source.error(target, found_text, "assign it on a line of its own")
-        return self.kept(value, type_)
+        return self.parser.kept(value, type_)
 
-    def _change_in_place(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
+    def change_in_place(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
         """`self.votes.add(n)` as `self.votes |= {n}`, and so on. Empty for any other call."""
         match call:
             case ast.Call(
@@ -175,7 +171,7 @@ class Stores(LocalNames):
                 kind, operator, wrapper = _IN_PLACE[name]
             case _:
                 return []
-        if self.fixed.find(owner) or not isinstance(self.parse(owner).type, kind):
+        if self.parser.find_fixed(owner) or not isinstance(self.parser.parse(owner).type, kind):
             return []
         if name == "update" and not isinstance(given, ast.Set | ast.SetComp):
             given = expression(given, "set(X)", X=given)
@@ -184,35 +180,36 @@ class Stores(LocalNames):
         change = ast.copy_location(ast.AugAssign(target, operator, operand), node)
         instead = f"write {ast.unparse(written_out(change))}"
         if isinstance(owner, ast.Name):
-            self.refuse_change_of_name(call, owner.id)
+            self.local_names.refuse_change_of_name(call, owner.id)
             if owner.id in self.env.above_loop:
                 instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
                 instead = ONE_PER_STEP if kind is SeqType else instead
             self.source.error(
                 call, f"only a variable can change in place, not `{owner.id}`", instead
             )
-        if name != "remove" and (meant := as_assignment(self, change)):
+        if name != "remove" and (meant := as_assignment(self.parser, change)):
             self.source.edits[Site.of(node)] = meant
-            return [self._store(meant.targets[0], meant.value)]
+            return [self.store(meant.targets[0], meant.value)]
         if name != "remove":
             self.source.edits[Site.of(node)] = change
-            return self._augmented(change)
+            return self.augmented(change)
         place, is_member = self.source.place(node), ast.Compare(given, [ast.In()], [owner])
-        test = self.parse(ast.copy_location(is_member, node))
-        checks, _ = self.evaluated_once("removed", assertion(test, place), place)
+        test = self.parser.parse(ast.copy_location(is_member, node))
+        checks, _ = self.parser.evaluated_once("removed", assertion(test, place), place)
         self.source.edits[Site.of(is_member)] = IS_MEMBER
         self.source.edits[Site.of(node)] = ast.copy_location(
-            ast.If(is_member, [copy.deepcopy(change)], []), node
+            ast.If(is_member, [copy_tree(change)], []), node
         )
-        return [*checks, *self._augmented(change)]
+        return [*checks, *self.augmented(change)]
 
-    def _store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
-        variable, keys, type_ = self._target(target)
-        found = self.kept(value, type_)
+    def store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
+        """`self.x = value` or `self.x[k] = value`."""
+        variable, keys, type_ = self.target(target)
+        found = self.parser.kept(value, type_)
         if (
             isinstance(type_, MapType)
             and not keys
-            and (isinstance(value, ast.Name) or self.fixed.find(value))
+            and (isinstance(value, ast.Name) or self.parser.find_fixed(value))
         ):
             self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
             found = notes.noted(self._entry_by_entry(found, type_), notes.SameAs(found))
@@ -230,23 +227,24 @@ class Stores(LocalNames):
         """A map in the only form that engines assign to a variable."""
         if isinstance(whole, ir.MapComprehension):
             return whole
-        binders = self.key_binders(type_)
+        binders = self.parser.key_binders(type_)
         keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
         entry = ir.Entry(type=type_.value, map=whole, keys=keys, place=whole.place)
         return ir.MapComprehension(type=type_, binders=binders, value=entry, place=whole.place)
 
-    def _augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
+    def augmented(self, node: ast.AugAssign) -> list[ir.Statement]:
+        """`self.x |= value`, and the same with any other operator."""
         place = self.source.place(node)
-        variable, keys, type_ = self._target(node.target)
+        variable, keys, type_ = self.target(node.target)
         operator = SET_OPERATORS.get(type(node.op))
         if operator is None or operator == "^" or not isinstance(type_, SetType):
             longer = written_out(node)
-            new = self.parse(longer.value, type_)
+            new = self.parser.parse(longer.value, type_)
             if Site.of(longer.value) in self.source.edits:
                 self.source.edits[Site.of(node)] = longer
             return [ir.Store(variable=variable, keys=keys, value=new, place=place)]
         if isinstance(node.value, ast.Set) and operator != "&":
-            elements = [self.kept(e, type_.of) for e in node.value.elts]
+            elements = [self.parser.kept(e, type_.of) for e in node.value.elts]
             # One by one, unless a later element or its key would see what an earlier one has
             # changed.
             if len(elements) == 1 or not any(
@@ -266,7 +264,7 @@ class Stores(LocalNames):
             type=type_,
             operator=operator,
             left=current,
-            right=self.parse(node.value, type_),
+            right=self.parser.parse(node.value, type_),
             place=place,
         )
         return [ir.Store(variable=variable, keys=keys, value=value, place=place)]

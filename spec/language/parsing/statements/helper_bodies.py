@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 import ast
-import copy
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.narrowing import shown
+from ionian.spec.language.parsing.statements.bodies import Statements
 from ionian.spec.language.parsing.statements.loops import loop_binders
 from ionian.spec.language.rewriting.desugaring import always_returns, without_jumps
+from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import BOOL, Type
-
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.statements.bodies import BodyParser
 
 
 @dataclass(frozen=True)
@@ -26,7 +24,8 @@ class HelperBody:
     The result of a property `is_tested`, like the condition of an `if`.
     """
 
-    parser: BodyParser
+    parser: Parser
+    statements: Statements
     expected: Type | None
     whole: ast.AST
     is_tested: bool
@@ -49,8 +48,8 @@ class HelperBody:
             case _ if closures.define(parser, node):
                 return self.value(rest)
             case ast.Assert():
-                return parser.after_evaluating([parser.asserted(node)], self.value(rest))
-            case _ if parser.only_sets_names(node):
+                return parser.after_evaluating([self.statements.asserted(node)], self.value(rest))
+            case _ if self.statements.local_names.only_sets_names(node):
                 lets = [let for let in parser.statements([node]) if isinstance(let, ir.Let)]
                 return ir.below(lets, self.value(rest))
             case ast.If():
@@ -62,7 +61,7 @@ class HelperBody:
         error(node, found, "use only local names, `if` and `return`")
 
     def _choice(self, node: ast.If, rest: list[ast.stmt]) -> ir.Expr:
-        test = self.parser.branch_condition(node.test)
+        test = self.statements.branch_condition(node.test)
 
         def branch(body: list[ast.stmt], outcome: bool) -> ir.Expr:
             with self.parser.env.inner(shown(test, outcome)):
@@ -72,11 +71,11 @@ class HelperBody:
 
     def _search(self, node: ast.For, rest: list[ast.stmt]) -> ir.Expr:
         """A loop that returns a constant as soon as it finds something. That is an `any`."""
-        parser, loop = self.parser, copy.deepcopy(node)
+        parser, loop = self.parser, copy_tree(node)
         returns = [part for part in ast.walk(loop) if isinstance(part, ast.Return)]
         results = set(map(ast.unparse, returns))
         with parser.env.inner():
-            binders = loop_binders(parser, node)
+            binders = loop_binders(self.statements.binders, node)
             if len(results) != 1 or not isinstance(returns[0].value, ast.Constant):
                 found = "a `for` in a method that returns a value can only return one constant"
                 instead = "use a set comprehension, or sum, min, max or first with a `for` inside"

@@ -8,36 +8,31 @@ A name that is set again becomes a new name in the IR.
 from __future__ import annotations
 
 import ast
-import copy
 import inspect
 from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_value_type
-from ionian.spec.language.execution.plain_values import conversion_to
-from ionian.spec.language.parsing.expressions.calls import ExpressionParser
+from ionian.spec.language.parsing.context import Parser, Part, unwrap
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.comparisons import listed_as
 from ionian.spec.language.parsing.expressions.fixed_constants import number
+from ionian.spec.language.parsing.expressions.names import unpacked
+from ionian.spec.language.parsing.idioms.calls import simplified
 from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.sharing import notes
-from ionian.spec.language.parsing.tuples import is_split, rebuilt
+from ionian.spec.language.parsing.tuples import is_split
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import (
+    Branch,
     stored_names,
     uses_of_list,
     written_out,
 )
+from ionian.spec.language.rewriting.origins import ORIGINS, Origin, copy_node, origin_of
 from ionian.spec.language.types import INT, Type, is_undecided
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
-
-
-class Branch(ast.expr):
-    """The value that a branch gives to a name, after the branch's other assignments."""
-
-    _fields = ("value",)
-
-    def __init__(self, others: list[ast.stmt], value: ast.expr, site: Site) -> None:
-        self.others, self.value, self.site = others, value, site
 
 
 class Assigned(ast.expr):
@@ -84,7 +79,7 @@ def _completed(node: ast.stmt, known: set[str]) -> ast.stmt:
             found.append(ast.fix_missing_locations(ast.copy_location(same, node)))
         return found
 
-    whole = copy.copy(node)
+    whole = copy_node(node)
     whole.body, whole.orelse = branch(node.body), branch(node.orelse)
     return whole
 
@@ -120,7 +115,7 @@ def _value_of(name: str, node: ast.stmt) -> ast.expr:
             return node.value
         case ast.AugAssign():
             value = written_out(node).value
-            vars(value)["changed_by"] = node
+            ORIGINS[value] = Origin(changed_by=node)
             return value
         case ast.Assign(value=value) | ast.AnnAssign(value=ast.expr() as value):
             return Assigned(name, node, value)
@@ -143,8 +138,12 @@ def _branch(site: Site, body: list[ast.stmt]) -> Branch:
     return ast.copy_location(found, found.value)
 
 
-class LocalNames(ExpressionParser):
+class LocalNames(Part):
     """Turns assignments to local names into IR."""
+
+    def __init__(self, parser: Parser, binders: Binders) -> None:
+        super().__init__(parser)
+        self.binders = binders
 
     def only_sets_names(self, node: ast.stmt) -> bool:
         """Whether a statement does nothing but set local names."""
@@ -156,17 +155,17 @@ class LocalNames(ExpressionParser):
         """The IR of a statement that only sets names."""
         match node:
             case ast.Assign(targets=[ast.Name(id=name)], value=value):
-                self.env.listed[name] = self.listed_as(value)
-                entries = self.simplified(value)
+                self.env.listed[name] = listed_as(self.parser, value)
+                entries = simplified(self.parser, value)
                 if isinstance(entries, ast.ListComp) and (lets := self._list(node, name, entries)):
                     return lets
         node = _completed(node, set(self.env.locals))
         for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
             self.source.edits[Site.of(change)] = written_out(change)
         texts = {name: _value_of(name, node) for name in names_set_by(node)}
-        values = {name: self.named(text) for name, text in texts.items()}
-        plain = [name for name in texts if self._changeable(texts[name])]
-        lets = [let for name, value in values.items() for let in self._let(node, name, value)]
+        values = {name: self.parser.named(text) for name, text in texts.items()}
+        plain = [name for name in texts if self.parser.is_mutable_set(texts[name])]
+        lets = [let for name, value in values.items() for let in self.let(node, name, value)]
         self.env.plain_sets |= {self.env.locals[name][0] for name in plain}
         return lets
 
@@ -177,28 +176,28 @@ class LocalNames(ExpressionParser):
         uses = uses_of_list(name, tree)
         if "other" in uses or stored_names(tree).count(name) > 1:
             return []
-        members = self._SetComp(entries, None)
+        members = self.binders.set_comprehension(entries, None)
         assert isinstance(members, ir.SetComprehension)
-        lets = self._let(node, name, replace(members, place=place))
+        lets = self.let(node, name, replace(members, place=place))
         if "length" in uses:
             total = ir.Total(type=INT, binders=members.binders, body=number(1), place=place)
-            counting, length = self.evaluated_once("length", total, place)
+            counting, length = self.parser.evaluated_once("length", total, place)
             self.env.lengths[self.env.locals[name][0]] = length
             lets += counting
         return lets
 
-    def _change_of_name(self, line: ast.AugAssign) -> notes.Changed:
+    def change_of_name(self, line: ast.AugAssign) -> notes.Changed:
         """The note for `s |= more` or `s.add(x)`, where s is a local name."""
         self.definitions.changes_names = True
         name, longer = ast.unparse(line.target), ast.unparse(written_out(line))
-        looped = sorted(vars(line).get("read_in_loop", set()) & self.env.locals.keys() - {name})
+        looped = sorted(origin_of(line).read_in_loop & self.env.locals.keys() - {name})
         target, *others = (
-            self.parse(ast.copy_location(ast.Name(each, ast.Load()), line))
+            self.parser.parse(ast.copy_location(ast.Name(each, ast.Load()), line))
             for each in (name, *looped)
         )
         change = notes.Changed(self.source.place(line), name, longer)
         match self.env.values.get(self.env.locals[name][0]):
-            case ir.Field(record=ir.Name()) if not Site.of(line.value).made:
+            case ir.Field(record=ir.Name()) if not origin_of(line.value).made:
                 # As for a variable: a record's set is usually a `frozenset`.
                 change = replace(change, operator=notes.operator_of(line))
         return replace(change, of_name=target, read_in_loop=tuple(others))
@@ -216,40 +215,31 @@ class LocalNames(ExpressionParser):
             instead = f"remove that name, and write {origin} in its place"
             self.source.error(change, f"`{name}` is another name for `{origin}`", instead)
 
-    def convert(self, node: ast.expr, type_: Type) -> None:
-        """A name that has another type in each branch is converted after the `if`."""
-        if isinstance(node, Branch):
-            self.source.edits[node.site] = conversion_to(type_)
-        else:
-            super().convert(node, type_)
-
-    def _Assigned(self, node: Assigned, expected: Type | None) -> ir.Expr:
+    def assigned(self, node: Assigned, expected: Type | None) -> ir.Expr:
+        """The value that `a, b = pair` or `a: T = x` gives to one name."""
         if isinstance(node.statement, ast.AnnAssign):
-            return self.kept(node.value, read_value_type(self.source, node.statement.annotation))
-        pairs = self.unpacked(node.statement.targets[0], self.parse(node.value))
+            return self.parser.kept(
+                node.value, read_value_type(self.source, node.statement.annotation)
+            )
+        pairs = unpacked(self.source, node.statement.targets[0], self.parser.parse(node.value))
         *replaced, value = (part for name, part in pairs if ast.unparse(name) == node.name)
-        return self.after_evaluating(replaced, value)
+        return self.parser.after_evaluating(replaced, value)
 
-    def _untyped(self, node: ast.expr) -> bool:
-        return super()._untyped(node.value if isinstance(node, Branch) else node)
-
-    def _changeable(self, node: ast.expr) -> bool:
-        return super()._changeable(node.value if isinstance(node, Branch) else node)
-
-    def _Branch(self, node: Branch, expected: Type | None) -> ir.Expr:
+    def branch(self, node: Branch, expected: Type | None) -> ir.Expr:
+        """The value of a name after a branch, below the branch's other assignments."""
         lets: list[ir.Let] = []
         with self.env.inner():
             for statement in node.others:
                 lets += self.lets(statement)
                 self.env.known = after(lets, self.env.known)
-            body = self.named(node.value, expected)
-            if node.others and self._changeable(node.value):
-                self.convert(node, body.type)
+            body = self.parser.named(node.value, expected)
+            if node.others and self.parser.is_mutable_set(node.value):
+                self.parser.convert(node, body.type)
             if expected is None and body in self.env.known:
-                body = self._unwrapped(body)
+                body = unwrap(body)
         return body if is_undecided(body.type) else ir.below(lets, body)
 
-    def _let(self, node: ast.stmt, name: str, value: ir.Expr) -> list[ir.Let]:
+    def let(self, node: ast.stmt, name: str, value: ir.Expr) -> list[ir.Let]:
         """Give a value a name. None and an empty set get their types where the name is used."""
         self._check_name(node, name)
         place = self.source.place(node)
@@ -257,25 +247,11 @@ class LocalNames(ExpressionParser):
             unique = self.env.bind(name, value.type)
             self.env.values[unique] = value
             return [ir.Let(name=unique, value=value, place=place)]
-        lets, named = self.evaluated_once(name, value, place)
+        lets, named = self.parser.evaluated_once(name, value, place)
         # This name is not in the IR, so it must not use up one that is.
         self.env.locals[name] = self.env.unique(f"{name}!"), value.type
         self.env.entries[self.env.locals[name][0]] = named
         return lets
-
-    def evaluated_once(
-        self, name: str, value: ir.Expr, place: ir.Place
-    ) -> tuple[list[ir.Let], ir.Expr]:
-        """Statements that evaluate an expression now, and an expression for the result."""
-        lets: list[ir.Let] = []
-
-        def named(part: ir.Expr) -> ir.Expr:
-            if is_undecided(part.type):
-                return notes.noted_value(part, notes.EmptySet(name, place))
-            lets.append(ir.Let(name=self.env.unique(name), value=part, place=place))
-            return ir.Name(type=part.type, name=lets[-1].name, place=place)
-
-        return lets, rebuilt(value, named)
 
     def _check_name(self, node: ast.stmt, name: str) -> None:
         parameters = self.env.method.tree.args.args if self.env.method else []

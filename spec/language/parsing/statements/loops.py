@@ -10,13 +10,13 @@ from __future__ import annotations
 import ast
 import itertools
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.execution.plain_values import ASCENDING
 from ionian.spec.language.parsing.checks import accesses, order_dependent
-from ionian.spec.language.parsing.expressions.operators import map_form
+from ionian.spec.language.parsing.context import Parser, map_form
+from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.narrowing import unless_read
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import ONE_PER_STEP
@@ -27,15 +27,12 @@ from ionian.spec.language.scope_bounds.flow import Flow
 from ionian.spec.language.scope_bounds.inlining import Inliner
 from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
 
-if TYPE_CHECKING:
-    from ionian.spec.language.parsing.statements.bodies import BodyParser
-
 _LISTING = (list, tuple, sorted, itertools.product, itertools.permutations, itertools.combinations)
 
 
-def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
+def loop_binders(part: Binders, node: ast.For) -> tuple[ir.Binder, ...]:
     """Bind the names of a `for` statement, in an action or in a helper."""
-    source, env = parser.source, parser.env
+    source, env = part.source, part.env
     if node.orelse:
         source.error(node, "a `for` takes no `else`", "move its lines below the `for`")
     for name in stored_names(node.target):
@@ -51,17 +48,17 @@ def loop_binders(parser: BodyParser, node: ast.For) -> tuple[ir.Binder, ...]:
                 instead = ONE_PER_STEP
             source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
     env.above_loop = set(env.locals)
-    binders = parser.binders([ast.comprehension(node.target, node.iter, [], 0)])
-    if isinstance(binders[0].domain, ir.SetDomain) and not parser.fixed.find(node.iter):
+    binders = part.bind([ast.comprehension(node.target, node.iter, [], 0)])
+    if isinstance(binders[0].domain, ir.SetDomain) and not part.fixed.find(node.iter):
         source.edits[Site.of(node.iter)] = ASCENDING
     return binders
 
 
-def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
+def parse_loop(part: Binders, node: ast.For) -> list[ir.Statement]:
     """The statements for a `for` in an action."""
-    env, place = parser.env, parser.source.place(node)
+    parser, env, place = part.parser, part.env, part.source.place(node)
     with env.inner():
-        binders = loop_binders(parser, node)
+        binders = loop_binders(part, node)
         # A name such as the `v` in `for k, v in x.items()` keeps its value if x changes.
         names = (env.locals[name][0] for name in stored_names(node.target))
         lets = [
@@ -71,12 +68,12 @@ def parse_loop(parser: BodyParser, node: ast.For) -> list[ir.Statement]:
         ]
         # An earlier iteration may have written to any variable.
         env.known = unless_read(env.known, set(parser.definitions.variables))
-        body = (*lets, *parser.block(without_jumps(node.body, ast.Continue)))
+        body = (*lets, *parser.statements(without_jumps(node.body, ast.Continue)))
     loop = notes.Loop(place, ast.unparse(node.iter), binders, body, _iterates_copy(parser, node))
     return [notes.noted(statement, loop) for statement in _statements(parser, node, loop)]
 
 
-def _iterates_copy(parser: BodyParser, node: ast.For) -> bool:
+def _iterates_copy(parser: Parser, node: ast.For) -> bool:
     """Whether a `for` lists its values before the first iteration."""
     if not isinstance(node.iter, ast.Call):
         return False
@@ -84,7 +81,7 @@ def _iterates_copy(parser: BodyParser, node: ast.For) -> bool:
     return is_listed or parser.called_on_value(node.iter) == "indices"
 
 
-def _statements(parser: BodyParser, node: ast.For, loop: notes.Loop) -> list[ir.Statement]:
+def _statements(parser: Parser, node: ast.For, loop: notes.Loop) -> list[ir.Statement]:
     """A loop in a form that the engines support."""
     env, place, binders, body = parser.env, loop.place, loop.binders, loop.body
     if not all(isinstance(binder.domain, ir.SortDomain) for binder in binders):
@@ -108,7 +105,7 @@ def _statements(parser: BodyParser, node: ast.For, loop: notes.Loop) -> list[ir.
     parser.source.error(node, "the result of this `for` may depend on its order", instead)
 
 
-def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
+def _through_sort(parser: Parser, loop: ir.ForEach) -> list[ir.Statement]:
     """A loop over some elements, as one over their sort."""
     binder, place = loop.binder, loop.place
     if isinstance(binder.domain, ir.SortDomain) and not binder.filters:
@@ -132,7 +129,7 @@ def _through_sort(parser: BodyParser, loop: ir.ForEach) -> list[ir.Statement]:
 
 
 def _error_of_order(
-    parser: BodyParser, node: ast.For, binder: ir.Binder, body: tuple[ir.Statement, ...]
+    parser: Parser, node: ast.For, binder: ir.Binder, body: tuple[ir.Statement, ...]
 ) -> SpecError | None:
     """The error for a loop in which one iteration may see or undo what another does."""
     name, place = stored_names(node.target)[0], parser.source.place(node)

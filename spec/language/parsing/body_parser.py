@@ -1,0 +1,158 @@
+"""Assembles the parser of a method's body from its parts, and gives each form to its part.
+
+A form without a part is refused, with a hint on what to write instead.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Callable
+from dataclasses import replace
+from typing import Any, NoReturn
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.functions import name_after_super
+from ionian.spec.language.parsing.context import Fixed, Parser
+from ionian.spec.language.parsing.definitions import Definitions
+from ionian.spec.language.parsing.environment import Closure, Environment
+from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
+from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.calls import Calls
+from ionian.spec.language.parsing.expressions.coercions import coerce
+from ionian.spec.language.parsing.expressions.comparisons import Comparisons
+from ionian.spec.language.parsing.expressions.extrema import Extrema
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.maps import Maps
+from ionian.spec.language.parsing.expressions.names import Names
+from ionian.spec.language.parsing.expressions.operators import REFERENCE, Operators
+from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
+from ionian.spec.language.parsing.idioms import closures
+from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.sharing import notes
+from ionian.spec.language.parsing.statements.assignments import Stores
+from ionian.spec.language.parsing.statements.bodies import Statements
+from ionian.spec.language.parsing.statements.helper_bodies import HelperBody
+from ionian.spec.language.parsing.statements.inherited import Inherited
+from ionian.spec.language.parsing.statements.local_names import Assigned, LocalNames
+from ionian.spec.language.parsing.tuples import rebuilt
+from ionian.spec.language.rewriting.desugaring import Branch, Parsed
+from ionian.spec.language.rewriting.origins import origin_of
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import (
+    Type,
+)
+
+
+class BodyParser(Parser):
+    """Turns the statements and expressions of one method into IR."""
+
+    def __init__(self, source: Source, definitions: Definitions, env: Environment) -> None:
+        super().__init__(source, definitions, env)
+        self.fixed = fixed = FixedValues(self)
+        self.operators = Operators(self, fixed)
+        sequences = Sequences(self)
+        names = Names(self, sequences)
+        binders = Binders(self, fixed)
+        comparisons = Comparisons(self, fixed, self.operators, binders)
+        arithmetic = Arithmetic(self, fixed, sequences, binders)
+        maps = Maps(self, fixed, binders)
+        extrema = Extrema(self, binders, comparisons)
+        self.calls = Calls(self, fixed, sequences, binders, arithmetic, maps, extrema)
+        self.local_names = LocalNames(self, binders)
+        stores = Stores(self, self.local_names)
+        self.inherited = Inherited(self)
+        self.lines = Statements(self, binders, self.local_names, stores, self.inherited)
+        self._forms: dict[type[ast.expr], Callable[[Any, Type | None], ir.Expr]] = {
+            ast.BoolOp: self.operators.boolean,
+            ast.IfExp: self.operators.conditional,
+            ast.List: sequences.literal,
+            ast.Constant: names.literal,
+            ast.Name: names.name,
+            ast.Attribute: names.attribute,
+            ast.Subscript: names.subscript,
+            ast.Tuple: names.tuple_literal,
+            ast.Set: binders.set_literal,
+            ast.SetComp: binders.set_comprehension,
+            ast.ListComp: binders.list_comprehension,
+            ast.Compare: comparisons.chain,
+            ast.BinOp: arithmetic.binary,
+            ast.UnaryOp: arithmetic.unary,
+            ast.Dict: maps.dictionary,
+            ast.DictComp: maps.dictionary,
+            ast.Call: self._call,
+            Assigned: self.local_names.assigned,
+            Branch: self.local_names.branch,
+            Parsed: lambda node, _: node.expr,
+        }
+
+    def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
+        """The IR of an expression, with its place in the source."""
+        if inherited := self.inherited.part_of_result(node):
+            return inherited if expected is None else coerce(self, node, inherited, expected)
+        if (simpler := simplified(self, node)) is not node:
+            return self._with_notes(node, self.kept(simpler, expected))
+        if empty := empty_sequence(self, node, expected):
+            return empty
+        method = self._forms.get(type(node))
+        if method is None:
+            self._refuse(node)
+        fixed = self.fixed.find(node)
+        found = self.fixed.value(fixed, expected) if fixed else method(node, expected)
+        if found.place is ir.NOWHERE:
+            found = replace(found, place=self.source.place(node))
+        if fixed and fixed.has(set, list, dict):
+            found = notes.noted_value(found, notes.FixedObject(fixed.name))
+        found = self._with_notes(node, found)
+        return found if expected is None else coerce(self, node, found, expected)
+
+    def condition(self, node: ast.expr) -> ir.Expr:
+        """See `Parser`."""
+        return self.operators.condition(node)
+
+    def find_fixed(self, node: ast.expr) -> Fixed | None:
+        """See `Parser`."""
+        return self.fixed.find(node)
+
+    def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
+        """See `Parser`."""
+        return self.lines.statements(nodes)
+
+    def value_body(
+        self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
+    ) -> ir.Expr:
+        """See `Parser`."""
+        return HelperBody(self, self.lines, expected, whole, is_tested).value(nodes)
+
+    def _call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
+        match node.func:
+            case ast.Lambda() as function:
+                return closures.called(self, node, Closure(function, self.env.locals))
+            case ast.Name(id=name) if name in self.env.closures and name not in self.env.locals:
+                return closures.called(self, node, self.env.closures[name])
+        if name_after_super(node):
+            return self.inherited.result(node)
+        return self.calls.call(node, expected)
+
+    def _with_notes(self, node: ast.expr, found: ir.Expr) -> ir.Expr:
+        """A value with what its text says about Python's objects."""
+        if not notes.has_collection(found.type):
+            return found
+        function = self.called(node.func) if isinstance(node, ast.Call) else None
+        note = notes.note_for(node, function, self.source.place(node), self.env.states)
+        if line := origin_of(node).changed_by:
+            note = self.local_names.change_of_name(line)
+        return rebuilt(found, lambda part: notes.noted_value(part, note)) if note else found
+
+    def _refuse(self, node: ast.expr) -> NoReturn:
+        text = ast.unparse(node)
+        instead = {
+            "Lambda": "write a method of the protocol and call it",
+            "GeneratorExp": "put it inside all(...), any(...) or first(...)",
+            "JoinedStr": "use an enumeration instead of a string",
+            "Await": "a step is atomic: write two actions",
+            "NamedExpr": "assign the name on a line of its own",
+            "Starred": "write the elements out, or combine sets with |",
+        }
+        self.source.error(
+            node, f"`{text}` is not allowed in a spec", instead.get(type(node).__name__, REFERENCE)
+        )

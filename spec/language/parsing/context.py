@@ -1,0 +1,281 @@
+"""The interface between the parts of the parser: all that a part may ask of the whole.
+
+Syntax is recursive: a call contains expressions, and these may contain calls. If the parts called
+each other for that, each would depend on all others. So a part hands an inner piece back to its
+`Parser`, and only `body_parser.py` knows which part reads which form.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import inspect
+from abc import ABC, abstractmethod
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.spec.language import ir
+from ionian.spec.language.execution.plain_values import conversion_to
+from ionian.spec.language.introspection.functions import name_after_super
+from ionian.spec.language.parsing.definitions import Definitions
+from ionian.spec.language.parsing.environment import Environment
+from ionian.spec.language.parsing.sharing import notes
+from ionian.spec.language.parsing.tuples import rebuilt, split
+from ionian.spec.language.rewriting.conversions import REPLACED, Site
+from ionian.spec.language.rewriting.desugaring import Branch, Parsed
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import (
+    INT,
+    MapType,
+    OptionType,
+    Type,
+    is_undecided,
+)
+
+_BUILTINS = {
+    f.__name__: f for f in (all, any, min, max, len, sum, int, bool, set, frozenset, range)
+}
+
+SET_METHODS: dict[str, ast.operator] = {
+    "union": ast.BitOr(),
+    "intersection": ast.BitAnd(),
+    "difference": ast.Sub(),
+    "symmetric_difference": ast.BitXor(),
+}
+
+
+@dataclass(frozen=True)
+class Fixed:
+    """A fixed value, or the entry of a fixed table that some keys select."""
+
+    name: str
+    node: ast.expr
+    keys: tuple[ir.Expr, ...]
+    rows: tuple[tuple[tuple[Any, ...], Any], ...]
+    """Each choice of the keys, with the value for it."""
+    default: ast.expr | None = None
+    """After `.get`: the value for all other keys."""
+
+    def has(self, *classes: type) -> bool:
+        """Whether the value may be of one of these classes."""
+        return any(isinstance(value, classes) for _, value in self.rows)
+
+
+class Parser(ABC):
+    """Reads the body of one method. `env` has the names that are visible at the current place."""
+
+    def __init__(self, source: Source, definitions: Definitions, env: Environment) -> None:
+        self.source, self.definitions, self.env = source, definitions, env
+
+    @abstractmethod
+    def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
+        """The IR of an expression, coerced to the expected type if one is given."""
+
+    @abstractmethod
+    def condition(self, node: ast.expr) -> ir.Expr:
+        """The IR of an expression whose truth Python tests."""
+
+    @abstractmethod
+    def find_fixed(self, node: ast.expr) -> Fixed | None:
+        """The fixed value that an expression names. None for any other expression."""
+
+    @abstractmethod
+    def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
+        """The IR of statements in an action. Their local names stay visible."""
+
+    @abstractmethod
+    def value_body(
+        self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
+    ) -> ir.Expr:
+        """The body of a helper or property: local names, `if ...: return`, and a final `return`.
+
+        The result of a property `is_tested`, like the condition of an `if`.
+        """
+
+    def value(self, node: ast.expr) -> ir.Expr:
+        """An expression used as a plain value: an Option is unwrapped (undefined for None)."""
+        return unwrap(self.parse(node))
+
+    def named(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
+        """An expression whose value gets a local name."""
+        found = self.parse(node, expected)
+        if self.env.in_action and (shared := _shared_map(found)):
+            # Under CPython the action could still change it.
+            text = f"self.{shared.variable}"
+            self.source.error(
+                node,
+                f"`{text}` is a whole map, which an action must copy entry by entry",
+                f"write {map_form(shared.type, text)}",
+            )
+        return found
+
+    def kept(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
+        """An expression whose value is stored or passed on, so that a mutable set is frozen."""
+        found = self.named(node, expected)
+        if self.is_mutable_set(node):
+            self.convert(node, found.type)
+        return found
+
+    def is_mutable_set(self, node: ast.expr) -> bool:
+        """Whether an expression gives one of Python's own mutable sets."""
+        match node:
+            case ast.Set() | ast.SetComp():
+                return True
+            case ast.Name(id=name) if name in self.env.locals:
+                return self.env.locals[name][0] in self.env.plain_sets
+            case ast.Call(func=function) if self.global_value(function) is set:
+                return True
+            case ast.Call(func=ast.Attribute(value=owner, attr=name)) if name in SET_METHODS:
+                return self.is_mutable_set(owner)
+            case ast.BinOp(left=inner) | Branch(value=inner):
+                return self.is_mutable_set(inner)
+            case ast.IfExp(body=then, orelse=otherwise):
+                return self.is_mutable_set(then) or self.is_mutable_set(otherwise)
+        fixed = self.find_fixed(node)
+        return fixed is not None and fixed.has(set)
+
+    def type_of(self, node: ast.expr, unwraps: bool = True) -> Type:
+        """The type of an expression, or of an Option's content. This uses up no name of the IR."""
+        taken = set(self.env.taken)
+        found = (self.value(node) if unwraps else self.parse(node)).type
+        self.env.forget_names_except(taken)
+        return found
+
+    # --- what a name or a literal means
+
+    def called(self, node: ast.expr) -> object:
+        """The object behind a name of the module or of Python, with or without dots. Else None."""
+        match node:
+            case ast.Attribute(value=owner, attr=name) if inspect.ismodule(self.called(owner)):
+                return getattr(self.called(owner), name, None)
+            case ast.Name(id=name) if name not in self.env.locals and name not in self.source.local:
+                return self.source.names.get(name, vars(builtins).get(name))
+        return None
+
+    def global_value(self, node: ast.expr) -> Any:
+        """The object behind a name of the module, or a fixed value of the class. Else None."""
+        if (
+            isinstance(node, ast.Name)
+            and node.id not in self.env.locals
+            and node.id not in self.env.states
+        ):
+            return (
+                None
+                if node.id in self.source.local
+                else self.source.names.get(node.id, _BUILTINS.get(node.id))
+            )
+        if (
+            isinstance(node, ast.Attribute)
+            and isinstance(node.value, ast.Name)
+            and node.value.id not in self.env.locals
+        ):
+            return (
+                self.definitions.attribute(node.attr) if node.value.id in self.env.states else None
+            )
+        return None
+
+    def called_on_value(self, node: ast.expr) -> str:
+        """The name in a call such as `self.log.indices()`. Empty for a helper, and all else."""
+        match node:
+            case ast.Call(func=ast.Attribute(value=owner, attr=name), args=[], keywords=[]):
+                is_helper = name_after_super(node) or ast.unparse(owner) in self.env.states
+                return "" if is_helper else name
+        return ""
+
+    def written_number(self, node: ast.expr) -> int | None:
+        """The plain number that an expression is: a literal, or a constant of the module."""
+        if isinstance(node, Parsed) and isinstance(node.expr, ir.Const) and node.expr.type == INT:
+            return node.expr.value
+        value = node.value if isinstance(node, ast.Constant) else self.global_value(node)
+        return value if type(value) is int else None
+
+    def signed_number(self, node: ast.expr) -> int | None:
+        """A literal or a constant of the module, with or without a minus sign."""
+        if isinstance(node, ast.UnaryOp) and isinstance(node.op, ast.USub):
+            number = self.written_number(node.operand)
+            return None if number is None else -number
+        return self.written_number(node)
+
+    # --- what CPython must run
+
+    def replace(self, node: ast.expr, simpler: ast.expr) -> None:
+        """Let CPython run one expression in place of another."""
+        self.source.edits[Site.of(node, REPLACED)] = simpler
+
+    def convert(self, node: ast.expr, type_: Type) -> None:
+        """Let CPython convert the value of an expression to a type, as the IR does."""
+        if isinstance(node, Branch):  # the name is converted after the `if`
+            self.source.edits[node.site] = conversion_to(type_)
+        elif not isinstance(node, Parsed):
+            self.source.edits[Site.of(node)] = conversion_to(type_)
+
+    def note_choice(self, node: ast.expr, site: Site, type_: Type) -> None:
+        """A line below an `if` may be read once for each branch, but CPython converts it once."""
+        if self.source.choices.setdefault(site, type_ == INT) != (type_ == INT):
+            found = "this is a plain number in one branch above, and an element in another"
+            self.source.error(node, found, "write an element in each branch, such as Term(0)")
+
+    # --- IR that needs new names
+
+    def after_evaluating(self, evaluated: list[ir.Expr], result: ir.Expr) -> ir.Expr:
+        """A result that Python reaches only if some values exist. A sum may be a key."""
+        for value in reversed([part for whole in evaluated for part in split(whole)]):
+            if ir.may_lack_value(value) or ir.may_leave_scope(value):
+                let = ir.Let(name=self.env.unique("compared"), value=value, place=result.place)
+                result = ir.below([let], result)
+        return result
+
+    def key_binders(self, type_: MapType) -> tuple[ir.Binder, ...]:
+        """New names that iterate over the keys of a map."""
+        return tuple(ir.Binder(self.env.unique("key"), of, ir.SortDomain(of)) for of in type_.keys)
+
+    def evaluated_once(
+        self, name: str, value: ir.Expr, place: ir.Place
+    ) -> tuple[list[ir.Let], ir.Expr]:
+        """Statements that evaluate an expression now, and an expression for the result."""
+        lets: list[ir.Let] = []
+
+        def named(part: ir.Expr) -> ir.Expr:
+            if is_undecided(part.type):
+                return notes.noted_value(part, notes.EmptySet(name, place))
+            lets.append(ir.Let(name=self.env.unique(name), value=part, place=place))
+            return ir.Name(type=part.type, name=lets[-1].name, place=place)
+
+        return lets, rebuilt(value, named)
+
+
+class Part:
+    """Reads some forms of syntax for a parser. Its constructor names the parts that it uses."""
+
+    def __init__(self, parser: Parser) -> None:
+        self.parser, self.source = parser, parser.source
+        self.definitions, self.env = parser.definitions, parser.env
+
+
+def unwrap(found: ir.Expr) -> ir.Expr:
+    """The content of an Option, which is undefined for None. Any other value is unchanged."""
+    if isinstance(found, ir.Some):
+        return found.value
+    if isinstance(found.type, OptionType):
+        return ir.Unwrap(type=found.type.of, option=found, place=found.place)
+    return found
+
+
+def map_form(type_: Type | None, copied: str = "") -> str:
+    """How to write a map of a type (any map where the type is unknown), or a copy of one."""
+    sorts = dict(
+        zip("klmnop", type_.keys if isinstance(type_, MapType) else ["Node"], strict=False)
+    )
+    key = ", ".join(sorts) if len(sorts) == 1 else f"({', '.join(sorts)})"
+    value = f"{copied}[{', '.join(sorts)}]" if copied else "value"
+    loops = " ".join(f"for {name} in {sort}" for name, sort in sorts.items())
+    return f"Map({{{key}: {value} {loops}}})"
+
+
+def _shared_map(expr: ir.Expr) -> ir.Read | None:
+    """A map variable that an expression may return without a copy."""
+    if isinstance(expr, ir.Conditional):
+        return _shared_map(expr.then) or _shared_map(expr.otherwise)
+    if isinstance(expr, ir.Some):
+        return _shared_map(expr.value)
+    return expr if isinstance(expr, ir.Read) and ir.is_variable(expr) else None

@@ -1,0 +1,104 @@
+"""Parses the calls of a spec's own methods and functions, and the reads of a `@property`."""
+
+from __future__ import annotations
+
+import ast
+import dataclasses
+import inspect
+import itertools
+from typing import NoReturn
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.functions import unwrapped
+from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.parsing.idioms.calls import with_defaults
+from ionian.spec.language.parsing.signatures import check_arguments
+from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
+from ionian.spec.language.source import Source
+from ionian.spec.language.types import (
+    RecordType,
+)
+
+
+def helper_call(
+    parser: Parser,
+    node: ast.Call,
+    helper: ir.Helper | ir.Procedure,
+    primed: bool,
+    record: ir.Expr | None = None,
+) -> ir.Expr:
+    """A call within an expression. `record` is the receiver of a record's method."""
+    if isinstance(helper, ir.Procedure):
+        parser.source.error(
+            node,
+            f"`{helper.name}` returns no value",
+            "call it on a line of its own, in an action",
+        )
+    arguments, place = _arguments(parser, node, helper.name, record), parser.source.place(node)
+    numbers = itertools.count()
+
+    def call(body: ir.Expr) -> ir.Expr:
+        called = helper
+        if is_split(helper.body.type):
+            name = f"{helper.name}_{next(numbers)}"
+            part = dataclasses.replace(helper, name=name, body=body, part_of=helper.name)
+            called = parser.definitions.generated(part)
+        return ir.Call(
+            type=body.type, helper=called, arguments=arguments, primed=primed, place=place
+        )
+
+    return rebuilt(helper.body, call)
+
+
+def procedure_call(
+    parser: Parser, call: ast.Call, procedure: ir.Helper | ir.Procedure
+) -> ir.Statement:
+    """A call on a line of its own."""
+    if isinstance(procedure, ir.Helper):
+        refuse_unused_result(parser.source, call)
+    arguments = _arguments(parser, call, procedure.name)
+    return ir.Perform(procedure=procedure, arguments=arguments, place=parser.source.place(call))
+
+
+def refuse_unused_result(source: Source, call: ast.Call) -> NoReturn:
+    """Refuse a call on a line of its own if the method returns a value."""
+    assert isinstance(call.func, ast.Attribute)
+    found = f"the result of `{call.func.attr}` is not used"
+    source.error(call, found, "use it in a guard or an assignment, or remove the call")
+
+
+def property_value(parser: Parser, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
+    """The value of a `@property` of a record, or of the protocol. None for another member."""
+    type_ = record.type if record else None
+    if type_ is None and node.attr in (
+        *parser.definitions.variables,
+        *parser.definitions.constants,
+    ):
+        return None
+    members = parser.definitions.members
+    cls = type_.cls if isinstance(type_, RecordType) else members.cls
+    member = inspect.getattr_static(cls, node.attr, None)
+    is_own = type(member) is property and member is not vars(members.base).get(node.attr)
+    if not is_own or not inspect.isfunction(function := unwrapped(member)):
+        return None
+    helper = parser.definitions.function(function, type_, method=record is None)
+    primed = record is None and parser.env.states[ast.unparse(node.value)]
+    return helper_call(
+        parser, ast.copy_location(ast.Call(node, [], []), node), helper, primed, record
+    )
+
+
+def _arguments(
+    parser: Parser, node: ast.Call, name: str, record: ir.Expr | None = None
+) -> tuple[ir.Expr, ...]:
+    """The arguments of a helper's call, in the order of its parameters."""
+    own, text = [record] if record else [], parser.definitions.texts[name]
+    parameters = dict(list(parser.definitions.signatures[name].items())[len(own) :])
+    defaults = dict(zip(reversed(parameters), reversed(text.tree.args.defaults), strict=False))
+    node = with_defaults(parser, node, {p: defaults.get(p) for p in parameters}, text.source)
+    given = dict(zip(parameters, node.args, strict=False))
+    given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
+    if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
+        check_arguments(parser.source, node, name, list(parameters))
+    values_ = (parser.kept(given[parameter], type_) for parameter, type_ in parameters.items())
+    return tuple(part for value in (*own, *values_) for part in split(value))

@@ -1,0 +1,191 @@
+"""Parses the uses of `super()`. An inherited action or property is inlined where it is called."""
+
+from __future__ import annotations
+
+import ast
+
+from ionian.spec.language import ir
+from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.introspection.marks import MARKED_HELPERS
+from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.definitions import Definitions
+from ionian.spec.language.parsing.expressions.helper_calls import (
+    helper_call,
+    procedure_call,
+    refuse_unused_result,
+)
+from ionian.spec.language.parsing.narrowing import after
+from ionian.spec.language.parsing.results import PAIRS, side_of, variable_of
+from ionian.spec.language.parsing.signatures import (
+    annotation_of,
+    check_arguments,
+    check_signature,
+    parameter_type,
+)
+from ionian.spec.language.parsing.super_calls import inherited_method
+from ionian.spec.language.rewriting.desugaring import without_jumps
+from ionian.spec.language.source import without_docstring
+from ionian.spec.language.types import BOOL
+
+_EXTENSION = (
+    "set only history variables and variables of this class, "
+    "or declare a variant: `class Name(Base, variant=True)`"
+)
+
+
+class Inherited(Part):
+    """Turns the calls of inherited methods into IR."""
+
+    def statements(self, call: ast.Call) -> list[ir.Statement]:
+        """The statements that replace a `super().name(...)` on a line of its own."""
+        method = inherited_method(self.definitions.members, self.source, self.env.method, call)
+        if not method.kind:
+            return [procedure_call(self.parser, call, self.definitions.inherited(method))]
+        if method.kind not in ("action", "init"):
+            refuse_unused_result(self.source, call)
+        parser, named = self._enter(method, call)
+        return [*named, *action_body(method, parser)]
+
+    def result(self, node: ast.Call) -> ir.Expr:
+        """The value of a `super().name(...)` within an expression."""
+        method = inherited_method(self.definitions.members, self.source, self.env.method, node)
+        name = name_after_super(node)
+        if method.kind in ("", *MARKED_HELPERS):
+            return helper_call(self.parser, node, self.definitions.inherited(method), primed=False)
+        if method.kind in ("action", "init"):
+            instead = "call it on a line of its own, in an action"
+            self.source.error(node, f"`{name}` returns no value", instead)
+        if method.kind in (*PAIRS, "refines", "column"):
+            found = f"`{name}` is marked @{method.kind}, so its result is not a condition"
+            fixes = {
+                "column": "move the shared part to a method without a decorator",
+                "refines": f"name one of its variables, as in {ast.unparse(node)}.x",
+            }
+            pair = f"take {ast.unparse(node)}[0] for its start, or [1] for its goal"
+            self.source.error(node, found, fixes.get(method.kind, pair))
+        return self._inherited_condition(method, node, method.tree.body)
+
+    def part_of_result(self, node: ast.expr) -> ir.Expr | None:
+        """`super().name()[0]` or `super().name().x` (`../results.py`). None for anything else."""
+        call = node.value if isinstance(node, ast.Subscript | ast.Attribute) else None
+        if not (isinstance(call, ast.Call) and name_after_super(call)):
+            return None
+        method = inherited_method(self.definitions.members, self.source, self.env.method, call)
+        match node:
+            case ast.Subscript(slice=ast.Constant(value=int(0 | 1 as i))) if method.kind in PAIRS:
+                return self._inherited_condition(method, call, side_of(method, i))
+            case ast.Attribute(attr=name) if method.kind == "refines":
+                value, type_ = variable_of(method, name, self.source.place(node))
+                return self._enter(method, call)[0].kept(value, type_)
+        return None
+
+    def _inherited_condition(
+        self, method: Definition, call: ast.Call, statements: list[ast.stmt]
+    ) -> ir.Expr:
+        parser, named = self._enter(method, call)
+        body = parser.value_body(statements, BOOL, method.tree, is_tested=True)
+        return ir.below(named, body)
+
+    def _enter(self, method: Definition, call: ast.Call) -> tuple[Parser, list[ir.Let]]:
+        """A parser for the body of an inherited method, and the locals for its arguments."""
+        check_signature(method.source, method.tree)
+        env, parameters, named = self.env.within(method), method.tree.args.args[1:], []
+        check_arguments(self.source, call, method.tree.name, [p.arg for p in parameters])
+        for parameter, given in zip(parameters, call.args, strict=True):
+            name, text = parameter.arg, ast.unparse(given)
+            if method.kind in ("action_property", "witness"):
+                if text not in self.env.states:
+                    self.source.error(given, f"`{text}` is not a state", "pass `after`")
+                env.states[name] = self.env.states[text]
+                continue
+            if text == name and name in self.env.locals and not self.parser.is_mutable_set(given):
+                env.locals[name] = self.env.locals[name]
+                continue
+            annotation = annotation_of(method.source, parameter)
+            type_, _ = parameter_type(method.source, annotation, self.definitions.quorums)
+            value = self.parser.kept(given, type_)
+            if isinstance(value, ir.Name):
+                env.locals[name] = value.name, type_
+            else:
+                place = self.source.place(given)
+                named.append(ir.Let(name=env.bind(name, type_), value=value, place=place))
+        return type(self.parser)(method.source, self.definitions, env), named
+
+
+def action_body(method: Definition, parser: Parser) -> list[ir.Statement]:
+    """An action's statements. Only a variant may change what the inherited action does."""
+    tree, above, env = method.tree, method.above, parser.env
+    body = without_jumps(tree.body, ast.Return)
+    statements = without_docstring(body)
+    calls = [_plain_call(method, statement) for statement in statements]
+    call = next(filter(None, calls), None)
+    if call is None:
+        if above is not None and above.kind in ("action", "init") and not method.may_replace:
+            form = f"super().{tree.name}({', '.join(parameter_names(method)[1:])})"
+            method.source.error(
+                tree,
+                f"`{tree.name}` would replace the method of the base class",
+                f"begin with `{form}`, then set only history variables and variables of this "
+                "class; or declare a variant: `class Name(Base, variant=True)`",
+            )
+        with env.inner():
+            return parser.statements(body)
+    at = calls.index(call)
+    # The inherited statements are read first, so that their names and rules are those of the base.
+    with env.inner():
+        env.known = frozenset()
+        inherited = Inherited(parser).statements(call)
+    with env.inner():
+        before = parser.statements(statements[:at])
+        env.known = after(inherited, env.known)
+        added = parser.statements(statements[at + 1 :])
+    if not method.may_replace:
+        _check_extension(parser.definitions, method, (*before, *added))
+    front = _tests_of_members(inherited) if all(isinstance(s, ir.Let) for s in before) else 0
+    return [*inherited[:front], *before, *inherited[front:], *added]
+
+
+def parameter_names(method: Definition) -> list[str]:
+    """The names of a method's parameters, with `self`."""
+    return [argument.arg for argument in method.tree.args.args]
+
+
+def _plain_call(method: Definition, statement: ast.stmt) -> ast.Call | None:
+    """The call, if a statement passes all parameters on to the same method of the base class."""
+    match statement:
+        case ast.Expr(value=ast.Call() as call) if name_after_super(call) == method.tree.name:
+            if list(map(ast.unparse, call.args)) == parameter_names(method)[1:]:
+                return call
+    return None
+
+
+def _tests_of_members(body: list[ir.Statement]) -> int:
+    """The number of leading guards, up to the last that may give a parameter its values."""
+    count = 0
+    for number, statement in enumerate(body, start=1):
+        if not isinstance(statement, ir.Require):
+            break
+        if isinstance(statement.condition, ir.Member):
+            count = number
+    return count
+
+
+def _check_extension(
+    definitions: Definitions, method: Definition, added: tuple[ir.Statement, ...]
+) -> None:
+    """Refuse whatever could change what the extended action does."""
+    name = method.tree.name
+    for item in ir.walk_all(added):
+        if isinstance(item, ir.Require):
+            raise item.place.error(
+                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
+            )
+        if (
+            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
+            and definitions.variables[item.variable].kind != "history"
+        ):
+            if definitions.members.adds(method, definitions.owners[item.variable]):
+                continue
+            raise item.place.error(
+                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
+            )

@@ -1,0 +1,55 @@
+"""Remembers how a rewrite has made a syntax node.
+
+Python's nodes have no field for that, so a table beside the trees holds it. The `copy` module
+knows nothing of the table: copy the nodes of a spec only with `copy_node` and `copy_tree`.
+"""
+
+from __future__ import annotations
+
+import ast
+import copy
+from typing import NamedTuple, TypeVar
+from weakref import WeakKeyDictionary
+
+N = TypeVar("N", bound=ast.AST)
+
+
+class Origin(NamedTuple):
+    """What the text of a node does not show. All fields are empty for a node as it was written."""
+
+    made: tuple[object, ...] = ()
+    """Tells apart the nodes that rewrites have put at one place."""
+    changed_by: ast.AugAssign | None = None
+    """For `s | more`: the line `s |= more` that it replaces."""
+    read_in_loop: frozenset[str] = frozenset()
+    """For a statement that replaces a loop: the names that the iterations read."""
+    has_one_new_entry: bool = False
+    """Whether a comprehension replaces `{**old, key: value}`."""
+
+
+ORIGINS: WeakKeyDictionary[ast.AST, Origin] = WeakKeyDictionary()
+_WRITTEN = Origin()
+
+
+def origin_of(node: ast.AST) -> Origin:
+    """The origin of any node."""
+    return ORIGINS.get(node, _WRITTEN)
+
+
+def copy_node(node: N) -> N:
+    """A copy of a node that shares its children."""
+    new = copy.copy(node)
+    if node in ORIGINS:
+        ORIGINS[new] = ORIGINS[node]
+    return new
+
+
+def copy_tree(tree: N) -> N:
+    """A copy of a tree. A part that a rewrite has used twice becomes two."""
+    new = copy_node(tree)
+    for name, part in ast.iter_fields(tree):
+        if isinstance(part, list):
+            setattr(new, name, [copy_tree(p) if isinstance(p, ast.AST) else p for p in part])
+        elif isinstance(part, ast.AST):
+            setattr(new, name, copy_tree(part))
+    return new
