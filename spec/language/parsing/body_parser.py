@@ -139,8 +139,11 @@ class BodyParser(Parser):
             return found
         function = self.called(node.func) if isinstance(node, ast.Call) else None
         note = notes.note_for(node, function, self.source.place(node), self.env.states)
-        if line := origin_of(node).changed_by:
-            note = self.local_names.change_of_name(line)
+        origin = origin_of(node)
+        if origin.changed_by:
+            note = self.local_names.change_of_name(origin.changed_by)
+        if origin.default and (notes.makes_collection(node, note) or self.is_mutable_set(node)):
+            note = notes.FixedObject(origin.default)  # Python evaluates a default only once
         return rebuilt(found, lambda part: notes.noted_value(part, note)) if note else found
 
     def _refuse(self, node: ast.expr) -> NoReturn:

@@ -23,6 +23,8 @@ class Origin(NamedTuple):
     """For `s | more`: the line `s |= more` that it replaces."""
     read_in_loop: frozenset[str] = frozenset()
     """For a statement that replaces a loop: the names that the iterations read."""
+    default: str = ""
+    """For a part of a default that a call has left out: its text, such as `seen=set()`."""
     has_one_new_entry: bool = False
     """Whether a comprehension replaces `{**old, key: value}`."""
 

@@ -15,7 +15,7 @@ from ionian.spec.language.parsing.expressions.ranges import range_binder
 from ionian.spec.language.parsing.idioms.calls import simplified
 from ionian.spec.language.parsing.idioms.pairs import Iterations, iterations_of
 from ionian.spec.language.parsing.narrowing import shown
-from ionian.spec.language.parsing.sharing.notes import Listed, noted
+from ionian.spec.language.parsing.sharing.notes import Iterated, Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.types import (
     INT,
@@ -208,7 +208,7 @@ class Binders(Part):
             self.source.error(call, found, f"write {ast.unparse(call.func.value)}")
         binders = self.parser.key_binders(whole.type)
         keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
-        value = entry_of(whole, keys)
+        value = entry_of(noted(whole, Iterated(binders[0].name)), keys)
         if call.func.attr == "items":
             if not isinstance(target, ast.Tuple) or (keys[1:] and ast.Name is type(target.elts[0])):
                 instead = f"write {'(k, l)' if keys[1:] else 'k'}, value"

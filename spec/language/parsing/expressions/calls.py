@@ -11,7 +11,7 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.action_arguments import enabled
-from ionian.spec.language.parsing.context import SET_METHODS, Parser, Part
+from ionian.spec.language.parsing.context import SET_METHODS, Fixed, Parser, Part
 from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.coercions import element_for
@@ -24,6 +24,7 @@ from ionian.spec.language.parsing.expressions.maps import Maps
 from ionian.spec.language.parsing.expressions.operators import size_of
 from ionian.spec.language.parsing.expressions.sequences import Sequences
 from ionian.spec.language.parsing.expressions.usage import (
+    METHODS,
     has_method,
     other_form,
     usage_of,
@@ -418,11 +419,8 @@ class Calls(Part):
             and are_channels(self.parser.parse(owner.value).type)
         ):
             owner = owner.value
-        if (fixed := self.fixed.find(owner)) and fixed.has(dict, values.Map):
-            instead = (
-                f"write {fixed.name}[key]; a dictionary also has `in`, `for` and .get(key, default)"
-            )
-            self.source.error(node, f"a spec cannot call `.{func.attr}(...)` of a table", instead)
+        if fixed := self.fixed.find(owner):
+            self._refuse_method_of_table(node, func.attr, fixed)
         sequence = self.parser.value(owner)
         if type(sequence.type) is RecordType:
             member = vars(sequence.type.cls).get(func.attr)
@@ -457,6 +455,15 @@ class Calls(Part):
             "line of its own"
         )
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
+
+    def _refuse_method_of_table(self, node: ast.Call, name: str, fixed: Fixed) -> None:
+        if fixed.has(dict, values.Map):
+            found = f"a spec cannot call `.{name}(...)` of a table"
+            instead = "a dictionary also has `in`, `for` and .get(key, default)"
+            found = other_form(node) if name in METHODS[MapType] else found
+            self.source.error(node, found, f"write {fixed.name}[key]; {instead}")
+        if fixed.has(tuple, list) and name in METHODS[SeqType]:
+            self.source.error(node, other_form(node), "use it with `in`, `for` or [key]")
 
     def _sequence_operation(
         self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType

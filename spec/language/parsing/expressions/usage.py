@@ -29,7 +29,7 @@ _FUNCTIONS = {
         "else iterate over the positions, which count from 1: for i in log.indices()"
     ),
 }
-_METHODS: dict[type[Type], tuple[str, ...]] = {
+METHODS: dict[type[Type], tuple[str, ...]] = {
     SetType: ("add", "remove", "discard", "update", "clear", "copy", "union", "intersection"),
     SeqType: ("append", "extend", "pop", "clear", "copy", "count", "indices"),
     MapType: ("copy", "get", "items", "values"),
@@ -66,4 +66,4 @@ def usage_of_method(name: str) -> str:
 
 def has_method(type_: Type, name: str) -> bool:
     """Whether the language has a method for values of a type, in some form."""
-    return name in _METHODS.get(type(type_), ())
+    return name in METHODS.get(type(type_), ())

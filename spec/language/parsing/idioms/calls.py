@@ -8,6 +8,7 @@ import itertools
 
 from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.idioms.operands import with_entry, without_operator
+from ionian.spec.language.rewriting.origins import ORIGINS, origin_of
 from ionian.spec.language.rewriting.templates import expression, moved, names_in
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
@@ -88,9 +89,9 @@ def _method(parser: Parser, call: ast.Call, owner: ast.expr, name: str) -> ast.e
 
 def _copy(parser: Parser, call: ast.Call, given: ast.expr) -> ast.expr | None:
     function = parser.called(call.func)
-    given = meaning_of(parser, given) or given
     is_list = function in (list, tuple)
-    match given:
+    # The result has `given` as it is written, because only that says which objects it shares.
+    match meaning_of(parser, given) or given:
         case ast.GeneratorExp(entry, loops) | ast.ListComp(entry, loops):
             return ast.copy_location(ast.ListComp(entry, loops), call) if is_list else None
         case ast.Call(ast.Attribute(attr="values"), []) if is_list:
@@ -157,6 +158,11 @@ def with_defaults(
     ]
     if not added:
         return call
+    for keyword in added:
+        text = ast.unparse(keyword)
+        for part in ast.walk(keyword.value):
+            if isinstance(part, ast.expr):
+                ORIGINS[part] = origin_of(part)._replace(default=text)
     whole = moved(call, call, "with defaults")
     whole.func, whole.args, whole.keywords = call.func, call.args, [*call.keywords, *added]
     parser.replace(call, whole)

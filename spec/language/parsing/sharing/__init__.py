@@ -13,7 +13,8 @@ step, so they always count as read. If the rule holds, values and objects give t
 
 The check runs each definition once on symbolic arguments, and follows the objects through
 helpers, branches, loops and containers. Two entries of a map may be the same, unless the guards
-and conditions on the way show that their keys differ.
+and conditions on the way show that their keys differ. They may also show that a change does
+nothing, as `s.update(s)`, or that it concerns another key or member than the one that is read.
 
 Two differences are part of the language, and give a warning instead of an error. `self.x |= s`
 makes a new set, as it does for a `frozenset`. And no two variables share a value between steps.

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import replace
 from typing import TypeAlias
 
@@ -10,7 +10,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError, SpecWarning
 from ionian.spec.language.parsing.sharing.expressions import Value
 from ionian.spec.language.parsing.sharing.heap import Conflict, Heap
-from ionian.spec.language.parsing.sharing.holdings import NOTHING, of_type, part_at
+from ionian.spec.language.parsing.sharing.holdings import NOTHING, Object, of_type, part_at
 from ionian.spec.language.parsing.sharing.messages import error_for, warning_for
 from ionian.spec.language.parsing.sharing.notes import Changed
 from ionian.spec.language.parsing.sharing.statements import Runner
@@ -77,12 +77,28 @@ def _read_variables(heap: Heap) -> None:
 
 
 def _changes_of_earlier_values(steps: list[Heap]) -> Changes:
-    """The changes by a method of what a variable has held since an earlier step."""
+    """The changes by a method of what a variable has held since an earlier step.
+
+    After a step with `self.b = self.a`, a change of `b` is one of what `a` has held before it.
+    """
     changes: Changes = {}
-    for target, missed, holder, path in (each for heap in steps for each in heap.mutations):
-        is_earlier = target.object.origin == (holder, len(path))
-        if isinstance(holder, str) and is_earlier and not missed.is_tolerated:
-            changes.setdefault((holder, len(path)), missed.change)
+
+    def add(changed: Object, change: Changed, holder: Hashable) -> None:
+        match changed.origin:
+            case str() as variable, int() as depth:
+                other = replace(change, target=f"self.{variable}{'[...]' * depth}")
+                changes.setdefault((variable, depth), change if holder == variable else other)
+
+    for target, missed, holder, _ in (each for heap in steps for each in heap.mutations):
+        if not missed.is_tolerated:
+            add(target.object, missed.change, holder)
+    followed = 0
+    while followed < len(changes):
+        (variable, depth), change = list(changes.items())[followed]
+        followed += 1
+        held = (holding for heap in steps for holding in heap.variables.get(variable, ()))
+        for source in sorted({h.object for h in held if len(h.path) == depth}, key=str):
+            add(source, change, variable)
     return changes
 
 
@@ -96,7 +112,9 @@ def _in_later_steps(heap: Heap, changes: Changes) -> Iterator[Conflict]:
                 part_at(heap.symbols, later.variable(variable), path), change, variable, path
             )
             _read_variables(later)
-            yield from (replace(conflict, is_later=True) for conflict in later.conflicts)
+            # The run does not tell the positions of a list apart, so all would seem to be shared.
+            own = f"self.{variable}" if heap.lists_collections(variable) else None
+            yield from (replace(c, is_later=True) for c in later.conflicts if c.keeper != own)
 
 
 def _distinct(conflicts: Iterable[Conflict]) -> list[Conflict]:

@@ -32,7 +32,7 @@ from ionian.spec.language.types import BoolType, RecordType, content_of
 
 _FROM_SEQUENCES = ir.Append | ir.Concat | ir.Part | ir.Slice | ir.Splice | ir.Extend
 _WITH_BINDERS = ir.Quantifier | ir.SetComprehension | ir.Total | ir.ExtremumOver
-_OPERATORS: dict[type, str] = {ir.Not: "not", ir.Member: "in", ir.SetExpr: "set"}
+_OPERATORS: dict[type, str] = {ir.Not: "not", ir.SetExpr: "set"}
 
 
 class Value(NamedTuple):
@@ -69,7 +69,6 @@ class Evaluator:
         self.iterated: set[int] = set()
         """The collections of the running loops, by the `id` of their expressions."""
         self._depth = 0
-        self._symbol_of: dict[Hashable, Symbol] = {}
 
     # --- names
 
@@ -79,7 +78,7 @@ class Evaluator:
 
     def bind(self, name: Hashable, value: Value, place: ir.Place) -> None:
         """Set a local name."""
-        self._symbol_of[self.holder(name)] = value.symbol
+        self.heap.symbol_of[self.holder(name)] = value.symbol
         self.heap.names.pop(self.holder(name), None)
         if value.holdings:
             self.heap.names[self.holder(name)] = self.heap.bound(value.holdings, place)
@@ -87,7 +86,7 @@ class Evaluator:
     def value_of(self, name: Hashable) -> Value:
         """The value of a local name."""
         key = self.holder(name)
-        return Value(self._symbol_of[key], self.heap.names.get(key, NOTHING))
+        return Value(self.heap.symbol_of[key], self.heap.names.get(key, NOTHING))
 
     def bind_line(self, lets: Sequence[ir.Let | ir.LetIn]) -> None:
         """Set the names of one source statement.
@@ -127,6 +126,10 @@ class Evaluator:
         self._depth -= 1
         self.heap.names = {name: held for name, held in self.heap.names.items() if name in outer}
 
+    def version(self, variable: str, primed: bool = False) -> Symbol:
+        """The present value of a variable."""
+        return self.symbols.term((variable, primed, self.stores[variable]))
+
     def unknown(self) -> Symbol:
         """A new value, which may differ in each iteration."""
         return self.symbols.unknown(*(key for context in self.contexts for key in context.keys))
@@ -161,12 +164,12 @@ class Evaluator:
             case ir.Const():
                 return Value(self.symbols.constant(e.value))
             case ir.Read():
-                version = self.symbols.term((e.variable, e.primed, self.stores[e.variable]))
+                version = self.version(e.variable, e.primed)
                 name = notes.Named(f"self.{e.variable}", e.place)
                 whole = Value(version, self._with_note(e, name, self.heap.variable(e.variable)))
                 return self._part(whole, tuple(map(self.read, e.keys)))
             case ir.Entry():
-                return self._part(self.evaluate(e.map), tuple(map(self.read, e.keys)))
+                return self._part(self._whole_map(e.map), tuple(map(self.read, e.keys)))
             case ir.At():
                 return self._part(self.evaluate(e.sequence), (self.read(e.position),))
             case ir.Field():
@@ -198,6 +201,11 @@ class Evaluator:
                 return self._record(e)
             case ir.MapComprehension():
                 return self._map(e)
+            case ir.Member():
+                element, members = self.read(e.element), self.evaluate(e.set)
+                self.heap.read_at(members.holdings, element)
+                self.heap.read(inner(members.holdings))
+                return Value(self.symbols.term("in", element, members.symbol))
             case ir.First():
                 return self._over(e, (e.binder,))
         if isinstance(e, _WITH_BINDERS):
@@ -205,7 +213,7 @@ class Evaluator:
         if isinstance(e, _FROM_SEQUENCES):
             return Value(self.unknown(), self._new(e) | self._entries(e))
         operands = [self.read(part) for part in ir.children(e) if isinstance(part, ir.Expr)]
-        if isinstance(e, ir.Compare | ir.SetOperation):
+        if isinstance(e, ir.Compare | ir.SetOperation | ir.Extremum):
             return Value(self.symbols.term(e.operator, *operands), self._new(e))
         if type(e) in _OPERATORS:
             return Value(self.symbols.term(_OPERATORS[type(e)], *operands), self._new(e))
@@ -216,9 +224,22 @@ class Evaluator:
     def _part(self, whole: Value, path: Path) -> Value:
         if not path:
             return whole
-        self.heap.read(outermost(whole.holdings))
+        self.heap.read_at(whole.holdings, path[0])
         symbol = self.symbols.term("at", whole.symbol, *path)
         return Value(symbol, part_at(self.symbols, whole.holdings, path))
+
+    def _whole_map(self, e: ir.Expr) -> Value:
+        """The map of `for k, v in x.items()` has the same objects in all iterations."""
+        within = self.contexts
+        for name in (note.name for note in e.notes if isinstance(note, notes.Iterated)):
+            key = self.heap.symbol_of.get(self.holder(name))
+            for depth, (place, keys, _) in enumerate(within):
+                if key in keys:
+                    outer = keys[: keys.index(key)]
+                    self.contexts = within[:depth] + ([Context(place, outer)] if outer else [])
+        value = self.evaluate(e)
+        self.contexts = within
+        return value
 
     def _below_names(self, first: ir.LetIn) -> Value:
         lets: list[ir.LetIn] = [first]
@@ -269,7 +290,7 @@ class Evaluator:
         """Set a bound variable to a member of a collection. Only a list's members have objects."""
         is_member = isinstance(binder.domain, ir.SetDomain)
         held = part_at(self.symbols, collection, (element,)) if is_member else NOTHING
-        self._symbol_of[self.holder(binder.name)] = element
+        self.heap.symbol_of[self.holder(binder.name)] = element
         if held:
             self.heap.names[self.holder(binder.name)] = held
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple, TypeVar
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.sharing.facts import NO_FACTS, Facts, Symbols, equal
+from ionian.spec.language.parsing.sharing.facts import NO_FACTS, Facts, Symbol, Symbols, equal
 from ionian.spec.language.parsing.sharing.holdings import (
     NOTHING,
     Binding,
@@ -24,7 +24,13 @@ from ionian.spec.language.parsing.sharing.holdings import (
     only_if,
     outermost,
 )
-from ionian.spec.language.parsing.sharing.notes import Changed, FixedObject, Named
+from ionian.spec.language.parsing.sharing.notes import (
+    Changed,
+    FixedObject,
+    Named,
+    has_inner_collection,
+)
+from ionian.spec.language.types import closure
 
 H = TypeVar("H", bound=Hashable)
 
@@ -52,6 +58,16 @@ class Conflict:
         return max(self.missed.through, self.binding, key=lambda binding: binding.time)
 
 
+class Effect(NamedTuple):
+    """What is known of a change: the value before it, and the only key or member that differs."""
+
+    old: Symbol | None = None
+    key: Symbol | None = None
+
+
+_ANY = Effect()
+
+
 class Mutation(NamedTuple):
     """A change of an object, through the holder at a path of a name or a variable."""
 
@@ -68,6 +84,8 @@ class Heap:
         self.symbols = symbols
         self.facts = NO_FACTS
         self.names: dict[Hashable, Holdings] = {}
+        self.symbol_of: dict[Hashable, Symbol] = {}
+        """The value of each local name."""
         self.variables: dict[str, Holdings] = {}
         """The variables that the run has used."""
         self.mutations: list[Mutation] = []
@@ -102,6 +120,10 @@ class Heap:
         """Whether a variable has channels."""
         return self._declared[name].channels
 
+    def lists_collections(self, name: str) -> bool:
+        """Whether a variable has a sequence whose entries can change in place."""
+        return any(map(has_inner_collection, closure([self._declared[name].type])))
+
     def bound(self, value: Holdings, place: ir.Place) -> Holdings:
         """A value as its new holder gets it."""
         time = next(self._clock)
@@ -126,22 +148,37 @@ class Heap:
             assert holding.missed is not None
             self.conflicts.add(Conflict(holding.missed, holding.binding, holding.read_as, keeper))
 
-    def change(self, value: Holdings, note: Changed, holder: Hashable, path: Path = ()) -> None:
+    def read_at(self, value: Holdings, key: Symbol) -> None:
+        """Read one entry of a collection, or test for one member."""
+        for held in (held for held in value if held.missed and not held.path):
+            changed = held.missed and held.missed.key
+            self.read(only_if(equal([key], [changed or key]), [held]))
+
+    def change(
+        self,
+        value: Holdings,
+        note: Changed,
+        holder: Hashable,
+        path: Path = (),
+        effect: Effect = _ANY,
+    ) -> None:
         """Change the collection that a value is, through its holder."""
         for target in only_if(self.facts, outermost(value)):
             if target.missed:
                 continue
-            missed = Missed(note, target.binding, is_tolerated=bool(note.operator))
+            missed = Missed(note, target.binding, bool(note.operator), effect.key)
             mutation = Mutation(target, missed, holder, path)
             self.mutations.append(mutation)
             if isinstance(fixed := target.object.origin, FixedObject):
                 self.conflicts.add(Conflict(missed, Binding(), None, fixed.name))
-            self._update(self.names, mutation)
-            self._update(self.variables, mutation)
+            self._update(self.names, mutation, effect.old)
+            self._update(self.variables, mutation, None)
 
-    def _update(self, holders: dict[H, Holdings], mutation: Mutation) -> None:
+    def _update(self, holders: dict[H, Holdings], mutation: Mutation, old: Symbol | None) -> None:
         for holder, held in holders.items():
-            holders[holder] = after(mutation, holder, held)
+            # A name that holds the very object has the value that the change began with.
+            is_old = equal([old], [self.symbol_of[holder]]) if old else NO_FACTS
+            holders[holder] = after(mutation, holder, held, is_old)
             self.has_missed |= holders[holder] is not held
 
     def join(self, then: dict[str, Holdings], when_true: Facts, when_false: Facts) -> None:
@@ -152,13 +189,19 @@ class Heap:
             self.variables[name] = merged(first & second | either)
 
 
-def after(mutation: Mutation, holder: Hashable, value: Holdings) -> Holdings:
-    """A holder's value, with the cases in which it misses a change."""
+def after(
+    mutation: Mutation, holder: Hashable, value: Holdings, if_whole: Facts = NO_FACTS
+) -> Holdings:
+    """A holder's value, with the cases in which it misses a change.
+
+    The facts `if_whole` hold if the changed object is the whole value.
+    """
     changed, found = mutation.target.object, NOTHING
     for holding in value:
         if holding.object.origin != changed.origin or holding.missed:
             continue
         same = equal(holding.object.keys, changed.keys) | mutation.target.facts
+        same |= NO_FACTS if holding.path else if_whole
         for case in only_if(same, [holding._replace(missed=mutation.missed)]):
             is_own = holder == mutation.holder and len(case.path) == len(mutation.path)
             found |= elsewhere(case, mutation.path) if is_own else {case}

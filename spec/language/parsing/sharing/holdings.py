@@ -48,6 +48,8 @@ class Missed(NamedTuple):
     change: Changed
     through: Binding
     is_tolerated: bool
+    key: Symbol | None = None
+    """The only key of a map, or member of a set, that has changed. None if any may have."""
 
 
 class Holding(NamedTuple):
@@ -117,6 +119,8 @@ def substituted(symbols: Symbols, holding: Holding, old: Symbol, new: Symbol) ->
     def changed(symbol: Symbol) -> Symbol:
         return symbols.substituted(symbol, old, new)
 
+    if holding.missed and holding.missed.key:
+        holding = holding._replace(missed=holding.missed._replace(key=changed(holding.missed.key)))
     return holding._replace(
         path=tuple(map(changed, holding.path)),
         object=holding.object._replace(keys=tuple(map(changed, holding.object.keys))),

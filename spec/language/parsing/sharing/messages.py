@@ -24,7 +24,10 @@ def error_for(conflict: Conflict) -> SpecError:
             f"and is read after {changed_in} has changed that in place"
         )
         instead = f"to keep the old value, {_copy(conflict, place)}, or {instead}"
-        instead += f"; for the new value, read `{change.target}` again"
+        again = f"compute `{read.name}` again after {changed_in}"
+        if _text(conflict.binding.place).endswith(f"= {change.target}"):
+            again = f"read `{change.target}` again"
+        instead += f"; for the new value, {again}"
     else:
         found = f"in Python, this change of `{change.target}` may also change {_other(conflict)}"
         if change.of_name:
@@ -69,12 +72,21 @@ def _other(conflict: Conflict) -> str:
 
 
 def _copy(conflict: Conflict, seen_from: ir.Place) -> str:
-    at = conflict.sharing.place
-    text = linecache.getline(at.file, at.line)
+    """Where and how to make the copy that separates the two holders."""
+    text, line = _text(conflict.sharing.place), _line(conflict.sharing.place, seen_from)
     if "fromkeys" in text:
-        return f"write a comprehension in {_line(at, seen_from)}"
-    how = "copy.deepcopy(...)" if conflict.sharing.is_nested else ".copy()"
-    return f"call {how} in {_line(at, seen_from)}"
+        return f"write a comprehension in {line}"
+    if text.startswith("for ") and (".items()" in text or ".values()" in text):
+        return f"iterate over the keys in {line}, and name a .copy() of each entry"
+    if not conflict.sharing.is_nested:
+        return f"call .copy() in {line}"
+    if conflict.missed.through == conflict.binding:  # a deep copy keeps the sharing within a value
+        return f"call .copy() on each collection that {line} puts into the new value"
+    return f"call copy.deepcopy(...) in {line}"
+
+
+def _text(place: ir.Place) -> str:
+    return linecache.getline(place.file, place.line).partition("#")[0].strip()
 
 
 def _line(place: ir.Place, seen_from: ir.Place) -> str:

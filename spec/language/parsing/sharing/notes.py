@@ -51,7 +51,7 @@ class Frozen(ir.Note):
 
 @dataclass(frozen=True)
 class FixedObject(ir.Note):
-    """The value is a set, a list or a dictionary of the file or the class."""
+    """The value is a set, a list or a dictionary of the file, the class or a default."""
 
     name: str
 
@@ -64,6 +64,13 @@ class Listed(ir.Note):
 @dataclass(frozen=True)
 class OneValue(ir.Note):
     """All keys of this map have the same object, as after `dict.fromkeys`."""
+
+
+@dataclass(frozen=True)
+class Iterated(ir.Note):
+    """Python evaluates this map once, before the `for` that sets the name. The IR repeats it."""
+
+    name: str
 
 
 @dataclass(frozen=True)
@@ -145,6 +152,12 @@ def note_for(
     return OneNewEntry() if origin_of(node).has_one_new_entry else None
 
 
+def makes_collection(node: ast.expr, note: ir.Note | None) -> bool:
+    """Whether an expression with this note makes a list, a dictionary or a copy."""
+    is_literal = isinstance(node, ast.List | ast.ListComp | ast.Dict | ast.DictComp)
+    return is_literal or isinstance(note, Copied | OneValue)
+
+
 def noted(node: N, note: ir.Note) -> N:
     """A node with one more note."""
     return replace(node, notes=(*node.notes, note))
@@ -174,7 +187,12 @@ def with_change(line: ast.stmt, place: ir.Place, found: list[ir.Statement]) -> l
             change = Changed(place, ast.unparse(target), instead, is_inner=_is_inner(target))
         case _:
             return found
-    return [*found[:-1], noted(last, change)] if change else found
+    if change is None:
+        return found
+    # `.update({a, b})` is one statement for each member.
+    return [
+        noted(s, change) if s is last or isinstance(s, ir.Insert | ir.Remove) else s for s in found
+    ]
 
 
 def _is_inner(target: ast.expr) -> bool:

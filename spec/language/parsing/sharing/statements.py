@@ -8,7 +8,8 @@ from collections.abc import Sequence
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.sharing.expressions import Context, Evaluator, Value, new_entry
-from ionian.spec.language.parsing.sharing.facts import Symbol
+from ionian.spec.language.parsing.sharing.facts import NO_FACTS, Fact, Facts, Symbol
+from ionian.spec.language.parsing.sharing.heap import Effect
 from ionian.spec.language.parsing.sharing.holdings import (
     Holdings,
     Path,
@@ -16,6 +17,7 @@ from ionian.spec.language.parsing.sharing.holdings import (
     below,
     inner,
     merged,
+    only_if,
     outermost,
     part_at,
     substituted,
@@ -71,24 +73,32 @@ class Runner(Evaluator):
 
     def _write(self, s: ir.Store | ir.Insert | ir.Remove) -> None:
         change = next((note for note in s.notes if isinstance(note, notes.Changed)), None)
-        path, given = tuple(map(self.read, s.keys)), s.value if isinstance(s, ir.Store) else None
-        if given is None:
-            self.read(s.element)  # type: ignore[union-attr]  # it is no Store
+        path = tuple(map(self.read, s.keys))
+        old = self.version(s.variable)
+        old = self.symbols.term("at", old, *path) if path else old
+        if not isinstance(s, ir.Store):
+            element = self.read(s.element)
+            is_member = self.symbols.term("in", element, old)
+            case = self.symbols.facts_of(is_member, isinstance(s, ir.Remove))
             if change:
-                self._change(s.variable, path, change)
+                self._change(s.variable, path, change, [case], Effect(old, element))
             return
+        given, whole = s.value, old
         if change and change.is_inner:
             is_key, given = new_entry(given)
             path = (*path, self.read(is_key.right))
-        value = self.evaluate(given).holdings
+            old = self.symbols.term("at", whole, path[-1])
+        symbol, value = self.evaluate(given)
         if self.heap.is_channel(s.variable):
             self.heap.read(value)
             return
         new = self.heap.bound(value, s.place)
         if change and change.sets_entry:
-            self._change(s.variable, path[:-1], change)
+            cases = [NO_FACTS] if notes.has_collection(given.type) else _differences(symbol, old)
+            self._change(s.variable, path[:-1], change, cases, Effect(whole, path[-1]))
         elif change:
-            self._change(s.variable, path, change)
+            cases = [NO_FACTS] if inner(value) else _differences(symbol, old)
+            self._change(s.variable, path, change, cases, Effect(old))
             new = outermost(self._part_of(s.variable, path)) | inner(new)
             if not notes.has_inner_collection(given.type):
                 return
@@ -99,8 +109,13 @@ class Runner(Evaluator):
     def _part_of(self, variable: str, path: Path) -> Holdings:
         return part_at(self.symbols, self.heap.variable(variable), path)
 
-    def _change(self, variable: str, path: Path, note: notes.Changed) -> None:
-        self.heap.change(self._part_of(variable, path), note, variable, path)
+    def _change(
+        self, variable: str, path: Path, note: notes.Changed, cases: list[Facts], effect: Effect
+    ) -> None:
+        """Change a part of a variable in place. Outside these cases, the change does nothing."""
+        part = self._part_of(variable, path)
+        for case in cases:
+            self.heap.change(only_if(case, part), note, variable, path, effect)
 
     # --- loops
 
@@ -172,6 +187,13 @@ class Runner(Evaluator):
         )
         above = frozenset(holding for holding in value if len(holding.path) <= depth)
         self.heap.variables[variable] = merged(above.union(entries))
+
+
+def _differences(new: Symbol, old: Symbol) -> list[Facts]:
+    """The cases in which a new value differs from the old one. `a | a` and `max(a, a)` are a."""
+    if new.operator in ("|", "&", "max", "min"):
+        return [case for operand in new.operands for case in _differences(operand, old)]
+    return [frozenset([Fact(new, old, False)])]
 
 
 def _are_other_entries(first: str, second: str) -> bool:

@@ -46,7 +46,10 @@ def loop_binders(part: Binders, node: ast.For) -> tuple[ir.Binder, ...]:
             instead = f"compute it directly: {name} = sum({each}), or the same with max, any or set"
             if isinstance(env.locals[name][1], SeqType):
                 instead = ONE_PER_STEP
-            source.error(node, f"a `for` cannot change `{name}`, which is set above it", instead)
+            found = f"a `for` cannot change `{name}`, which is set above it"
+            if stored_names(node).count(name) > 1:
+                found += ", in more than one line"
+            source.error(node, found, instead)
     env.above_loop = set(env.locals)
     binders = part.bind([ast.comprehension(node.target, node.iter, [], 0)])
     if isinstance(binders[0].domain, ir.SetDomain) and not part.fixed.find(node.iter):

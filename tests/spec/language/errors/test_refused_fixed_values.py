@@ -129,8 +129,14 @@ FIXED = [
     (
         "{Role.IDLE: True}",
         "require(all(v for k, v in «S.items()))",
-        "a spec cannot call `.items(...)` of a table; write S[key]; a dictionary also has `in`, `for` and .get(key, default)",
+        "`S.items()` is not a form of `items` that a spec can use here; write S[key]; a dictionary also has `in`, `for` and .get(key, default)",
         "require(all(S.get(k, False) for k in S))",
+    ),
+    (
+        "[Role.IDLE]",
+        "require(«S.count(Role.IDLE) > 0)",
+        "`S.count(Role.IDLE)` is not a form of `count` that a spec can use here; use it with `in`, `for` or [key]",
+        "require(Role.IDLE in S)",
     ),
     ("{Role.IDLE}", "«S.add(Role.BUSY)", "`S` is fixed; only a variable can change", NO_ADVICE),
     (

@@ -30,6 +30,7 @@ class Base(Protocol):
     other: set[Node]
     sets: dict[Node, set[Node]]
     rows: dict[Node, dict[Node, set[Node]]]
+    clock: dict[Node, dict[Node, Term]]
     log: Seq[Index, Term]
     logs: dict[Node, Seq[Index, Term]]
     queue: Seq[Index, Set[Node]]
@@ -42,6 +43,7 @@ class Base(Protocol):
         self.some, self.other, self.seen = set(some), set(), set()
         self.sets = {k: {k} - some for k in Node}
         self.rows = {k: {m: {m} & some for m in Node} for k in Node}
+        self.clock = {k: {m: Term(k in some and k != m) for m in Node} for k in Node}
         self.log, self.size = [0], 0
         self.logs = {k: [1] if k in some else [] for k in Node}
         self.queue = [set(), set(Node), set(some)]
@@ -90,7 +92,8 @@ FORMS = {
     "ROW": [
         *["self.rows[NODE]", "self.rows[NODE]", "self.sets.copy()", "copy.deepcopy(self.sets)"],
         *["+dict(ROW)", "+copy.deepcopy(ROW)", "+{k: SET for k in Node}"],
-        *["+dict.fromkeys(Node, SET)", "+{**ROW, NODE: SET}"],
+        *["+dict.fromkeys(Node, SET)", "+{**ROW, NODE: SET}", "+{k: v for k, v in ROW.items()}"],
+        "dict.fromkeys(Node, self.other.copy())",
     ],
     "HOLD": [
         *["s = SET", "s = SET", "q = LOG", "s, q = SET, LOG", "s, q = self.both(NODE)"],
@@ -103,6 +106,9 @@ FORMS = {
         "row = ROW\nCHANGE\nself.seen = self.seen | row[NODE]",
         "box = Box(SET, LOG)\nCHANGE\nself.size = len(box.log)",
         "some = [SET for i in Node]\nCHANGE\nrequire(any(n in x for x in some))",
+        "ticks = self.clock[NODE]\nTICK\nrequire(ticks[NODE] > 0)",
+        "t = PLACE\nMERGE\nMERGE\nrequire(NODE in t)",
+        "t = PLACE\nMERGE\nself.size = len(t)",
         "pair = (SET, LOG)\nCHANGE\ns = pair[0]",
         "t = SET\ncount = lambda: len(t)\nCHANGE\nself.size = count()",
     ],
@@ -113,6 +119,11 @@ FORMS = {
         *["if self.log: self.log.pop()", "s.add(NODE)", "s -= {NODE}", "q += [1]"],
         *["self.rows[NODE][NODE] = SET", "CALL", "CALL", "CALL"],
     ],
+    "TICK": [
+        *["self.clock[NODE][NODE] = 1", "self.clock[NODE][NODE] = ticks[NODE]", "+TICK\nTICK"],
+        "self.clock[NODE][NODE] = max(self.clock[NODE][NODE], ticks[NODE])",
+    ],
+    "MERGE": ["PLACE.update(t)", "for j in t: PLACE.add(j)", "PLACE.update({n, p})", "CHANGE"],
     "READ": ["self.seen = self.seen | SET", "self.size = len(LOG)", "require(TEST)"],
     "EACH": [
         *["self.sets[j].add(NODE)", "self.sets[j] = SET", "self.sets[j] = set()"],

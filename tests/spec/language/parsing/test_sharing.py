@@ -23,6 +23,7 @@ from tests.spec.language.parsing.sharing_specs import (
 )
 
 WRITE = "self.logs[n].append(1)"
+ONE_SET = "dict.fromkeys(Node, set())"
 
 # Each case is an action and the method `work`. «wrong»right» follows the message's advice.
 REFUSED = [
@@ -52,6 +53,20 @@ REFUSED = [
         "old = [self.sets[k]«».copy()» for k in Node]\nself.sets[n].add(p)\n"
         "require(any(p in s for s in old))",
     ),
+    *(
+        (f"self.sets = «{whole}»{{k: set() for k in Node}}»\nself.sets[n].add(n)",)
+        for whole in (f"copy.deepcopy({ONE_SET})", f"dict({ONE_SET})", f"{ONE_SET}.copy()")
+    ),
+    (
+        f"for k, s in «{ONE_SET}»{{j: set() for j in Node}}».items(): self.sets[k] = s\n"
+        "self.sets[n].add(n)",
+    ),
+    ("s = self.sets[p]«».copy()»\nself.sets[n].update(self.some)\nself.size = len(s)",),
+    ("s = self.some«».copy()»\nself.some.add(n)\nrequire(p in s)",),
+    ("require(n != p)\ns = self.some«».copy()»\nself.some.update({n, p})\nrequire(n in s)",),
+    ("s = self.some«».copy()»\nif n in s: self.some.discard(n)\nself.size = len(s)",),
+    ("row = self.clock[p]«».copy()»\nself.clock[n][p] = max(row[p], 1)\nself.size = int(row[p])",),
+    ("row = self.clock[n]«».copy()»\nfor k in Node: self.clock[k][k] = 1\nrequire(row[p] == 0)",),
     ("self.other = FIXED«».copy()»\nself.other.add(n)",),
 ]
 ACCEPTED = [
@@ -67,6 +82,11 @@ ACCEPTED = [
         "require(n in self.some and p not in self.some)\n"
         f"q = self.logs[p]\n{WRITE}\nself.size = len(q)",
     ),
+    ("self.work(n, p, self.sets[p], [])", "self.sets[n].update(a)\nself.size = len(a)"),
+    ("self.work(n, p, self.sets[p], [])", "for k in a: self.sets[n].add(k)\nself.size = len(a)"),
+    ("require(n != p)\ns = self.some\nself.some.add(n)\nrequire(p in s)",),
+    ("require(n != p)\nrow = self.clock[n]\nself.clock[n][n] = 1\nself.size = int(row[p])",),
+    ("row = self.clock[p]\nself.clock[n][p] = max(self.clock[n][p], row[p])\nrequire(row[p] > 0)",),
     ("self.some, self.other = self.other, self.some\nself.some.add(n)",),
     ("box = Box(self.some, self.log)\nself.some.add(n)\nself.size = len(box.log)",),
     ("s = self.some\nself.some |= {k for k in Node if k not in s}",),
@@ -172,8 +192,84 @@ def test_a_verdict_warns_of_a_value_that_python_would_share_with_a_later_step(lo
         assert ("warning" in capsys.readouterr().out) == is_warned
 
 
+def actions(*bodies):
+    forms = (f"@action\ndef step{i}(self, n: Node) -> None:\n {b}\n" for i, b in enumerate(bodies))
+    return indent("".join(forms), "    ")
+
+
+@pytest.mark.parametrize(
+    "later",
+    [
+        ("self.sets[n], self.other = self.other, set()", "self.sets[n].add(n)"),
+        ("self.seen, self.other = self.other, set()\n self.seen.add(n)",),
+        ("self.queue, self.other = [self.other], set()", "s = self.queue.pop()\n s.add(n)"),
+    ],
+)
+def test_a_shared_value_is_followed_through_further_steps(later, load_spec):
+    wrong, right = wrong_and_right(spec_with("self.other = self.some«».copy()»") + actions(*later))
+    (warning,) = reading_of(load_spec(DECLARATIONS + wrong).P).warnings
+    assert warning.found.startswith("`self.some` and `self.other` get separate values here")
+    assert not reading_of(load_spec(DECLARATIONS + right).P).warnings
+
+
+@pytest.mark.parametrize(
+    ("parameter", "store", "change"),
+    [
+        ("set[Node] = set()", "self.some = given", "self.some.add(n)"),
+        ("Seq[Index, Term] = [1]", "self.log = given", "self.log.append(1)"),
+        ("Seq[Index, Set[Node]] = [set()]", "self.some = given[1]", "self.some.add(n)"),
+        ("Box = Box(set(), [])", "self.log = given.log", "self.log.append(1)"),
+    ],
+)
+def test_all_calls_share_a_default(parameter, store, change, load_spec):
+    reset = f"    def reset(self, given: {parameter}) -> None: {store}«».copy()»\n"
+    wrong, right = wrong_and_right(spec_with(f"self.reset()\n{change}") + reset)
+    with pytest.raises(SpecError, match="may also change `given="):
+        load_spec(DECLARATIONS + wrong)
+    assert not reading_of(load_spec(DECLARATIONS + right).P).warnings
+    apart, _ = wrong_and_right(spec_with("self.reset()") + reset + actions(change))
+    assert reading_of(load_spec(DECLARATIONS + apart).P).warnings
+
+
+def test_a_default_that_cannot_change_is_not_shared(load_spec):
+    grown = (
+        "def grown(self, n: Node, s: Set[Node] = Set()) -> Set[Node]:\n r = s\n r |= {n}\n return r"
+    )
+    classes = spec_with("self.some, self.other = self.grown(n), self.grown(p)")
+    assert not reading_of(load_spec(DECLARATIONS + classes + indent(grown, "    ")).P).warnings
+
+
+@pytest.mark.parametrize(
+    ("action", "advice"),
+    [
+        (
+            "s = self.sets[n]\nself.sets[p].add(p)\n«»s = self.sets[n]\n»self.size = len(s)",
+            "compute `s` again after line",
+        ),
+        (
+            "s = {n}\nself.sets = {k: s«».copy()» for k in Node}\nself.sets[n].add(p)",
+            "call .copy() on each collection",
+        ),
+        (
+            "self.sets = {**self.sets, n: self.sets[p]«».copy()»}\nself.sets[p].add(n)",
+            "call .copy() on each collection",
+        ),
+        (
+            "for «k, s in self.sets.items():»k in Node:\n s = self.sets[k].copy()»\n"
+            " self.sets[k].add(n)\n self.rows[k][n] = set(s)",
+            "iterate over the keys",
+        ),
+    ],
+)
+def test_the_advice_suits_the_line_that_shares(action, advice, load_spec):
+    wrong, right = map(spec_with, wrong_and_right(action))
+    with pytest.raises(SpecError, match=re.escape(advice)):
+        load_spec(DECLARATIONS + wrong)
+    assert agrees_with_python(load_spec(DECLARATIONS + right), right)
+
+
 def test_a_loop_over_one_entry_may_change_others_with_a_warning(load_spec):
-    action = "for k in self.sets[n]: self.sets[k].add(n)"
+    action = "for k in self.sets[n]: self.sets[k].add(p)"
     (warning,) = reading_of(load_spec(DECLARATIONS + spec_with(action)).P).warnings
     assert warning.instead == "iterate over `list(self.sets[n])`"
 
