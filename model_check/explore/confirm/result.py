@@ -11,6 +11,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
+from ionian.model_check.shared.running.history import unevaluated_updates
 from ionian.model_check.shared.running.scope_bounds import sorts_passed, unchecked_runs
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.gate import NO_PROPERTY, Grounds, no_step
@@ -22,6 +23,7 @@ from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.declarations.scope_sizes import sort_option
+from ionian.spec.language.errors import shown_place
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
 _MOST_NAMED = 10
@@ -314,6 +316,10 @@ def extent(result: Result) -> Iterator[Caveat]:
 def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     """The rules and the kinds of properties that a `check` says nothing about."""
     yield from unasked(protocol.ir, result.properties)
+    skipped = unevaluated_updates(protocol.ir, result.ignored)
+    lines = dict.fromkeys(shown_place(place.file, place.line) for place in skipped)
+    what = "not evaluated, so an error there is not found"
+    yield from naming("skipped", what, lines, "read that history in a property", routine=True)
     scope_list = ScopeList.of(type(protocol))
     if result.untested_rules:
         yield Caveat("never_reached", _untested_rules(scope_list, result), routine=True)

@@ -18,7 +18,7 @@ TLA+ has the same rule for auxiliary variables (Lamport and Merz, "Auxiliary var
 evaluated. If they read history, or the line is more than one plain update, that history is kept.
 
 **Limits.** The other updates of ignored history are not evaluated, so a search does not notice
-if one is undefined.
+if one is undefined. The verdict names those that may be (`unevaluated_updates`).
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ from ionian.model_check.shared.running.effects import writes
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step, ir
-from ionian.spec.language.errors import HistoryOverflow
+from ionian.spec.language.errors import HistoryOverflow, is_shipped
 from ionian.spec.language.execution.states import OverflowedState
 from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.parsing.sharing.notes import Loop
@@ -116,6 +116,17 @@ def _updates(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> _Updates:
     ]
     asserting = (s for s in removed if isinstance(s, _Change) and has_assertion(s))
     return {s.place: "" for s in removed} | {s.place: s.variable for s in asserting}
+
+
+def unevaluated_updates(whole: ir.ProtocolIR, ignored: tuple[str, ...]) -> list[ir.Place]:
+    """The places of a user's updates that `without_history` skips, but that may be undefined."""
+    if not ignored:
+        return []
+    skipped = {place for place, kept in _updates(whole, ignored).items() if not kept}
+    actions = (whole.init, *whole.actions)
+    statements = (s for action in actions for s, _ in _statements(action.body, {}))
+    own = (s for s in statements if s.place in skipped and not is_shipped(s.place.file))
+    return list(dict.fromkeys(s.place for s in own if ir.may_lack_value(s)))
 
 
 def projected(state: State, smaller: Protocol) -> State:

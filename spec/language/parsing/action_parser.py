@@ -36,11 +36,8 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
     check_signature(source, tree)
     arguments = tree.args.args
     if tree.returns is not None and ast.unparse(tree.returns) != "None":
-        source.error(
-            tree.returns,
-            f"the action `{tree.name}` returns {ast.unparse(tree.returns)}",
-            "an action returns nothing: write `-> None`",
-        )
+        problem = f"the action `{tree.name}` returns {ast.unparse(tree.returns)}"
+        source.error(tree.returns, problem, "an action returns nothing: write `-> None`")
     env = Environment({arguments[0].arg: False}, in_action=True, writable=True, method=method)
     annotated = [(a.arg, annotation_of(source, a)) for a in arguments[1:]]
     types = [parameter_type(source, node, definitions.quorums) for _, node in annotated]

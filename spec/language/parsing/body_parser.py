@@ -38,9 +38,7 @@ from ionian.spec.language.parsing.tuples import rebuilt
 from ionian.spec.language.rewriting.desugaring import Branch, Parsed
 from ionian.spec.language.rewriting.origins import origin_of
 from ionian.spec.language.source import Source
-from ionian.spec.language.types import (
-    Type,
-)
+from ionian.spec.language.types import Type
 
 
 class BodyParser(Parser):
@@ -156,6 +154,5 @@ class BodyParser(Parser):
             "NamedExpr": "assign the name on a line of its own",
             "Starred": "write the elements out, or combine sets with |",
         }
-        self.source.error(
-            node, f"`{text}` is not allowed in a spec", instead.get(type(node).__name__, REFERENCE)
-        )
+        hint = instead.get(type(node).__name__, REFERENCE)
+        self.source.error(node, f"`{text}` is not allowed in a spec", hint)

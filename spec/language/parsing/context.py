@@ -24,13 +24,7 @@ from ionian.spec.language.parsing.tuples import rebuilt, split
 from ionian.spec.language.rewriting.conversions import REPLACED, Site
 from ionian.spec.language.rewriting.desugaring import Branch, Parsed
 from ionian.spec.language.source import Source
-from ionian.spec.language.types import (
-    INT,
-    MapType,
-    OptionType,
-    Type,
-    is_undecided,
-)
+from ionian.spec.language.types import INT, MapType, OptionType, Type, is_undecided
 
 _BUILTINS = {
     f.__name__: f for f in (all, any, min, max, len, sum, int, bool, set, frozenset, range)
@@ -97,20 +91,17 @@ class Parser(ABC):
         return unwrap(self.parse(node))
 
     def named(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
-        """An expression whose value gets a local name."""
+        """Parse a value that gets a local name. In an action, it cannot be a whole map variable."""
         found = self.parse(node, expected)
         if self.env.in_action and (shared := _shared_map(found)):
             # Under CPython the action could still change it.
             text = f"self.{shared.variable}"
-            self.source.error(
-                node,
-                f"`{text}` is a whole map, which an action must copy entry by entry",
-                f"write {map_form(shared.type, text)}",
-            )
+            problem = f"`{text}` is a whole map, which an action must copy entry by entry"
+            self.source.error(node, problem, f"write {map_form(shared.type, text)}")
         return found
 
     def kept(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
-        """An expression whose value is stored or passed on, so that a mutable set is frozen."""
+        """Parse a value that is stored or passed on. CPython freezes it if it is a mutable set."""
         found = self.named(node, expected)
         if self.is_mutable_set(node):
             self.convert(node, found.type)
@@ -154,24 +145,12 @@ class Parser(ABC):
 
     def global_value(self, node: ast.expr) -> Any:
         """The object behind a name of the module, or a fixed value of the class. Else None."""
-        if (
-            isinstance(node, ast.Name)
-            and node.id not in self.env.locals
-            and node.id not in self.env.states
-        ):
-            return (
-                None
-                if node.id in self.source.local
-                else self.source.names.get(node.id, _BUILTINS.get(node.id))
-            )
-        if (
-            isinstance(node, ast.Attribute)
-            and isinstance(node.value, ast.Name)
-            and node.value.id not in self.env.locals
-        ):
-            return (
-                self.definitions.attribute(node.attr) if node.value.id in self.env.states else None
-            )
+        match node:
+            case ast.Name(id=name) if name not in self.env.locals and name not in self.env.states:
+                if name not in self.source.local:
+                    return self.source.names.get(name, _BUILTINS.get(name))
+            case ast.Attribute(value=ast.Name(id=owner)) if owner not in self.env.locals:
+                return self.definitions.attribute(node.attr) if owner in self.env.states else None
         return None
 
     def called_on_value(self, node: ast.expr) -> str:
@@ -210,7 +189,10 @@ class Parser(ABC):
             self.source.edits[Site.of(node)] = conversion_to(type_)
 
     def note_choice(self, node: ast.expr, site: Site, type_: Type) -> None:
-        """A line below an `if` may be read once for each branch, but CPython converts it once."""
+        """Refuse a value that is a number after one branch, and an element after another.
+
+        The parser may read the line once for each branch, but CPython has one conversion for it.
+        """
         if self.source.choices.setdefault(site, type_ == INT) != (type_ == INT):
             found = "this is a plain number in one branch above, and an element in another"
             self.source.error(node, found, "write an element in each branch, such as Term(0)")
@@ -218,7 +200,11 @@ class Parser(ABC):
     # --- IR that needs new names
 
     def after_evaluating(self, evaluated: list[ir.Expr], result: ir.Expr) -> ir.Expr:
-        """A result that Python reaches only if some values exist. A sum may be a key."""
+        """A result that is undefined if one of some other values is.
+
+        For `(a, b)[0]`, Python evaluates b too. A sum counts, because no map has a key beyond the
+        scope.
+        """
         for value in reversed([part for whole in evaluated for part in split(whole)]):
             if ir.may_lack_value(value) or ir.may_leave_scope(value):
                 let = ir.Let(name=self.env.unique("compared"), value=value, place=result.place)

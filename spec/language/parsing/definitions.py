@@ -10,10 +10,7 @@ from dataclasses import replace
 from types import FunctionType
 
 from ionian.spec.language import ir
-from ionian.spec.language.declarations.omissions import (
-    dropped_actions,
-    rules_left_behind,
-)
+from ionian.spec.language.declarations.omissions import dropped_actions, rules_left_behind
 from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums
 from ionian.spec.language.errors import SpecError, is_shipped, nearest_or
 from ionian.spec.language.introspection.functions import Definition, read_function
@@ -86,7 +83,7 @@ class Definitions:
         """The methods marked `@liveness`."""
 
     @contextmanager
-    def noting(self) -> Iterator[None]:
+    def collecting_errors(self) -> Iterator[None]:
         """Record an error, and continue after the `with` block."""
         try:
             yield
@@ -98,11 +95,8 @@ class Definitions:
         if not (
             isinstance(node, ast.Constant) and isinstance(node.value, str) and node.value.strip()
         ):
-            source.error(
-                node,
-                "the name of a rule must be a string literal",
-                'write it out: "vote once per term"',
-            )
+            instead = 'write it out: "vote once per term"'
+            source.error(node, "the name of a rule must be a string literal", instead)
         rule = rule_id(node.value)
         # A subclass may have its own rule of that name, and saved searches depend on the order.
         is_left = any(text.contains(source.place(node)) for text in self._left_behind.get(rule, ()))
@@ -235,11 +229,8 @@ class Definitions:
     ) -> ir.Helper | ir.Procedure:
         source, tree = key.source, key.tree
         if key in self._open:
-            source.error(
-                tree,
-                f"`{tree.name}` calls itself",
-                "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion",
-            )
+            instead = "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion"
+            source.error(tree, f"`{tree.name}` calls itself", instead)
         if key not in self._parsed:
             self._open.append(key)
             try:

@@ -68,11 +68,8 @@ def _parse_helper(
     parameters = [each for parameter in written for each in env.bind_parameter(*parameter)]
     doc, place = docstring(tree), source.place(tree)
     if tree.returns is None:
-        source.error(
-            tree,
-            f"`{tree.name}` has no return type",
-            "add `-> bool` or another type, or `-> None` if it changes variables",
-        )
+        instead = "add `-> bool` or another type, or `-> None` if it changes variables"
+        source.error(tree, f"`{tree.name}` has no return type", instead)
     if is_procedure:
         body = BodyParser(source, definitions, env).statements(without_jumps(tree.body, ast.Return))
         return ir.Procedure(name, tuple(parameters), tuple(body), doc, place)
@@ -97,7 +94,7 @@ def _definitions(cls: type, base: type) -> Definitions:
 
 
 @contextmanager
-def _room_for_chains() -> Iterator[None]:
+def _deeper_recursion() -> Iterator[None]:
     """Python nests each `elif` in the one before, and the parser needs three frames for each."""
     limit = sys.getrecursionlimit()
     sys.setrecursionlimit(max(limit, 3000))
@@ -125,7 +122,7 @@ def refusing_on_use() -> Iterator[None]:
 
 def read_protocol(cls: type, base: type) -> Reading:
     """The IR of a protocol class, and the objects that it was made from."""
-    with _room_for_chains():
+    with _deeper_recursion():
         definitions = _definitions(cls, base)
         whole = _protocol(cls, definitions)
     found = drop_switches(cls, whole)
@@ -161,29 +158,24 @@ def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.Prot
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
     """The IR without its sorts."""
     source, tree = class_text(cls).source, class_text(cls).tree
-    with definitions.noting():
+    with definitions.collecting_errors():
         if "init" not in definitions.methods:
             if definitions.errors:
                 raise definitions.errors[0]
-            source.error(
-                tree,
-                f"{cls.__name__} has no initial state",
-                "add a method `def init(self) -> None` that sets every variable",
-            )
+            instead = "add a method `def init(self) -> None` that sets every variable"
+            source.error(tree, f"{cls.__name__} has no initial state", instead)
         init = parse_action(definitions, definitions.methods["init"])
         _check_init(definitions, init)
     marked = _parse_marked(cls, definitions)
     if definitions.errors:
         raise SpecError.of(definitions.errors)
     if not definitions.variables:
-        source.error(
-            tree,
-            f"{cls.__name__} has no variables",
-            "declare one in the class body: `leader: Option[Node]`",
-        )
+        instead = "declare one in the class body: `leader: Option[Node]`"
+        source.error(tree, f"{cls.__name__} has no variables", instead)
     if not marked.actions:
         source.error(tree, f"{cls.__name__} has no actions", "add a method marked @action")
     variables = tuple(definitions.variables.values())
+    constants = definitions.constants.items()
     for rule, words in definitions.rules_of_parts.items():
         definitions.rules.setdefault(rule, words)
     return ir.ProtocolIR(
@@ -191,12 +183,8 @@ def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
         doc=docstring(tree),
         sorts=(),
         variables=variables,
-        constants=tuple(
-            item for item in definitions.constants.items() if item[0] not in definitions.switches
-        ),
-        switches=tuple(
-            item for item in definitions.constants.items() if item[0] in definitions.switches
-        ),
+        constants=tuple(item for item in constants if item[0] not in definitions.switches),
+        switches=tuple(item for item in constants if item[0] in definitions.switches),
         counting_facts=tuple(_fact(definitions, name) for name in _names_in(cls, "counting_facts")),
         init=replace(init, body=(*(_emptied(v) for v in variables if v.channels), *init.body)),
         actions=tuple(marked.actions),
@@ -230,7 +218,7 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
     for name, method in definitions.methods.items():
         if name in dropped:
             continue
-        with definitions.noting():
+        with definitions.collecting_errors():
             match method.kind:
                 case kind if name in _names_in(cls, "dropped_lemmas"):
                     if kind != "lemma":
@@ -312,36 +300,25 @@ def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> lis
 
 def _declare(definitions: Definitions, declared: Declaration) -> None:
     """Declare a state variable or a constant; the literal below it, if any, documents it."""
-    source, item, name, following = (
-        declared.source,
-        declared.line,
-        declared.name,
-        declared.following,
-    )
+    source, item, name = declared.source, declared.line, declared.name
     doc = "".join(
         inspect.cleandoc(str(s.value.value))
-        for s in following
+        for s in declared.following
         if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant)
     )
     if declares_switch(source, item.annotation):
         definitions.switches.add(name)
     if name in definitions.switches or is_constant(source, item.annotation):
         if item.value is not None:
-            source.error(
-                item.value,
-                f"the constant `{name}` has a value here",
-                f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})",
-            )
+            instead = f"set it in `default_scope`: Scope({name}={ast.unparse(item.value)})"
+            source.error(item.value, f"the constant `{name}` has a value here", instead)
         if name in (*dir(definitions.members.base), "_names", "_maps"):
             source.error(item, f"Ionian uses the name `{name}` itself", "choose another name")
         definitions.constants[name] = doc
         return
     if item.value is not None:
-        source.error(
-            item.value,
-            f"the variable `{name}` has a value in the class body",
-            f"set it in `init`: self.{name} = {ast.unparse(item.value)}",
-        )
+        instead = f"set it in `init`: self.{name} = {ast.unparse(item.value)}"
+        source.error(item.value, f"the variable `{name}` has a value in the class body", instead)
     kind, type_, faults = read_variable(source, item.annotation)
     definitions.variables[name] = ir.Variable(name, type_, kind, doc, source.place(item), faults)
     definitions.owners[name] = declared.owner
@@ -358,8 +335,5 @@ def _column_sort(source: Source, tree: ast.FunctionDef) -> SortType:
     types = [read_type(source, annotation_of(source, a)) for a in tree.args.args[1:]]
     if len(types) == 1 and isinstance(types[0], SortType):
         return types[0]
-    source.error(
-        tree,
-        f"`{tree.name}` must take one element of a sort",
-        "write `def summary(self, n: Node) -> str`",
-    )
+    instead = "write `def summary(self, n: Node) -> str`"
+    source.error(tree, f"`{tree.name}` must take one element of a sort", instead)

@@ -28,26 +28,19 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
             if kind == "action_property"
             else "self only"
         )
-        source.error(
-            tree, f"{called} has the parameters ({', '.join(names)})", f"it takes {wanted}"
-        )
+        instead = f"it takes {wanted}"
+        source.error(tree, f"{called} has the parameters ({', '.join(names)})", instead)
     if tree.returns is not None and ast.unparse(tree.returns) != "bool":
-        source.error(
-            tree.returns,
-            f"{called} returns {ast.unparse(tree.returns)}",
-            "a property is true or false: write `-> bool`",
-        )
+        instead = "a property is true or false: write `-> bool`"
+        source.error(tree.returns, f"{called} returns {ast.unparse(tree.returns)}", instead)
     states = {name: i == 1 for i, name in enumerate(names)}
     env = Environment(states, in_action=False, method=method)
     body = BodyParser(source, definitions, env).value_body(tree.body, BOOL, tree, is_tested=True)
     topic = _topic(method) if kind == "lemma" else ""
     uses = method.mark.uses if method.mark else ()
     if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
-        source.error(
-            tree,
-            f"`uses` of the lemma `{tree.name}` is not a tuple of names",
-            'write uses=("other_lemma",)',
-        )
+        instead = 'write uses=("other_lemma",)'
+        source.error(tree, f"`uses` of the lemma `{tree.name}` is not a tuple of names", instead)
     return ir.Property(
         tree.name,
         "invariant" if kind == "lemma" else kind,
@@ -67,22 +60,17 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
     is_pair = kind in PAIRS
     wanted = "tuple[bool, bool]" if is_pair else "bool"
     if tree.returns is not None and ast.unparse(tree.returns) != wanted:
-        source.error(
-            tree.returns,
-            f"`{tree.name}` returns {ast.unparse(tree.returns)}",
-            f"with @{kind}, write `-> {wanted}`",
-        )
+        instead = f"with @{kind}, write `-> {wanted}`"
+        source.error(tree.returns, f"`{tree.name}` returns {ast.unparse(tree.returns)}", instead)
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parameters = []
     for argument in tree.args.args[1:]:
         type_, domain = parameter_type(source, annotation_of(source, argument), definitions.quorums)
         is_quorum = kind == "liveness" and isinstance(domain, ir.QuorumDomain)
         if domain is None or not (is_quorum or isinstance(domain, ir.SortDomain)):
-            source.error(
-                argument,
-                f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}",
-                f"use a sort, {'a quorum, ' * (kind == 'liveness')}an enumeration or bool",
-            )
+            problem = f"the parameter `{argument.arg}` of `{tree.name}` is a {type_}"
+            instead = f"use a sort, {'a quorum, ' * (kind == 'liveness')}an enumeration or bool"
+            source.error(argument, problem, instead)
         parameters.append(ir.Binder(env.bind(argument.arg, type_), type_, domain))
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
@@ -110,11 +98,8 @@ def _topic(method: Definition) -> str:
     topic = method.mark.argument if method.mark else None
     if not isinstance(topic, str) or not topic.strip():
         decorator = next(iter(method.tree.decorator_list), method.tree)
-        method.source.error(
-            decorator,
-            f"the lemma `{method.tree.name}` has no topic",
-            'write one in quotes: @lemma("votes")',
-        )
+        instead = 'write one in quotes: @lemma("votes")'
+        method.source.error(decorator, f"the lemma `{method.tree.name}` has no topic", instead)
     return topic
 
 
@@ -128,18 +113,12 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
     target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
     if not isinstance(target, type) or target_ir is None:
         decorator = next(iter(tree.decorator_list), tree)
-        source.error(
-            decorator,
-            f"`{abstract}` is not a protocol",
-            "name the protocol that this one refines, and import it",
-        )
+        instead = "name the protocol that this one refines, and import it"
+        source.error(decorator, f"`{abstract}` is not a protocol", instead)
     check_signature(source, tree)
     if len(tree.args.args) != 1:
-        source.error(
-            tree,
-            f"the refinement mapping `{tree.name}` has parameters other than self",
-            "remove them",
-        )
+        problem = f"the refinement mapping `{tree.name}` has parameters other than self"
+        source.error(tree, problem, "remove them")
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
     parser = BodyParser(source, definitions, env)
     # A mapping need not know the optional parts of the abstract protocol.

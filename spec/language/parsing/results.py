@@ -28,11 +28,9 @@ def side_of(method: Definition, side: int) -> list[ast.stmt]:
             case ast.Return(value=ast.Call() as call) if name_after_super(call):
                 node.value = _item(call, side)
             case ast.Return():
-                method.source.error(
-                    node,
-                    f"`{method.tree.name}` does not return two conditions",
-                    "write `return p, q`: whenever p is true, q is true then or later",
-                )
+                problem = f"`{method.tree.name}` does not return two conditions"
+                instead = "write `return p, q`: whenever p is true, q is true then or later"
+                method.source.error(node, problem, instead)
     return body
 
 
@@ -48,11 +46,9 @@ def mapped_by(method: Definition, wanted: Iterable[str]) -> tuple[ast.Call, dict
         if method.source.value_of(call.func) == getattr(target, "state_of", None):
             return call, {k.arg: k.value for k in call.keywords if k.arg}
     abstract = getattr(target, "__name__", "")
-    method.source.error(
-        statement,
-        f"a refinement mapping is one line that returns a state of {abstract}",
-        f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}",
-    )
+    problem = f"a refinement mapping is one line that returns a state of {abstract}"
+    instead = f"write `return {abstract}.state_of(x=...)`, with every variable of {abstract}"
+    method.source.error(statement, problem, instead)
 
 
 def variable_of(method: Definition, name: str, asked: ir.Place) -> tuple[ast.expr, Type]:

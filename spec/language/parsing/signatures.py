@@ -23,15 +23,11 @@ def check_signature(
         *(a for a in (given.vararg, given.kwarg) if a),
     ]
     if special:
-        source.error(
-            special[0],
-            f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`",
-            f"write {special[0].arg}: type",
-        )
+        problem = f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`"
+        source.error(special[0], problem, f"write {special[0].arg}: type")
     if given.defaults and not has_defaults:
-        source.error(
-            given.defaults[0], f"a parameter of `{tree.name}` has a default value", "remove it"
-        )
+        problem = f"a parameter of `{tree.name}` has a default value"
+        source.error(given.defaults[0], problem, "remove it")
     if method and not given.args:
         source.error(tree, f"`{tree.name}` has no `self`", "make `self` its first parameter")
 
@@ -39,11 +35,8 @@ def check_signature(
 def annotation_of(source: Source, argument: ast.arg) -> ast.expr:
     """The annotation of a parameter. Raises SpecError if it has none."""
     if argument.annotation is None:
-        source.error(
-            argument,
-            f"the parameter `{argument.arg}` has no type",
-            f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]",
-        )
+        instead = f"write {argument.arg}: Node, or another sort, a @record or Quorum[Node]"
+        source.error(argument, f"the parameter `{argument.arg}` has no type", instead)
     return argument.annotation
 
 
@@ -70,11 +63,8 @@ def plain_arguments(
 ) -> list[ast.expr]:
     """The arguments of a function that takes a fixed number of them, by position."""
     if len(node.args) != number or node.keywords:
-        source.error(
-            node,
-            f"`{ast.unparse(node.func)}` takes {what}, got {arguments_given(node)}",
-            f"write {example}",
-        )
+        problem = f"`{ast.unparse(node.func)}` takes {what}, got {arguments_given(node)}"
+        source.error(node, problem, f"write {example}")
     return node.args
 
 
@@ -88,8 +78,5 @@ def check_arguments(source: Source, node: ast.Call, name: str, parameters: list[
     if len(node.args) != len(parameters) or node.keywords:
         given = "keyword arguments" if node.keywords else arguments_given(node)
         form = f"{ast.unparse(node.func)}({', '.join(parameters)})"
-        source.error(
-            node,
-            f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}",
-            f"write {form}",
-        )
+        problem = f"`{name}` takes {count(len(parameters), 'argument')} by position, got {given}"
+        source.error(node, problem, f"write {form}")

@@ -17,6 +17,7 @@ from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.coercions import as_number, coerce
+from ionian.spec.language.parsing.expressions.fixed_constants import number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.operators import size_of
 from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
@@ -70,9 +71,8 @@ class Arithmetic(Part):
         if is_ordered(left.type) and operator in ("+", "-"):
             if is_ordered(by.type) and by.type != left.type:
                 instead = f"write int({ast.unparse(node.right)}) if you mean its number"
-                self.source.error(
-                    node, f"`{ast.unparse(node)}` combines {left.type} and {by.type}", instead
-                )
+                problem = f"`{ast.unparse(node)}` combines {left.type} and {by.type}"
+                self.source.error(node, problem, instead)
             return self._shifted(left, operator, right)
         if operator in ("//", "%"):
             self._check_divisor(node, right)
@@ -113,11 +113,8 @@ class Arithmetic(Part):
         self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
 
     def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
-        self.source.error(
-            node,
-            f"`{ast.unparse(node)}` is not allowed in a spec",
-            "numbers have only +, -, *, // and %",
-        )
+        instead = "numbers have only +, -, *, // and %"
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """The concatenation of two sequences."""
@@ -132,13 +129,8 @@ class Arithmetic(Part):
             return ir.Not(type=BOOL, operand=self.parser.condition(node.operand))
         if not isinstance(node.op, ast.USub):
             self._refuse_arithmetic(node)
-        zero = ir.Const(type=INT, value=0)
-        return ir.Arithmetic(
-            type=INT,
-            operator="-",
-            left=zero,
-            right=as_number(self.parser, node.operand, self.parser.parse(node.operand)),
-        )
+        negated = as_number(self.parser, node.operand, self.parser.parse(node.operand))
+        return ir.Arithmetic(type=INT, operator="-", left=number(0), right=negated)
 
     @staticmethod
     def _shifted(of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
@@ -154,11 +146,8 @@ class Arithmetic(Part):
             or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)
         ):
             text = ast.unparse(node.right)
-            self.source.error(
-                node.right,
-                f"the divisor `{text}` may be 0",
-                "divide by a positive literal, by a constant of the module, or by len(Node)",
-            )
+            instead = "divide by a positive literal, by a constant of the module, or by len(Node)"
+            self.source.error(node.right, f"the divisor `{text}` may be 0", instead)
 
     def in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
         """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
@@ -167,28 +156,14 @@ class Arithmetic(Part):
         )
         of, place = self.parser.value(argument), self.source.place(node)
         if not is_ordered(of.type):
-            self.source.error(
-                argument,
-                f"values of type {of.type} do not form a ring",
-                "a ring needs an ordered sort: `class Node(Ordered)`",
-            )
-        moved = ir.Arithmetic(
-            type=INT,
-            operator=operator,
-            left=as_number(self.parser, argument, of),
-            right=ir.Const(type=INT, value=1),
-            place=place,
-        )
-        wrapped = ir.Arithmetic(
-            type=INT,
-            operator="%",
-            left=moved,
-            right=ir.SortSize(type=INT, of=of.type, place=place),
-            place=place,
-        )
-        return ir.Shift(
-            type=of.type, of=ir.Const(type=of.type, value=0), operator="+", by=wrapped, place=place
-        )
+            instead = "a ring needs an ordered sort: `class Node(Ordered)`"
+            self.source.error(argument, f"values of type {of.type} do not form a ring", instead)
+        start = as_number(self.parser, argument, of)
+        size = ir.SortSize(type=INT, of=of.type, place=place)
+        moved = ir.Arithmetic(type=INT, operator=operator, left=start, right=number(1), place=place)
+        wrapped = replace(moved, operator="%", left=moved, right=size)
+        first = ir.Const(type=of.type, value=0)
+        return ir.Shift(type=of.type, of=first, operator="+", by=wrapped, place=place)
 
     def length(self, node: ast.Call) -> ir.Expr:
         """`len(x)`."""
@@ -200,11 +175,8 @@ class Arithmetic(Part):
             if isinstance(sort, EnumType):
                 return ir.Const(type=INT, value=len(sort.members))
             if not isinstance(sort, SortType):
-                self.source.error(
-                    argument,
-                    f"`len` cannot count `{sort}`",
-                    "use len on a set, a sequence or a sort",
-                )
+                instead = "use len on a set, a sequence or a sort"
+                self.source.error(argument, f"`len` cannot count `{sort}`", instead)
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
             return self.fixed.size(fixed)
@@ -212,9 +184,7 @@ class Arithmetic(Part):
         if isinstance(argument, ast.ListComp):
             with self.env.inner():
                 binders = self.binders.bind(argument.generators)
-                one = self.parser.after_evaluating(
-                    [self.parser.parse(argument.elt)], ir.Const(type=INT, value=1)
-                )
+                one = self.parser.after_evaluating([self.parser.parse(argument.elt)], number(1))
             return ir.Total(type=INT, binders=binders, body=one)
         of = self.parser.value(argument)
         if (
@@ -226,11 +196,8 @@ class Arithmetic(Part):
         if isinstance(of.type, TupleType):
             return self.parser.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
-            self.source.error(
-                argument,
-                f"`{ast.unparse(argument)}` has type {of.type}, so it has no length",
-                "use len on a set, a sequence or a sort",
-            )
+            problem = f"`{ast.unparse(argument)}` has type {of.type}, so it has no length"
+            self.source.error(argument, problem, "use len on a set, a sequence or a sort")
         return size_of(of, self.source.place(node))
 
     def integer(self, node: ast.expr) -> ir.Expr:
@@ -238,8 +205,7 @@ class Arithmetic(Part):
         found = self.parser.parse(node)
         if found.type != BOOL:
             return as_number(self.parser, node, found)
-        one, zero = ir.Const(type=INT, value=1), ir.Const(type=INT, value=0)
-        return ir.Conditional(type=INT, condition=found, then=one, otherwise=zero)
+        return ir.Conditional(type=INT, condition=found, then=number(1), otherwise=number(0))
 
     def total(self, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
         """`sum(... for ...)`."""
@@ -250,6 +216,6 @@ class Arithmetic(Part):
                 # As a filter, the reductions can see that the sum rises with the condition.
                 *outer, last = binders
                 binders = (*outer, replace(last, filters=(*last.filters, body)))
-                body = ir.Const(type=INT, value=1)
+                body = number(1)
             body = as_number(self.parser, generator.elt, body)
         return ir.Total(type=INT, binders=binders, body=body)

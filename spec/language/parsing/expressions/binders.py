@@ -97,11 +97,8 @@ class Binders(Part):
         """An element of a new set."""
         found = self.parser.kept(node, wanted)
         if found.type == INT:
-            self.source.error(
-                node,
-                f"a set cannot hold the plain number `{ast.unparse(node)}`",
-                "write x in (1, 2), or use elements: Term(1)",
-            )
+            problem = f"a set cannot hold the plain number `{ast.unparse(node)}`"
+            self.source.error(node, problem, "write x in (1, 2), or use elements: Term(1)")
         return found
 
     # --- binders
@@ -160,9 +157,8 @@ class Binders(Part):
         for node in collections:
             if self.fixed.find(node):
                 text = ast.unparse(node)
-                self.source.error(
-                    node, f"`{text}` is fixed", f"write a `for` of its own: for x in {text}"
-                )
+                instead = f"write a `for` of its own: for x in {text}"
+                self.source.error(node, f"`{text}` is fixed", instead)
             domain, type_ = self.domain(node)
             name = ir.Name(type=type_, name=self.env.unique("each"))
             found.binders.append(ir.Binder(name.name, type_, domain))
@@ -228,20 +224,14 @@ class Binders(Part):
         ):
             type_ = type_of_class(self.source, node, self.source.names[node.id])
             if isinstance(type_, RecordType):
-                self.source.error(
-                    node,
-                    f"`for ... in {type_}` would iterate over all possible records",
-                    "iterate over a set of them: `for m in self.sent`",
-                )
+                problem = f"`for ... in {type_}` would iterate over all possible records"
+                self.source.error(node, problem, "iterate over a set of them: `for m in self.sent`")
             return ir.SortDomain(type_), type_
         if isinstance(node, ast.Call) and (called := self._called_domain(node)):
             return called
         if isinstance(node, ast.Subscript) and self.parser.global_value(node.value) is frozenset:
-            self.source.error(
-                node,
-                f"`for` cannot iterate over the type `{ast.unparse(node)}`",
-                f"write subsets({ast.unparse(node.slice)})",
-            )
+            problem = f"`for` cannot iterate over the type `{ast.unparse(node)}`"
+            self.source.error(node, problem, f"write subsets({ast.unparse(node.slice)})")
         if isinstance(node, ast.Tuple | ast.List) and node.elts:
             instead = f"write {ast.unparse(ast.Set(node.elts))}, which has each value once"
             self.source.error(node, f"`for` cannot iterate over `{ast.unparse(node)}`", instead)
@@ -255,11 +245,9 @@ class Binders(Part):
             return ir.SetDomain(members), members.type.of
         if isinstance(members.type, (SeqType, WindowType)):
             return ir.IndexDomain(members), members.type.index
-        self.source.error(
-            node,
-            f"`for` cannot iterate over `{ast.unparse(node)}` of type {members.type}",
-            "use a sort, a set, a sequence, quorums(Node) or subsets(Node)",
-        )
+        problem = f"`for` cannot iterate over `{ast.unparse(node)}` of type {members.type}"
+        instead = "use a sort, a set, a sequence, quorums(Node) or subsets(Node)"
+        self.source.error(node, problem, instead)
 
     def _called_domain(self, node: ast.Call) -> tuple[ir.Domain, Type] | None:
         """The domain of `quorums`, `subsets` or `indices`. None for another call."""
@@ -293,8 +281,4 @@ def _member_of(expected: Type | None) -> Type | None:
 
 
 def _asks_for_indices(node: ast.expr) -> bool:
-    return (
-        isinstance(node, ast.Call)
-        and isinstance(node.func, ast.Attribute)
-        and node.func.attr == "indices"
-    )
+    return isinstance(node, ast.Call) and ast.unparse(node.func).endswith(".indices")

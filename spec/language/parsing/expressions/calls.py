@@ -161,9 +161,8 @@ class Calls(Part):
         }
         called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
         instead = nearest_or(called, _CALLABLE, f"call a method of the protocol, or {known}")
-        self.source.error(
-            node, f"a spec cannot call `{called}`", fixes.get(called.rpartition(".")[2], instead)
-        )
+        instead = fixes.get(called.rpartition(".")[2], instead)
+        self.source.error(node, f"a spec cannot call `{called}`", instead)
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
         members, of = plain_arguments(
@@ -252,18 +251,16 @@ class Calls(Part):
                 action = self.definitions.asked_action(self.source, method)
             case _:
                 instead = "write enabled(self.vote) or enabled(self.vote, n)"
-                self.source.error(
-                    node, "`enabled` takes an action, and then its arguments", instead
-                )
+                problem = "`enabled` takes an action, and then its arguments"
+                self.source.error(node, problem, instead)
         if action is None:
             return self.parser.after_evaluating(
                 [*map(self.parser.parse, given)], ir.Const(type=BOOL, value=False)
             )
         if len(given) > len(action.parameters):
             found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
-            self.source.error(
-                node, f"{found}, got {count(len(given), 'argument')}", "remove the extra ones"
-            )
+            instead = "remove the extra ones"
+            self.source.error(node, f"{found}, got {count(len(given), 'argument')}", instead)
         variables, place = self.definitions.variables, self.source.place(node)
         helper = Enabling(action, variables, self.definitions.generated, place).helper(len(given))
         self.definitions.enabling.add(helper.name)
@@ -290,11 +287,8 @@ class Calls(Part):
 
     def _set_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         if len(node.args) > 1 or node.keywords:
-            self.source.error(
-                node,
-                f"`Set` takes one set, got {arguments_given(node)}",
-                "write Set({a, b}), or Set() for the empty set",
-            )
+            instead = "write Set({a, b}), or Set() for the empty set"
+            self.source.error(node, f"`Set` takes one set, got {arguments_given(node)}", instead)
         if not node.args:
             type_ = expected if isinstance(expected, SetType) else SetType(NoneType())
             return ir.SetExpr(type=type_, elements=())
@@ -322,11 +316,8 @@ class Calls(Part):
             return self.binders.set_comprehension(self.binders.generator_over(given), None)
         if not isinstance(found.type, SetType):
             text = ast.unparse(node.args[0])
-            self.source.error(
-                node,
-                f"`Set` takes a set, got `{text}` of type {found.type}",
-                f"write Set({{{text}}})",
-            )
+            problem = f"`Set` takes a set, got `{text}` of type {found.type}"
+            self.source.error(node, problem, f"write Set({{{text}}})")
         return found
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
@@ -338,11 +329,8 @@ class Calls(Part):
             defaults = {ast.unparse(line.target): line.value for line in fields}
             return self._record(with_defaults(self.parser, node, defaults, text.source), type_)
         if isinstance(type_, EnumType):
-            self.source.error(
-                node,
-                f"`{ast.unparse(node)}` does not name a member of {type_}",
-                f"write {type_}.{type_.members[0]}",
-            )
+            problem = f"`{ast.unparse(node)}` does not name a member of {type_}"
+            self.source.error(node, problem, f"write {type_}.{type_.members[0]}")
         if not (isinstance(type_, SortType) and type_.ordered):
             found = f"a spec cannot name the element `{ast.unparse(node)}`"
             instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
@@ -368,17 +356,11 @@ class Calls(Part):
         given = dict(zip(names, node.args, strict=False))
         given.update({k.arg: k.value for k in node.keywords if k.arg})
         for unknown in (name for name in given if name not in names):
-            self.source.error(
-                node,
-                f"{type_} has no field `{unknown}`",
-                nearest_or(unknown, names, f"it has {', '.join(names)}"),
-            )
+            instead = nearest_or(unknown, names, f"it has {', '.join(names)}")
+            self.source.error(node, f"{type_} has no field `{unknown}`", instead)
         if len(given) != len(names) or len(node.args) + len(node.keywords) != len(names):
-            self.source.error(
-                node,
-                f"{type_} has {count(len(names), 'field')}, got {arguments_given(node)}",
-                f"write {type_}({', '.join(names)})",
-            )
+            problem = f"{type_} has {count(len(names), 'field')}, got {arguments_given(node)}"
+            self.source.error(node, problem, f"write {type_}({', '.join(names)})")
         fields = tuple(self.parser.kept(given[n], t) for n, t in type_.fields)
         return ir.RecordExpr(type=type_, fields=fields)
 
@@ -408,11 +390,8 @@ class Calls(Part):
                 helper = self.definitions.method(self.source, node, func.attr)
                 return helper_call(self.parser, node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
-                self.source.error(
-                    node,
-                    "the entry type of this empty sequence is unknown",
-                    "assign it to a variable or a record's field, whose type is declared",
-                )
+                instead = "assign it to a variable or a record's field, whose type is declared"
+                self.source.error(node, "the entry type of this empty sequence is unknown", instead)
         if (
             func.attr in ("send", "receive")
             and isinstance(owner, ast.Subscript)

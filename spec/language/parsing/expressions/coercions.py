@@ -94,11 +94,8 @@ def _refuse_type(parser: Parser, node: ast.expr, found: ir.Expr, expected: Type)
         instead = f"write int({text}) if you mean its number"
         parser.source.error(node, f"`{text}` has type {found.type}, but {needed}", instead)
     if str(found.type) in (str(expected), str(wanted)):
-        parser.source.error(
-            node,
-            f"`{text}` has a different class named {found.type} than the one needed here",
-            "define it once, and import it",
-        )
+        problem = f"`{text}` has a different class named {found.type} than the one needed here"
+        parser.source.error(node, problem, "define it once, and import it")
     if expected == BOOL and isinstance(found.type, SetType | SeqType | WindowType):
         instead = f"a bool is needed here: write bool({text})"
         parser.source.error(node, f"`{text}` has type {found.type}", instead)
@@ -112,22 +109,16 @@ def _refuse_type(parser: Parser, node: ast.expr, found: ir.Expr, expected: Type)
     if isinstance(found.type, SeqType) and wanted == SetType(found.type.of):
         parser.source.error(node, f"`{text}` is a sequence, not a set", f"write set({text})")
     is_number = found.type == INT
-    parser.source.error(
-        node,
-        f"`{text}` is a plain number" if is_number else f"`{text}` has type {found.type}",
-        f"a value of type {expected} is needed here",
-    )
+    problem = f"`{text}` is a plain number" if is_number else f"`{text}` has type {found.type}"
+    parser.source.error(node, problem, f"a value of type {expected} is needed here")
 
 
 def _refuse_none(parser: Parser, node: ast.expr, needed: Type) -> NoReturn:
     text = ast.unparse(node)
     if text in parser.env.refused:
         raise parser.env.refused[text]
-    parser.source.error(
-        node,
-        f"`{text}` may be None, but a value of type {needed} is needed here",
-        f"first check that `{text} is not None`",
-    )
+    problem = f"`{text}` may be None, but a value of type {needed} is needed here"
+    parser.source.error(node, problem, f"first check that `{text} is not None`")
 
 
 def as_number(parser: Parser, node: ast.expr, found: ir.Expr) -> ir.Expr:
@@ -140,11 +131,8 @@ def as_number(parser: Parser, node: ast.expr, found: ir.Expr) -> ir.Expr:
     if is_ordered(found.type):
         return ir.Ordinal(type=INT, of=found, place=found.place)
     if found.type != INT:
-        parser.source.error(
-            node,
-            f"`{ast.unparse(node)}` has type {found.type}",
-            "a number, or an element of an ordered sort, is needed here",
-        )
+        instead = "a number, or an element of an ordered sort, is needed here"
+        parser.source.error(node, f"`{ast.unparse(node)}` has type {found.type}", instead)
     return found
 
 

@@ -122,11 +122,8 @@ class Comparisons(Part):
         if option.type == NoneType():
             return ir.Const(type=BOOL, value=True)
         if not isinstance(option.type, OptionType):
-            self.source.error(
-                node,
-                f"`{ast.unparse(left)}` has type {option.type}, so it is never None",
-                "remove the comparison, or declare it as an Option",
-            )
+            problem = f"`{ast.unparse(left)}` has type {option.type}, so it is never None"
+            self.source.error(node, problem, "remove the comparison, or declare it as an Option")
         return ir.IsNone(type=BOOL, option=option, place=self.source.place(node))
 
     def _order(self, node: ast.expr, test: ir.Compare) -> ir.Expr:
@@ -182,11 +179,8 @@ class Comparisons(Part):
             return a, self.parser.parse(right)
         type_ = a.type.of if isinstance(a.type, OptionType) else a.type
         if not is_ordered(type_):
-            self.source.error(
-                right,
-                f"the number {number} is compared with a value of type {a.type}",
-                "only values of an ordered sort compare with numbers",
-            )
+            problem = f"the number {number} is compared with a value of type {a.type}"
+            self.source.error(right, problem, "only values of an ordered sort compare with numbers")
         return a, coerce(
             self.parser,
             right,
@@ -199,11 +193,8 @@ class Comparisons(Part):
     ) -> ir.Expr:
         """`(time, n) < (other, m)`: the first pair that differs decides."""
         if len(left) != len(right):
-            self.source.error(
-                node,
-                f"the tuples have {len(left)} and {len(right)} values",
-                "compare tuples of equal length: (a, b) < (c, d)",
-            )
+            instead = "compare tuples of equal length: (a, b) < (c, d)"
+            self.source.error(node, f"the tuples have {len(left)} and {len(right)} values", instead)
         found: ir.Expr = ir.Const(
             type=BOOL,
             value=isinstance(op, (ast.Eq, ast.LtE, ast.GtE)),
@@ -260,11 +251,8 @@ class Comparisons(Part):
             if isinstance(members.type, MapType):
                 entry = f"{ast.unparse(right)}[{ast.unparse(left)}]"
                 instead = f"a map has every key: let it hold Options, and write {entry} is not None"
-            self.source.error(
-                right,
-                f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}",
-                instead,
-            )
+            problem = f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}"
+            self.source.error(right, problem, instead)
         if not self._is_element(left, members.type.of):
             return self._among_entries(left, right)
         return ir.Member(

@@ -91,7 +91,7 @@ class Extrema(Part):
         return self.parser.after_evaluating([otherwise], chosen)
 
     def _over(self, operator: str, binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
-        """Each value of an extreme tuple is extreme among the tuples that tie before it."""
+        """The extremum of all iterations. For tuples: of the first values, then among the ties."""
         if not isinstance(body.type, TupleType):
             return ir.ExtremumOver(type=body.type, operator=operator, binders=binders, body=body)
         *outer, last = binders

@@ -202,9 +202,8 @@ class FixedValues(Constants):
         for part, column in zip(target.elts, zip(*rows, strict=True), strict=True):
             type_ = self._common_type(fixed, column)
             if not isinstance(part, ast.Name):
-                self.source.error(
-                    part, "`for` takes plain names", f"write for a, b in {fixed.name}"
-                )
+                instead = f"write for a, b in {fixed.name}"
+                self.source.error(part, "`for` takes plain names", instead)
             if not _is_listed(type_):
                 self._refuse(fixed, f"holds values of type {type_} for `{part.id}`", instead)
             name = self.parser.env.bind(part.id, type_)

@@ -15,9 +15,7 @@ from ionian.spec.language.parsing.idioms.calls import with_defaults
 from ionian.spec.language.parsing.signatures import check_arguments
 from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
 from ionian.spec.language.source import Source
-from ionian.spec.language.types import (
-    RecordType,
-)
+from ionian.spec.language.types import RecordType
 
 
 def helper_call(
@@ -29,11 +27,8 @@ def helper_call(
 ) -> ir.Expr:
     """A call within an expression. `record` is the receiver of a record's method."""
     if isinstance(helper, ir.Procedure):
-        parser.source.error(
-            node,
-            f"`{helper.name}` returns no value",
-            "call it on a line of its own, in an action",
-        )
+        instead = "call it on a line of its own, in an action"
+        parser.source.error(node, f"`{helper.name}` returns no value", instead)
     arguments, place = _arguments(parser, node, helper.name, record), parser.source.place(node)
     numbers = itertools.count()
 

@@ -39,11 +39,8 @@ class Maps(Part):
             case ast.Call(args=[given], keywords=[]) if fixed := self.fixed.collection(given):
                 return self.fixed.as_map(fixed, expected)
         if len(node.args) != 1 or not isinstance(node.args[0], ast.DictComp):
-            self.source.error(
-                node,
-                "`Map` needs a comprehension over each key's sort",
-                f"write {map_form(expected)}",
-            )
+            instead = f"write {map_form(expected)}"
+            self.source.error(node, "`Map` needs a comprehension over each key's sort", instead)
         comprehension = node.args[0]
         if not comprehension.value:  # Python 3.15 has {**x for x in y}
             self.source.error(node, "a spec cannot use `**`", f"write {map_form(expected)}")
@@ -60,11 +57,8 @@ class Maps(Part):
         names = [key.name if isinstance(key, ir.Name) else "" for key in used]
         total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
         if sorted(names) != sorted(b.name for b in binders) or not total:
-            self.source.error(
-                node,
-                "a map needs a value for every element of its key's sort",
-                f"write {map_form(expected)}, without `if`",
-            )
+            problem = "a map needs a value for every element of its key's sort"
+            self.source.error(node, problem, f"write {map_form(expected)}, without `if`")
         binders = tuple(sorted(binders, key=lambda binder: names.index(binder.name)))
         type_ = MapType(tuple(b.type for b in binders), value.type)  # type: ignore[misc]  # sort domains checked above
         return ir.MapComprehension(type=type_, binders=binders, value=value)
@@ -85,9 +79,8 @@ class Maps(Part):
             if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain)
         )
         if not keys or len(keys) < len(binders):
-            self.source.error(
-                sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", f"write {form}"
-            )
+            instead = f"write {form}"
+            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", instead)
         value = self.parser.kept(given, expected.value if isinstance(expected, MapType) else None)
         return ir.MapComprehension(
             type=MapType(keys, value.type), binders=tuple(binders), value=value
@@ -120,7 +113,6 @@ class Maps(Part):
             isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys
         ):
             instead = f"write an element such as Node(0) or Role.IDLE, or {map_form(wanted)}"
-            self.source.error(
-                node, f"the key `{ast.unparse(node)}` is not a fixed element", instead
-            )
+            problem = f"the key `{ast.unparse(node)}` is not a fixed element"
+            self.source.error(node, problem, instead)
         return keys

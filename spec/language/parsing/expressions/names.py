@@ -48,11 +48,8 @@ class Names(Part):
             return ir.Const(type=NoneType(), value=None)
         if isinstance(node.value, int):
             return ir.Const(type=INT, value=node.value)
-        self.source.error(
-            node,
-            f"`{ast.unparse(node)}` is not allowed in a spec",
-            "use an enumeration or an element of a sort",
-        )
+        instead = "use an enumeration or an element of a sort"
+        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
 
     def name(self, node: ast.Name, expected: Type | None) -> ir.Expr:
         """A local name, or a number of the module."""
@@ -62,25 +59,16 @@ class Names(Part):
         if node.id in self.env.refused:
             raise self.env.refused[node.id]
         if node.id in self.env.states:
-            self.source.error(
-                node,
-                f"`{node.id}` is the whole state, not a value",
-                f"name a variable: {node.id}.x",
-            )
+            instead = f"name a variable: {node.id}.x"
+            self.source.error(node, f"`{node.id}` is the whole state, not a value", instead)
         if fixed := self._fixed_number(node):
             return fixed
         if node.id in self.definitions.constants:
-            self.source.error(
-                node,
-                f"`{node.id}` is a constant of the protocol",
-                f"write self.{node.id}, in a method",
-            )
+            instead = f"write self.{node.id}, in a method"
+            self.source.error(node, f"`{node.id}` is a constant of the protocol", instead)
         if node.id == "self":
-            self.source.error(
-                node,
-                "a function outside the class has no `self`",
-                "write it as a method of the protocol",
-            )
+            instead = "write it as a method of the protocol"
+            self.source.error(node, "a function outside the class has no `self`", instead)
         if any(
             self.parser.global_value(node) is owner for owner in self.definitions.members.owners
         ):
@@ -143,21 +131,15 @@ class Names(Part):
                 if computed := property_value(self.parser, node, owner_expr):
                     return computed
                 fields = [name for name, _ in owner_expr.type.fields]
-                self.source.error(
-                    node,
-                    f"{owner_expr.type} has no field `{node.attr}`",
-                    nearest_or(node.attr, fields, f"it has {', '.join(fields)}"),
-                )
+                instead = nearest_or(node.attr, fields, f"it has {', '.join(fields)}")
+                self.source.error(node, f"{owner_expr.type} has no field `{node.attr}`", instead)
             return ir.Field(type=field_type, record=owner_expr, name=node.attr)
         if isinstance(owner_expr.type, (SeqType, WindowType)) and node.attr in ("last", "after"):
             return ir.Bound(type=owner_expr.type.index, sequence=owner_expr, which=node.attr)
         if isinstance(owner_expr.type, SeqType) and node.attr in ("head", "tail"):
             return end_of(owner_expr, owner_expr.type, node.attr, self.source.place(node))
-        self.source.error(
-            node,
-            f"a value of type {owner_expr.type} has no `.{node.attr}`",
-            "only records have fields; a sequence has .last, .head, .tail and .indices()",
-        )
+        instead = "only records have fields; a sequence has .last, .head, .tail and .indices()"
+        self.source.error(node, f"a value of type {owner_expr.type} has no `.{node.attr}`", instead)
 
     def _variable(self, node: ast.Attribute, primed: bool) -> ir.Expr:
         if node.attr in self.definitions.refused:
@@ -192,11 +174,8 @@ class Names(Part):
             return self.sequences.subscript(node, base)
         if isinstance(base.type, TupleType):
             return self._item(node, base, self.parser.signed_number(node.slice))
-        self.source.error(
-            node,
-            f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries",
-            "only maps and sequences have entries: self.x[k]",
-        )
+        problem = f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries"
+        self.source.error(node, problem, "only maps and sequences have entries: self.x[k]")
 
     @staticmethod
     def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
@@ -256,11 +235,8 @@ class Names(Part):
             return tuple(parts(self.parser.parse(node, TupleType.of(type_.keys))))
         if len(given) != len(type_.keys):
             keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
-            self.source.error(
-                whole,
-                f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
-                f"this map takes {keys}, separated by commas",
-            )
+            problem = f"`{ast.unparse(whole)}` has {count(len(given), 'key')}"
+            self.source.error(whole, problem, f"this map takes {keys}, separated by commas")
         return tuple(
             self.parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True)
         )
@@ -324,9 +300,6 @@ def map_keys(parser: Parser, node: ast.expr, type_: MapType, whole: ast.AST) -> 
         return tuple(parts(parser.parse(node, TupleType.of(type_.keys))))
     if len(given) != len(type_.keys):
         keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
-        parser.source.error(
-            whole,
-            f"`{ast.unparse(whole)}` has {count(len(given), 'key')}",
-            f"this map takes {keys}, separated by commas",
-        )
+        problem = f"`{ast.unparse(whole)}` has {count(len(given), 'key')}"
+        parser.source.error(whole, problem, f"this map takes {keys}, separated by commas")
     return tuple(parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True))

@@ -71,7 +71,7 @@ class Operators(Part):
 
     @staticmethod
     def size_of(members: ir.Expr, place: ir.Place) -> ir.Expr:
-        """The length of a set or a sequence. No engine has a value for a bare `Set()`."""
+        """The length of a set or a sequence. That of an untyped `Set()` is the constant 0."""
         is_bare = members.type == SetType(NoneType())
         if is_bare:
             return replace(number(0), notes=(notes.SameAs(members),))
@@ -123,11 +123,9 @@ class Operators(Part):
             return self._side(left, expected, on_left), self._side(right, expected, on_right)
         if is_untyped(self.parser, left):
             if is_untyped(self.parser, right):
-                self.source.error(
-                    left,
-                    f"`{ast.unparse(left)}` and `{ast.unparse(right)}` have no type here",
-                    "make one of the two a variable, a parameter or a value like Term(0)",
-                )
+                problem = f"`{ast.unparse(left)}` and `{ast.unparse(right)}` have no type here"
+                instead = "make one of the two a variable, a parameter or a value like Term(0)"
+                self.source.error(left, problem, instead)
             b, a = self.alike(right, left, None, on_right, on_left, compared)
             return a, b
         a = self._side(left, None, on_left)

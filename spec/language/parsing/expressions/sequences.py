@@ -90,8 +90,8 @@ class Sequences(Part):
             return sequence
         back, one = self._from_end(given[0]), ir.Const(type=last.type, value=1)
         whole = ir.Part(type=sequence.type, sequence=sequence, first=one, last=last, place=place)
-        size, most = size_of(sequence, place), ir.Const(type=INT, value=back)
-        is_short = ir.Compare(type=BOOL, operator="<", left=size, right=most, place=place)
+        size, limit = size_of(sequence, place), ir.Const(type=INT, value=back)
+        is_short = ir.Compare(type=BOOL, operator="<", left=size, right=limit, place=place)
         if bounds.lower:
             if_short, part = sequence, replace(whole, first=moved(last, 1 - back))
         else:
@@ -137,28 +137,16 @@ def empty_sequence(parser: Parser, node: ast.expr, expected: Type | None) -> ir.
         or node.keywords
         or read_type(parser.source, node.args[0]) != expected.index
     ):
-        parser.source.error(
-            node,
-            f"`{ast.unparse(node)}` is not of type {expected}",
-            f"write Seq.empty({expected.index})",
-        )
+        instead = f"write Seq.empty({expected.index})"
+        parser.source.error(node, f"`{ast.unparse(node)}` is not of type {expected}", instead)
     return ir.EmptySeq(type=expected, place=parser.source.place(node))
 
 
 def end_of(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:
     """The first entry of a sequence, or all others."""
     if which == "head":
-        return ir.At(
-            type=type_.of,
-            sequence=sequence,
-            position=ir.Const(type=type_.index, value=1),
-            place=place,
-        )
+        first = ir.Const(type=type_.index, value=1)
+        return ir.At(type=type_.of, sequence=sequence, position=first, place=place)
+    second = ir.Const(type=type_.index, value=2)
     last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=place)
-    return ir.Part(
-        type=type_,
-        sequence=sequence,
-        first=ir.Const(type=type_.index, value=2),
-        last=last,
-        place=place,
-    )
+    return ir.Part(type=type_, sequence=sequence, first=second, last=last, place=place)

@@ -69,31 +69,19 @@ class Stores(Part):
             and self.env.states.get(base.value.id) is False
         )
         if isinstance(base, ast.Subscript) and isinstance(self.parser.parse(base).type, MapType):
-            self.source.error(
-                target,
-                f"`{ast.unparse(base)}` is a map inside another one, which cannot change",
-                "give the variable two keys: Map[tuple[K, L], T]",
-            )
+            problem = f"`{ast.unparse(base)}` is a map inside another one, which cannot change"
+            self.source.error(target, problem, "give the variable two keys: Map[tuple[K, L], T]")
         is_part = owned and key and isinstance(self.parser.parse(base).type, SeqType | TupleType)
         if not owned or is_part or not isinstance(base, ast.Attribute):
-            self.source.error(
-                target,
-                f"an action cannot assign to `{ast.unparse(target)}`",
-                self._instead_of(target),
-            )
+            problem = f"an action cannot assign to `{ast.unparse(target)}`"
+            self.source.error(target, problem, self._instead_of(target))
         if not self.env.writable:
-            self.source.error(
-                target,
-                "only an action can change a variable",
-                "assign in an action, or in a method that returns None",
-            )
+            instead = "assign in an action, or in a method that returns None"
+            self.source.error(target, "only an action can change a variable", instead)
         read = variable_read(self.parser, base, False)
         if isinstance(read, ir.Constant):
-            self.source.error(
-                target,
-                f"`{base.attr}` is a constant, which the scope sets",
-                f"remove this line, and write Scope({base.attr}=...)",
-            )
+            instead = f"remove this line, and write Scope({base.attr}=...)"
+            self.source.error(target, f"`{base.attr}` is a constant, which the scope sets", instead)
         if key is None:
             return base.attr, (), read.type
         if not isinstance(read.type, MapType):
@@ -184,9 +172,8 @@ class Stores(Part):
             if owner.id in self.env.above_loop:
                 instead = f"build it without the `for`: {owner.id} = {{... for ... if ...}}"
                 instead = ONE_PER_STEP if kind is SeqType else instead
-            self.source.error(
-                call, f"only a variable can change in place, not `{owner.id}`", instead
-            )
+            problem = f"only a variable can change in place, not `{owner.id}`"
+            self.source.error(call, problem, instead)
         if name != "remove" and (meant := as_assignment(self.parser, change)):
             self.source.edits[Site.of(node)] = meant
             return [self.store(meant.targets[0], meant.value)]
@@ -216,11 +203,8 @@ class Stores(Part):
         if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
             # Under CPython the variable would share the map with another value.
             text = ast.unparse(value)
-            self.source.error(
-                value,
-                f"`{text}` is a whole map, which an action must copy entry by entry",
-                f"write {map_form(type_, text)}",
-            )
+            problem = f"`{text}` is a whole map, which an action must copy entry by entry"
+            self.source.error(value, problem, f"write {map_form(type_, text)}")
         return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
 
     def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:

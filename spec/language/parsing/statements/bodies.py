@@ -64,7 +64,7 @@ class Statements(Part):
             only_sets_names, rest = self.local_names.only_sets_names(node), nodes[position + 1 :]
             if isinstance(node, ast.If) and not only_sets_names and _passes_name_on(node, rest):
                 return found + self.statements([with_rest(node, rest)])
-            with self._noting(node):
+            with self._collecting_errors(node):
                 statements = notes.with_change(node, self.source.place(node), self._statement(node))
                 self.env.known = after(statements, self.env.known)
                 if isinstance(node, ast.If | ast.For) and not only_sets_names:
@@ -75,7 +75,7 @@ class Statements(Part):
         return found
 
     @contextmanager
-    def _noting(self, node: ast.AST) -> Iterator[None]:
+    def _collecting_errors(self, node: ast.AST) -> Iterator[None]:
         """Record an error in a line, and continue with the next line.
 
         What fails only because of this line is not reported.
@@ -96,7 +96,7 @@ class Statements(Part):
 
         If it is refused, the branches are still read for their errors.
         """
-        with self._noting(node):
+        with self._collecting_errors(node):
             return self.parser.condition(node)
         return ir.Const(type=BOOL, value=True)  # type: ignore[unreachable]  # after a noted error
 
@@ -224,11 +224,8 @@ class Statements(Part):
             "Match": "use `if` and `else`",
             "Expr": f"it has no effect: write require({text}) to make it a guard",
         }
-        self.source.error(
-            node,
-            f"`{text}` is not allowed in an action",
-            instead.get(type(node).__name__, REFERENCE),
-        )
+        hint = instead.get(type(node).__name__, REFERENCE)
+        self.source.error(node, f"`{text}` is not allowed in an action", hint)
 
     def _call_statement(self, call: ast.Call) -> ir.Statement:
         if self.parser.global_value(call.func) is values.require:
@@ -269,11 +266,8 @@ class Statements(Part):
     def _require(self, call: ast.Call) -> ir.Statement:
         rule = next((k.value for k in call.keywords if k.arg == "rule"), None)
         if len(call.args) != 1 or len(call.keywords) > (rule is not None):
-            self.source.error(
-                call,
-                "`require` takes one condition",
-                'write require(condition), or require(condition, rule="vote once per term")',
-            )
+            instead = 'write require(condition), or require(condition, rule="vote once per term")'
+            self.source.error(call, "`require` takes one condition", instead)
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
         return ir.Require(
             condition=self.parser.condition(call.args[0]), rule=name, place=self.source.place(call)

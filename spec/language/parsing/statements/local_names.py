@@ -265,8 +265,5 @@ class LocalNames(Part):
         # `from ionian import *` must not take names such as `first` from a spec.
         in_file = in_file and not inspect.isfunction(self.source.names[name])
         if name in self.env.states or in_file or name in _CALLED_BY_NAME:
-            self.source.error(
-                node,
-                f"`{name}` already means something else in this file or in Python",
-                "choose another name",
-            )
+            problem = f"`{name}` already means something else in this file or in Python"
+            self.source.error(node, problem, "choose another name")

@@ -61,6 +61,15 @@ def spec_with(body):
     return SPEC + indent(body, " " * 8) + "\n"
 
 
+@pytest.mark.parametrize(
+    ("update", "is_named"), [("self.seen.add(self.log[-1])", True), ("self.seen.add(n)", False)]
+)
+def test_a_verdict_names_a_skipped_update_that_may_be_undefined(update, is_named, load_spec):
+    lock = load_spec(SPEC + indent(update, " " * 8)).Lock()
+    caveats = map(str, check(lock, engine="interpreter").caveats)
+    assert any(caveat.startswith("not evaluated") for caveat in caveats) == is_named
+
+
 @pytest.mark.parametrize("update", WITHOUT_HISTORY + WITH_HISTORY)
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_a_false_assertion_is_an_error(update, engine, load_spec, monkeypatch):
