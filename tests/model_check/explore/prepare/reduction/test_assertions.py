@@ -65,7 +65,7 @@ def spec_with(body):
     ("update", "is_named"), [("self.seen.add(self.log[-1])", True), ("self.seen.add(n)", False)]
 )
 def test_a_verdict_names_a_skipped_update_that_may_be_undefined(update, is_named, load_spec):
-    lock = load_spec(SPEC + indent(update, " " * 8)).Lock()
+    lock = load_spec(spec_with(update)).Lock()
     caveats = map(str, check(lock, engine="interpreter").caveats)
     assert any(caveat.startswith("not evaluated") for caveat in caveats) == is_named
 
