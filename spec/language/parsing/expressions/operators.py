@@ -153,7 +153,8 @@ class Operators(Part):
         """
         with self.env.inner(shown_here):
             found = self.parser.parse(node, expected)
-        return unwrap(found) if expected is None and found in shown_here else found
+        is_shown = shown_here and found in shown_here  # the hash of an expression is expensive
+        return unwrap(found) if expected is None and is_shown else found
 
     def _untyped(self, node: ast.expr) -> bool:
         """Whether an expression takes its type from what is beside it: None, `Set()`, a list."""
