@@ -12,7 +12,6 @@ from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED, Budget, Sample
-from ionian.model_check.explore.search.program import walk_kernel
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.explore.search.walks.batch import WalkBatch, WalkEngine
 from ionian.model_check.explore.search.walks.compiled import CompiledWalks
@@ -53,19 +52,19 @@ class _AuditedBatch(WalkBatch):
         super().__init__(engine, task, most_steps)
 
     def run_walks(self, budget: int) -> bool:
-        steps = int(self.tally[walk_kernel.STEPS])
+        steps = int(self.tally.steps)
         if steps < self._pause or not budget:
             return super().run_walks(min(budget, self._pause - steps))
-        if self.tally[walk_kernel.LENGTH] in (kernel.NONE, self.task.steps):
+        if self.tally.length in (kernel.NONE, self.task.steps):
             lacks_room = super().run_walks(1)  # begins the next walk, if there is one
-            if self.tally[walk_kernel.LENGTH] != 0:
+            if self.tally.length != 0:
                 return lacks_room
         before = self.present_row()
         if super().run_walks(1):
             return True
         offsets = itertools.pairwise(self.successors.cand_at[: self.notes[kernel.ROWS] + 1])
         successors = [self.successors.cand[start:end].copy() for start, end in offsets]
-        has_moved = self.tally[walk_kernel.STEPS] > steps
+        has_moved = self.tally.steps > steps
         self._kept.append(_Rows(before, successors, self.present_row() if has_moved else None))
         self._pause = steps + self._chance.randint(1, 1 + steps // _GAP)
         return False

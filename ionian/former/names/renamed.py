@@ -282,8 +282,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.covering.frontier": {"": "Waiting=Frontier"},
     "model_check.explore.search.covering.loops": {
         "": (
-            "CROWD=MOST_PER_KEY shade=fill_cover_mask shaded=cover_bit_count "
-            "crowded_mark=overflow_mark"
+            "CROWD=MAX_PER_KEY shade=fill_cover_mask shaded=cover_bit_count "
+            "crowded_mark=overflow_mark MOST_PER_KEY=MAX_PER_KEY"
         )
     },
     "model_check.explore.search.covering.message_masks": {"": "Shadows=CoverMasks"},

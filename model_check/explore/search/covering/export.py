@@ -13,6 +13,7 @@ import numpy as np
 from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, home, mix
 from ionian.model_check.explore.native.kernel_types import Array, Word, generated
+from ionian.model_check.explore.search.covering.loops import tail_of
 
 MOST_MESSAGES = 8192
 SENT_SLOTS = 2 * MOST_MESSAGES
@@ -45,7 +46,7 @@ def export_states(
     """Write kept states as entries of a certificate. Each gets the messages that are dead in it."""
     for i in range(offsets.size):
         at, entry = offsets[i], entries[i]
-        tail = kept[at - 1] >> 33
+        tail = tail_of(kept, at)
         for k in range(1, messages.size + 1):
             number, code = messages[k - 1] >> TAG_SHIFT, messages[k - 1] & (1 << TAG_SHIFT) - 1
             if is_sent_or_dead(number, code, kept, at, tail, notes):

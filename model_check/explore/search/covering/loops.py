@@ -1,12 +1,7 @@
 """The two phases of a round. The program has the text of these functions, and compiles them.
 
-`kept` has the rows of all states. Each row is preceded by its cover masks (`message_masks.py`),
-and:
-
-- its *link*: the offset of its parent << 16 | the position of the step. Initial state i has the
-  parent ~i.
-- its *shape*: the length of its tail << 33 | RETIRED | the order of its elements. A retired state
-  has the offset of the state that covers it in place of the order.
+`kept` has the rows of all states. Each row is preceded by its cover masks (`message_masks.py`), and
+the fields of a `KeptRow`. The generated functions get a row as that array and an offset.
 
 A place of a worker's `table` is key << 32 | offset; a retired state leaves the offset 0. For a
 successor, `marks` has key << 32 | order, or 0 if it needs no lookup. `meta` is as in `kernel.py`,
@@ -52,22 +47,20 @@ from ionian.model_check.explore.native.compiling.runtime import (
     tail_insert,
 )
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
+from ionian.model_check.explore.native.records import Heap, Items
 
 RETIRED = 1 << 32
 HALF = 0xFFFFFFFF
 # Two notes have other meanings here: the origin of a step that changes nothing, and whether only
 # the steps that send are wanted.
 IDLE, SENDING = EDGES, ACCEPTED
-# Positions in a worker's `cursor`: its block of `kept`, its spare block, the places taken in its
-# table, and how many successors it owns and has decided on.
-END, LIMIT, SPARE, TAKEN, OWNED, DECIDED = range(6)
 BLOCK = 1 << 19
 GROWTH = 4096
 """The maximum number of words that saturation adds to a row.
 
 Further messages are sent by ordinary steps.
 """
-MOST_PER_KEY = 64
+MAX_PER_KEY = 64
 """The maximum number of states under the key of a core. More would make the search quadratic."""
 AHEAD = 32
 SIBLINGS = 64
@@ -98,6 +91,40 @@ saturate: Callable[
     ],
     Word,
 ] = generated
+
+
+class KeptRow(Items[Word]):
+    """A kept state."""
+
+    shape: Word
+    """The length of its tail << 33 | RETIRED | the order of its elements. A retired state has the
+    offset of the state that covers it in place of the order.
+    """
+    link: Word
+    """The offset of its parent << 16 | the position of the step. Initial state i has parent ~i."""
+
+
+class Cursor(Heap):
+    """How far a worker has come: in its block of `kept`, its table, and the successors it owns."""
+
+    end: Word
+    limit: Word
+    spare: Word
+    """Its next block, or NONE."""
+    taken: Word
+    owned: Word
+    decided: Word
+
+
+def tail_of(kept: Array[Word], at: Word) -> Word:
+    """The length of a kept state's tail."""
+    return KeptRow(Heap(kept), at).shape >> 33
+
+
+def set_header(kept: Array[Word], at: Word, link: Word, tail: Word, mark: Hash) -> None:
+    """Write the fields of a new state."""
+    row = KeptRow(Heap(kept), at)
+    row.link, row.shape = link, tail << 33 | Word(mark & HALF)
 
 
 def mark_of(rows: Array[Word], start: Word, tail: Word) -> tuple[Hash, Word]:
@@ -196,7 +223,7 @@ def expand_part(
         if p + 2 < high:
             prefetch_row(kept, parents[p + 2])
         at = parents[p]
-        tail = kept[at - 1] >> 33
+        tail = tail_of(kept, at)
         notes[NEXT_PARENT] = p
         if expandable(kept, at, tail, notes):
             first = notes[ROWS]
@@ -302,11 +329,11 @@ def find_cover(
     notes: Array[Word],
 ) -> Word:
     """The offset of a kept state that covers a row; 0 if there is none."""
-    spot, order = home(mark, table.size), Word(mark & HALF)
+    heap, spot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
     while table[spot] != 0:
         at = offset_for(table[spot], mark)
         if at != 0:
-            shape = kept[at - 1]
+            shape = KeptRow(heap, at).shape
             if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
                 return at
         spot = (spot + 1) & (table.size - 1)
@@ -316,7 +343,7 @@ def find_cover(
 def cover_bit_count(kept: Array[Word], at: Word) -> Word:
     """The number of bits in a state's cover masks. If these are exact, its cover has as many."""
     count = 0
-    for j in range(HEADER - 2):
+    for j in range(HEADER - KeptRow.HEADER):
         count += count_bits(kept[at - HEADER + j])
     return count
 
@@ -331,16 +358,16 @@ def retire(
     notes: Array[Word],
 ) -> tuple[Word, Word]:
     """Take the states that a new row covers out of the table. Counts these, and the others."""
-    spot, order = home(mark, table.size), Word(mark & HALF)
+    heap, spot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
     left = retired = 0
     while table[spot] != 0:
         old = offset_for(table[spot], mark)
         if old != 0:
-            shape = kept[old - 1]
+            shape = KeptRow(heap, old).shape
             if cover_bit_count(kept, old) <= cover_bit_count(kept, at) and covered(
                 kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order
             ):
-                kept[old - 1] = shape & ~HALF | RETIRED | at
+                KeptRow(heap, old).shape = shape & ~HALF | RETIRED | at
                 table[spot] = RETIRED
                 retired += 1
             else:
@@ -384,28 +411,27 @@ def keep_row(
     ties: Word,
     kept: Array[Word],
     table: Array[Hash],
-    cursor: Array[Word],
+    cursor: Cursor,
     notes: Array[Word],
 ) -> Word:
     """Enter a saturated row into the table. Returns its status, as `admit` has it."""
-    kept[at - 1] = tail << 33 | Word(mark & HALF)
     retired, left = retire(at, tail, mark, ties, kept, table, notes)
-    if retired == 0 and left >= MOST_PER_KEY:
+    if retired == 0 and left >= MAX_PER_KEY:
         mark = overflow_mark(kept, at, tail, mark)
         known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
         if known != 0:
             return -known
-    cursor[TAKEN] += occupy(table, mark >> 32 << 32 | Hash(at))
-    cursor[END] = at + FIXED_WORDS + tail
+    cursor.taken += occupy(table, mark >> 32 << 32 | Hash(at))
+    cursor.end = at + FIXED_WORDS + tail
     return retired << 32 | at
 
 
-def take_room(cursor: Array[Word], words: Word) -> Word:
+def take_room(cursor: Cursor, words: Word) -> Word:
     """The offset for a new row; 0 if this worker needs another block."""
-    if cursor[END] + HEADER + words > cursor[LIMIT] and cursor[SPARE] != NONE:
-        cursor[END], cursor[LIMIT] = cursor[SPARE], cursor[SPARE] + BLOCK
-        cursor[SPARE] = NONE
-    return cursor[END] + HEADER if cursor[END] + HEADER + words <= cursor[LIMIT] else 0
+    if cursor.end + HEADER + words > cursor.limit and cursor.spare != NONE:
+        cursor.end, cursor.limit = cursor.spare, cursor.spare + BLOCK
+        cursor.spare = NONE
+    return cursor.end + HEADER if cursor.end + HEADER + words <= cursor.limit else 0
 
 
 def collect_own(
@@ -443,7 +469,7 @@ def admit(
     parents: Array[Word],
     own: Array[Word],
     statuses: Array[Word],
-    cursor: Array[Word],
+    progress: Array[Word],
     kept: Array[Word],
     table: Array[Hash],
     cand: Array[Word],
@@ -459,28 +485,28 @@ def admit(
     sends: Array[Word],
     seen: Array[Word],
 ) -> None:
-    """Phase 2: decide on the successors `own`, from `cursor[DECIDED]` on, while there is room.
+    """Phase 2: decide on the successors `own`, from `cursor.decided` on, while there is room.
 
     The *status* of a covered successor is minus the offset of its cover. That of a new state is
     the number of states that it retires << 32 | its offset.
     """
-    for i in range(cursor[DECIDED], cursor[OWNED]):
+    cursor = Cursor(progress)
+    for i in range(cursor.decided, cursor.owned):
         if i % AHEAD == 0:
-            look_ahead(i, cursor[OWNED], own, kept, table, marks)
-        prefetch_row(cand, cand_at[own[min(i + 4, cursor[OWNED] - 1)]] + HEADER)
+            look_ahead(i, cursor.owned, own, kept, table, marks)
+        prefetch_row(cand, cand_at[own[min(i + 4, cursor.owned - 1)]] + HEADER)
         k = own[i]
         start, ties = cand_at[k], meta[k] >> 8 & 255
         tail = cand_at[k + 1] - start - FIXED_WORDS
         statuses[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
         if statuses[i] != 0:
             continue
-        cursor[DECIDED] = i
+        cursor.decided = i
         at = take_room(cursor, FIXED_WORDS + tail + GROWTH)
         if at == 0:
             return
         copy_words(kept, at, cand, start, FIXED_WORDS + tail)
         fill_cover_mask(kept, at, notes)
-        kept[at - 2] = parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535
         bad = check_state(kept, at, tail, notes, seen)
         if notes[UNDEFINED] != 0:
             notes[NEXT_PARENT] = meta[k] >> 40
@@ -498,5 +524,6 @@ def admit(
                 fill_cover_mask(kept, at, notes)
         notes[UNDEFINED] = 0
         tail, _ = forget(kept, at, tail, Hash(0), notes)
+        set_header(kept, at, parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535, tail, marks[k])
         statuses[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
-    cursor[DECIDED] = cursor[OWNED]
+    cursor.decided = cursor.owned

@@ -20,6 +20,7 @@ from ionian.model_check.explore.common.contract import (
 )
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.records import Heap
 from ionian.model_check.explore.prepare.reduction.covering import Link, replay
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.covering import loops
@@ -172,9 +173,9 @@ class CoveringSearch(Engine):
         while stuck := [worker for worker in self.workers if worker.needs_room]:
             self._give_blocks()
             for worker in stuck:
-                decided = worker.cursor[loops.DECIDED]
+                decided = worker.cursor.decided
                 worker.admit(self.parents, self.kept, self.found)
-                if worker.needs_room and worker.cursor[loops.DECIDED] == decided:
+                if worker.needs_room and worker.cursor.decided == decided:
                     raise NotCompilable("a state has too many messages for the native engine")
 
     def _admit(self, depths: Words) -> None:
@@ -196,8 +197,8 @@ class CoveringSearch(Engine):
 
     def _give_blocks(self) -> None:
         for worker in self.workers:
-            if worker.cursor[loops.SPARE] == kernel.NONE:
-                worker.cursor[loops.SPARE] = self.kept.new_block()
+            if worker.cursor.spare == kernel.NONE:
+                worker.cursor.spare = self.kept.new_block()
 
     def _note_findings(self, depths: Words) -> None:
         """Record the witnesses of a round, and its first violation. A step comes before a state."""
@@ -231,7 +232,7 @@ class CoveringSearch(Engine):
         path: list[Link] = []
         while (parent := link >> 16) >= 0:
             path.append(Link(self.state_of(self.kept.row(parent)), link & 65535))
-            link = int(self.kept.words[parent - 2])
+            link = int(loops.KeptRow(Heap(self.kept.words), parent).link)
         return Violation(name, (), replay(self.program.reduction, self.first[~parent], path[::-1]))
 
     def _note_costs(self) -> None:

@@ -40,7 +40,7 @@ class Kept:
 
     def row(self, at: int) -> Words:
         """The row at an offset."""
-        return self.words[at : at + self.fixed_words + (int(self.words[at - 1]) >> 33)]
+        return self.words[at : at + self.fixed_words + loops.tail_of(self.words, at)]
 
     def retired(self, offsets: Words) -> np.typing.NDArray[np.bool_]:
         """Which of some states a later state covers."""
@@ -76,8 +76,9 @@ class Worker:
         self.code, self.number = engine.code, number
         self.mine = np.arange(256) % workers == number
         self.table: Hashes = Places(1 << 12).hashes
-        self.cursor = padded(loops.DECIDED + 1)
-        self.cursor[loops.SPARE] = kernel.NONE
+        self._progress = padded(loops.Cursor.SIZE)
+        self.cursor = loops.Cursor(self._progress)
+        self.cursor.spare = kernel.NONE
         self.notes = engine.notes_of_its_own()
         engine.clear(self.notes)
         self.cleared = self.notes[: kernel.REMOVED_RULES].copy()
@@ -106,23 +107,23 @@ class Worker:
         own = np.empty(found.count + 1, np.int64)
         count = self.code.collect_own(found.marks, found.spans, self.mine, own)
         self.own, self.statuses = own[:count], np.empty(count, np.int64)
-        self.cursor[loops.OWNED], self.cursor[loops.DECIDED] = count, 0
+        self.cursor.owned, self.cursor.decided = count, 0
         self.notes[kernel.ROWS] = self.notes[kernel.WORDS] = 0
         self.notes[loops.SENDING] = 1
         if size := self.larger_table(count):
             old, self.table = self.table, Places(size).hashes
-            self.cursor[loops.TAKEN] = self.code.rehash(old, self.table)
+            self.cursor.taken = self.code.rehash(old, self.table)
 
     def larger_table(self, more: int) -> int:
         """The size of a new table, if the current one is too small for more states; else 0."""
-        needed = 3 * int(self.cursor[loops.TAKEN]) + 2 * more
+        needed = 3 * int(self.cursor.taken) + 2 * more
         return 1 << needed.bit_length() if needed >= len(self.table) else 0
 
     def admit(self, parents: Words, kept: Kept, found: Successors) -> None:
         """Phase 2, as far as this worker's blocks have room."""
         sent = self.sent
         self.code.admit(
-            parents, self.own, self.statuses, self.cursor, kept.words, self.table,
+            parents, self.own, self.statuses, self._progress, kept.words, self.table,
             found.cand, found.cand_at, found.marks, found.meta,
             sent.cand, sent.cand_at, sent.cand_tail, sent.cand_meta,
             self.notes, self.unused, self.sends, self.seen,
@@ -131,5 +132,5 @@ class Worker:
     @property
     def needs_room(self) -> bool:
         """Whether phase 2 has stopped at the end of the blocks."""
-        unfinished = self.cursor[loops.DECIDED] < self.cursor[loops.OWNED]
+        unfinished = self.cursor.decided < self.cursor.owned
         return bool(unfinished and not self.notes[kernel.UNDEFINED])

@@ -43,11 +43,18 @@ from ionian.model_check.explore.native.compiling.kernel import (
 )
 from ionian.model_check.explore.native.compiling.runtime import SALT, draw, place_of, tail_hash_of
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
+from ionian.model_check.explore.native.records import Heap
 
-# Positions in `tally`: walks begun; steps taken; states known; steps taken in the current walk
-# (NONE between walks); length of the row's tail.
-WALKS, STEPS, KNOWN, LENGTH, TAIL = range(5)
-TALLY = 5
+
+class Tally(Heap):
+    """The walks begun, the steps taken, and the states known."""
+
+    walks: Word
+    steps: Word
+    known: Word
+    length: Word
+    """The steps of the current walk; NONE between walks."""
+    tail: Word
 
 
 def arrive(
@@ -57,7 +64,7 @@ def arrive(
     row: Array[Word],
     table: Array[Hash],
     notes: Array[Word],
-    tally: Array[Word],
+    tally: Tally,
     seen: Array[Word],
     reached: Array[Word],
     found: Array[Hash],
@@ -67,16 +74,16 @@ def arrive(
     for j in range(length):
         row[j] = rows[start + j]
     tail = length - FIXED_WORDS
-    tally[TAIL] = tail
+    tally.tail = tail
     mark = fingerprint_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
     slot = place_of(table, 0, table.size, mark, Hash(0), 0)
     if table[slot] != mark:
         table[slot] = mark
-        found[2 * tally[KNOWN]] = mark
-        found[2 * tally[KNOWN] + 1] = Hash(action + 1)
-        tally[KNOWN] += 1
+        found[2 * tally.known] = mark
+        found[2 * tally.known + 1] = Hash(action + 1)
+        tally.known += 1
     bad = check_state(row, 0, tail, notes, seen)
-    note_witnesses(seen, reached, tally[LENGTH])
+    note_witnesses(seen, reached, tally.length)
     if bad != NONE:
         notes[STATE_BAD] = 0
         notes[STATE_PROPERTY] = bad
@@ -195,7 +202,7 @@ def begin(
     path: Array[Word],
     table: Array[Hash],
     notes: Array[Word],
-    tally: Array[Word],
+    tally: Tally,
     draws: Array[Hash],
     seen: Array[Word],
     reached: Array[Word],
@@ -204,8 +211,8 @@ def begin(
     found: Array[Hash],
 ) -> None:
     """Begin a walk at a random initial state."""
-    tally[WALKS] += 1
-    tally[LENGTH] = 0
+    tally.walks += 1
+    tally.length = 0
     for i in range(reached.size):
         reached_before[i] = reached[i]
     number = -1
@@ -264,20 +271,20 @@ def take(
     path: Array[Word],
     table: Array[Hash],
     notes: Array[Word],
-    tally: Array[Word],
+    tally: Tally,
     found: Array[Hash],
     seen: Array[Word],
     reached: Array[Word],
 ) -> None:
     """Take a step of the batch. Check the step, then the state after it."""
-    tally[STEPS] += 1
-    tally[LENGTH] += 1
-    path[tally[LENGTH]] = k
+    tally.steps += 1
+    tally.length += 1
+    path[tally.length] = k
     at, length = cand_at[k], cand_at[k + 1] - cand_at[k]
-    seek_witnesses(seen, reached, tally[LENGTH])
+    seek_witnesses(seen, reached, tally.length)
     if STEP_PROPERTIES:
-        bad = check_step(row, 0, tally[TAIL], cand, at, length - FIXED_WORDS, notes, seen)
-        note_witnesses(seen, reached, tally[LENGTH])
+        bad = check_step(row, 0, tally.tail, cand, at, length - FIXED_WORDS, notes, seen)
+        note_witnesses(seen, reached, tally.length)
         if notes[UNDEFINED] != 0:
             return
         if bad != NONE:
@@ -299,7 +306,7 @@ def run_walks(
     table: Array[Hash],
     room: Word,
     notes: Array[Word],
-    tally: Array[Word],
+    tally_words: Array[Word],
     draws: Array[Hash],
     evaluated: Array[Word],
     saved: Array[Word],
@@ -323,15 +330,16 @@ def run_walks(
     undefined expression. Returns True if the buffers or the table are too small. `room` is the
     number of states that the table can hold. The next call continues the current walk.
     """
+    tally = Tally(tally_words)
     for _ in range(budget):
         if notes[STEP_BAD] != NONE or notes[STATE_BAD] != NONE:
             return False
-        if tally[LENGTH] == steps:
-            tally[LENGTH] = NONE
-        if tally[KNOWN] + 1 > room or tally[LENGTH] + 2 > path.size:
+        if tally.length == steps:
+            tally.length = NONE
+        if tally.known + 1 > room or tally.length + 2 > path.size:
             return True
-        if tally[LENGTH] == NONE:
-            if tally[WALKS] == walks:
+        if tally.length == NONE:
+            if tally.walks == walks:
                 return False
             begin(
                 first,
@@ -349,7 +357,7 @@ def run_walks(
                 found,
             )
         else:
-            tail = tally[TAIL]
+            tail = tally.tail
             list_steps(row, tail, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved)
             if notes[UNDEFINED] != 0:
                 return False
@@ -368,10 +376,10 @@ def run_walks(
                 guide,
                 masks,
                 path,
-                tally[LENGTH] + 1,
+                tally.length + 1,
             )
             if k == NONE:
-                tally[LENGTH] = NONE
+                tally.length = NONE
             else:
                 for j in range(moving.size):
                     changing[j] |= moving[j]

@@ -48,7 +48,8 @@ class WalkBatch:
         self.found = np.zeros(2 * self.table.limit, np.uint64)
         self.row, self.path = np.zeros_like(self.successors.cand), padded(1 << 8)
         self.call_size = BatchLimit(most_steps)
-        self.notes, self.tally = engine.notes_of_its_own(), padded(walk_kernel.TALLY)
+        self.notes, self.tally_words = engine.notes_of_its_own(), padded(walk_kernel.Tally.SIZE)
+        self.tally = walk_kernel.Tally(self.tally_words)
         self.draws = padded(1).view(np.uint64)
         self.draws[0] = task.seed % (1 << 64)
         self.guide = np.array(task.guide(engine.protocol), np.int64)
@@ -57,7 +58,7 @@ class WalkBatch:
         self.seen, self.reached, self.reached_before = (padded(witnesses) for _ in range(3))
         self.reached[:] = self.reached_before[:] = kernel.NEVER
         engine.clear(self.notes)
-        self.tally[walk_kernel.LENGTH] = kernel.NONE
+        self.tally.length = kernel.NONE
 
     def run_walks(self, steps: int) -> bool:
         """Take a limited number of steps. Returns whether a buffer is too small."""
@@ -65,7 +66,7 @@ class WalkBatch:
         lacks_room: bool = engine.code.run_walks(
             engine.first, engine.first_at, self.row, self.path, b.cand, b.cand_at, b.cand_tail,
             b.cand_meta, self.table.hashes, self.table.limit,
-            self.notes, self.tally, self.draws, self.evaluated, self.saved, self.enabled,
+            self.notes, self.tally_words, self.draws, self.evaluated, self.saved, self.enabled,
             self.moving, self.found,
             self.seen, self.reached, self.reached_before, self.guide, engine.watched, self.taken,
             self.changing, self.task.steps, self.task.walks, steps,
@@ -89,7 +90,7 @@ class WalkBatch:
     @property
     def has_ended(self) -> bool:
         """Whether all walks are done, or one has met a violation or an undefined expression."""
-        walks, length = self.tally[walk_kernel.WALKS], self.tally[walk_kernel.LENGTH]
+        walks, length = self.tally.walks, self.tally.length
         is_done = walks == self.task.walks and length in (kernel.NONE, self.task.steps)
         return bool(is_done or self.violation or self.notes[kernel.UNDEFINED])
 
@@ -98,9 +99,9 @@ class WalkBatch:
             self.successors.grow()
             self.row = doubled(self.row)
             self.notes[kernel.FULL] = 0
-        if self.tally[walk_kernel.LENGTH] + 2 > len(self.path):
+        if self.tally.length + 2 > len(self.path):
             self.path = doubled(self.path)
-        self.table.count = int(self.tally[walk_kernel.KNOWN])
+        self.table.count = int(self.tally.known)
         self.table.room_for(1)
         while len(self.found) < 2 * self.table.limit:
             self.found = doubled(self.found)
@@ -120,8 +121,8 @@ class WalkBatch:
 
     def present_row(self) -> Words:
         """A copy of the state that the current walk has reached."""
-        return self.row[: self.engine.layout.fixed_words + self.tally[walk_kernel.TAIL]].copy()
+        return self.row[: self.engine.layout.fixed_words + self.tally.tail].copy()
 
     def _path(self) -> tuple[int, ...]:
         """The current walk: the number of its initial state, then the position of each step."""
-        return tuple(int(x) for x in self.path[: int(self.tally[walk_kernel.LENGTH]) + 1])
+        return tuple(int(x) for x in self.path[: int(self.tally.length) + 1])

@@ -115,31 +115,32 @@ class CompiledWalks:
     def _count(self, batch: WalkBatch) -> None:
         """Add a batch's statistics to those of the batches before it."""
         self.met.violation = batch.violation
-        self.met.walks += int(batch.tally[walk_kernel.WALKS])
-        self.met.steps += int(batch.tally[walk_kernel.STEPS])
+        self.met.walks += int(batch.tally.walks)
+        self.met.steps += int(batch.tally.steps)
         self._evaluated += batch.evaluated
         self._enabled += batch.enabled
         self._taken += batch.taken
         self._changing |= batch.changing
         self._reached = np.minimum(self._reached, batch.reached)
-        states = int(batch.tally[walk_kernel.KNOWN])
+        states = int(batch.tally.known)
         self._table.count = int(self._new.sum())
         self._table.room_for(states)
         self.engine.code.add_states(batch.found, states, self._table.hashes, self._new)
 
     def _look(self) -> None:
         """Report progress, and stop at the time limit, or if the tables need too much memory."""
-        tally = sum((batch.tally for batch in self._open), np.zeros(walk_kernel.TALLY, np.int64))
-        walks = self.met.walks + int(tally[walk_kernel.WALKS])
+        zeros = np.zeros(walk_kernel.Tally.SIZE, np.int64)
+        tally = walk_kernel.Tally(sum((batch.tally_words for batch in self._open), zeros))
+        walks = self.met.walks + int(tally.walks)
         if self.met.violation is not None or (walks == self.task.walks and not self._open):
             return
-        held, now, states = memory.held(), time.perf_counter(), int(tally[walk_kernel.KNOWN])
+        held, now, states = memory.held(), time.perf_counter(), int(tally.known)
         memory.end_above(self.engine.memory_limit, held + self._table.growth_for(states))
         overtime = _OVERTIME if any(batch.violation for batch in self._open) else 0
         end_after(self.task.max_time and self.task.max_time + overtime, now - self._began)
         if self.task.progress and now - self._reported_at > PROGRESS_SECONDS:
             self._reported_at = now
-            steps = self.met.steps + int(tally[walk_kernel.STEPS])
+            steps = self.met.steps + int(tally.steps)
             known = max(states, int(self._new.sum()))
             busiest = self.engine.actions[int(np.argmax(self.first_batch.taken))]
             self.task.progress(Progress(walks, known, steps, now - self._began, held, 0, busiest))

@@ -26,8 +26,8 @@ from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol, State, Step, ir
 from ionian.spec.language.types import OptionType, SetType, SortType
 
-_CORPUS_WORDS, _SUCCESSOR_WORDS = 1 << 22, 1 << 18
-WALKER_BYTES = 8 * (_CORPUS_WORDS + _SUCCESSOR_WORDS + corpus_kernel.INDEX_SIZE)
+_SUCCESSOR_WORDS = 1 << 18
+WALKER_BYTES = 8 * (corpus_kernel.MAX_WORDS + _SUCCESSOR_WORDS + corpus_kernel.Corpus.SIZE)
 _MOST_FEATURES = 48
 _FIRST_RESTART = 50_000
 """The corpus is reset after this many walks. Each later corpus lasts a quarter longer."""
@@ -125,9 +125,11 @@ class CorpusWalker:
         longest = int(np.diff(engine.first_at).max())
         longest += corpus_kernel.LONGEST_TAIL if engine.layout.tagged else 0
         features = max(1, len(_featured(engine.layout)))
-        self._walk = padded(corpus_kernel.ROW + longest)
-        self._corpus = np.zeros(_CORPUS_WORDS + len(self._walk), np.int64)
-        self._index = np.zeros(corpus_kernel.INDEX_SIZE, np.int64)
+        # The last run may begin at the limit.
+        room = 2 * longest + corpus_kernel.Run.SIZE + 1 + corpus_kernel.LONGEST_RUN
+        self._words = np.zeros(corpus_kernel.Corpus.SIZE + corpus_kernel.MAX_WORDS + room, np.int64)
+        self._corpus = corpus_kernel.Corpus(self._words)
+        self._corpus.row_room = longest
         self._features = padded(2 * features).view(np.uint64)
         self._weights, self._batch = padded(len(engine.actions)), Batch(_SUCCESSOR_WORDS, 1 << 13)
         self._notes, self._tries = engine.notes_of_its_own(), engine.tries_of_its_own()
@@ -138,7 +140,7 @@ class CorpusWalker:
     def walk(self, walks: int) -> list[int] | None:
         """Take some walks. Returns the run of the first one that ends in a violation."""
         if self.walks >= self._restart_at:
-            self._index[:] = 0
+            self._words[: self._corpus.walk.address] = 0
             self._lifetime += self._lifetime // 4
             self._restart_at = self.walks + self._lifetime
         self.walks += walks
@@ -147,18 +149,17 @@ class CorpusWalker:
         if self.engine.options.max_depth is not None:
             depth = min(depth, self.engine.options.max_depth)
         is_violated = self.engine.code.walk_from_corpus(
-            self._walk, self._corpus, self._index, self._features, self._weights,
+            self._words, self._features, self._weights,
             b.cand, b.cand_at, b.cand_tail, b.cand_meta, self._notes, self._tries,
             self._witnesses, self._draws, depth, walks,
         )  # fmt: skip
-        run = self._walk[corpus_kernel.RUN :][: 1 + self._walk[corpus_kernel.DEPTH]]
-        return list(map(int, run)) if is_violated else None
+        walk = self._corpus.walk
+        return list(map(int, walk.steps[: 1 + walk.depth])) if is_violated else None
 
     def _load_first_state(self) -> None:
         engine = self.engine
         number = self._chance.randrange(len(engine.first))
         row = engine.first_rows[engine.first_at[number] : engine.first_at[number + 1]]
-        self._walk[corpus_kernel.DEPTH] = 0
-        self._walk[corpus_kernel.RUN] = number
-        self._walk[corpus_kernel.ROW_LENGTH] = len(row)
-        self._walk[corpus_kernel.ROW :][: len(row)] = row
+        walk = self._corpus.walk
+        walk.depth, walk.steps[0], walk.row_length = 0, number, len(row)
+        self._words[self._corpus.row.address :][: len(row)] = row

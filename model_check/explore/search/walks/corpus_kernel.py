@@ -31,21 +31,21 @@ from ionian.model_check.explore.native.compiling.kernel import (
 )
 from ionian.model_check.explore.native.compiling.runtime import copy_words, draw, mix
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
+from ionian.model_check.explore.native.records import (
+    Heap,
+    Items,
+    List,
+    Packed,
+    Record,
+    array_of,
+    copy_items,
+    inline,
+)
 
 LONGEST_RUN = 250
 LONGEST_TAIL = 250
-# The fields of `walk`. The corpus has such records without the gap between run and row.
-DEPTH, ROW_LENGTH, RUN = range(3)
-ROW = RUN + 1 + LONGEST_RUN
-
-# `index` has two counts, a hash table of pairs, and the list of its used slots. Two pairs with
-# the same slot count as one.
-USED_SLOTS, USED_WORDS, TABLE = range(3)
-VISITS, RECORD, SLOT_SIZE = range(3)
 SLOTS = 1 << 18
-LIST = TABLE + SLOTS * SLOT_SIZE
-INDEX_SIZE = LIST + SLOTS
-
+MAX_WORDS = 1 << 22
 WALK_STEPS = 64
 SPREAD = 8
 """The weights of actions in a walk differ by this many powers of 2, or by twice as many."""
@@ -56,62 +56,88 @@ steps_of: Callable[..., None] = generated
 features_of: Callable[[Array[Word], Word, Array[Hash]], None] = generated
 
 
-def store(walk: Array[Word], corpus: Array[Word], index: Array[Word]) -> Word:
-    """Append the walk's run and state to the corpus. Returns their address."""
-    record, head = index[USED_WORDS], RUN + 1 + walk[DEPTH]
-    copy_words(corpus, record, walk, 0, head)
-    copy_words(corpus, record + head, walk, ROW, walk[ROW_LENGTH])
-    index[USED_WORDS] += head + walk[ROW_LENGTH]
-    return record
+class Run(Record):
+    """A run. In the corpus, the row of its last state follows its steps."""
+
+    depth: Word
+    row_length: Word
+    steps: Items[Word] = inline()
 
 
-def load(walk: Array[Word], corpus: Array[Word], record: Word) -> None:
-    """Continue from a record of the corpus."""
-    head = RUN + 1 + corpus[record + DEPTH]
-    copy_words(walk, 0, corpus, record, head)
-    copy_words(walk, ROW, corpus, record + head, walk[ROW_LENGTH])
+class Pair(Record):
+    """A slot of the hash table of pairs. Two pairs with the same slot count as one."""
+
+    visits: Word
+    run: Run
 
 
-def note_state(
-    walk: Array[Word], corpus: Array[Word], index: Array[Word], features: Array[Hash]
-) -> None:
+class Corpus(Heap):
+    """The memory of a walker. A restart fills all before `walk` with zeros."""
+
+    used_words: Word
+    used: List[Pair] = inline(SLOTS)
+    pairs: Packed[Pair] = inline(SLOTS * Pair.SIZE)
+    walk: Run = inline(1 + LONGEST_RUN)
+    row_room: Word
+    row: Items[Word] = inline()
+    """The walk's current state. The stored runs follow its room."""
+
+
+def store(corpus: Corpus) -> Run:
+    """Append the walk's run and state to the corpus."""
+    walk = corpus.walk
+    new = Run(corpus, corpus.row[corpus.row_room + corpus.used_words :].address)
+    new.depth, new.row_length = walk.depth, walk.row_length
+    copy_items(new.steps, walk.steps, 1 + walk.depth)
+    copy_items(new.steps[1 + walk.depth :], corpus.row, walk.row_length)
+    corpus.used_words += Run.SIZE + 1 + walk.depth + walk.row_length
+    return new
+
+
+def load(corpus: Corpus, run: Run) -> None:
+    """Continue from a run of the corpus."""
+    corpus.walk.depth, corpus.walk.row_length = run.depth, run.row_length
+    copy_items(corpus.walk.steps, run.steps, 1 + run.depth)
+    copy_items(corpus.row, run.steps[1 + run.depth :], run.row_length)
+
+
+def note_state(corpus: Corpus, row: Array[Word], features: Array[Hash]) -> None:
     """Count the pairs that the last step has changed. Keep the run if it is the shortest to one.
 
     The first half of `features` has those of the previous state. The second is scratch space.
     """
-    count, record = features.size // 2, NONE
-    has_room = index[USED_WORDS] + walk.size <= corpus.size
+    count, run, has_room = features.size // 2, Run(corpus, 0), corpus.used_words <= MAX_WORDS
     for i in range(count):
         features[count + i] = features[i]
-    features_of(walk, ROW, features)
+    features_of(row, 0, features)
     for i in range(count):
         if features[i] == features[count + i]:
             continue
         for j in range(count):
-            slot = TABLE + SLOT_SIZE * (Word(mix(features[i] + features[j])) & SLOTS - 1)
-            is_new = index[slot + VISITS] == 0
-            if has_room and (is_new or walk[DEPTH] < corpus[index[slot + RECORD] + DEPTH]):
-                record = store(walk, corpus, index) if record == NONE else record
-                index[slot + RECORD] = record
+            pair = corpus.pairs[Word(mix(features[i] + features[j])) & SLOTS - 1]
+            is_new = pair.visits == 0
+            if has_room and (is_new or corpus.walk.depth < pair.run.depth):
+                run = pair.run = run if run else store(corpus)
             if has_room and is_new:
-                index[LIST + index[USED_SLOTS]] = slot
-                index[USED_SLOTS] += 1
-            index[slot + VISITS] += has_room or not is_new
+                corpus.used[corpus.used.count] = pair
+                corpus.used.count += 1
+            pair.visits += has_room or not is_new
 
 
-def rare_record(index: Array[Word], draws: Array[Hash]) -> Word:
-    """The address of the record of a pair with few visits."""
-    best = 0
+def rare_record(corpus: Corpus, draws: Array[Hash]) -> Run:
+    """The run to a pair with few visits."""
+    best = Pair(corpus, 0)
     for _ in range(1 + draw(draws, CANDIDATES)):
-        candidate = index[LIST + draw(draws, index[USED_SLOTS])]
-        if best == 0 or index[candidate + VISITS] < index[best + VISITS]:
+        candidate = corpus.used[draw(draws, corpus.used.count)]
+        if not best or candidate.visits < best.visits:
             best = candidate
-    index[best + VISITS] += 1
-    return index[best + RECORD]
+    best.visits += 1
+    return best.run
 
 
 def random_step(
-    walk: Array[Word],
+    walk: Run,
+    row: Array[Word],
     weights: Array[Word],
     cand: Array[Word],
     cand_at: Array[Word],
@@ -125,7 +151,7 @@ def random_step(
 
     The steps of its action are left in `cand`. If they do not all fit, the first ones do.
     """
-    length, total = walk[ROW_LENGTH], 0
+    length, total = walk.row_length, 0
     for action in range(weights.size):
         weights[action] = max(weights[action], -weights[action])
         total += weights[action]
@@ -138,11 +164,11 @@ def random_step(
         weights[action] = -weights[action]  # tried in this state
         notes[ROWS] = notes[WORDS] = notes[POSITION] = notes[FULL] = 0
         tail = length - FIXED_WORDS
-        steps_of(action, walk, ROW, tail, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
+        steps_of(action, row, 0, tail, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
         chosen, count = NONE, 0
         for k in range(notes[ROWS]):
             size = cand_at[k + 1] - cand_at[k]
-            if ROW + size <= walk.size and not same_rows(walk, ROW, length, cand, cand_at[k], size):
+            if size <= row.size and not same_rows(row, 0, length, cand, cand_at[k], size):
                 count += 1
                 chosen = k if draw(draws, count) == 0 else chosen
         if chosen != NONE and notes[UNDEFINED] == 0:
@@ -151,7 +177,8 @@ def random_step(
 
 
 def step_violates(
-    walk: Array[Word],
+    walk: Run,
+    row: Array[Word],
     step: Word,
     cand: Array[Word],
     cand_at: Array[Word],
@@ -163,18 +190,16 @@ def step_violates(
     tail = cand_at[(step >> 8) + 1] - at - FIXED_WORDS
     bad = check_state(cand, at, tail, notes, seen)
     if STEP_PROPERTIES and bad == NONE:
-        bad = check_step(walk, ROW, walk[ROW_LENGTH] - FIXED_WORDS, cand, at, tail, notes, seen)
-    walk[DEPTH] += 1
-    walk[RUN + walk[DEPTH]] = step
-    walk[ROW_LENGTH] = FIXED_WORDS + tail
-    copy_words(walk, ROW, cand, at, FIXED_WORDS + tail)
+        bad = check_step(row, 0, walk.row_length - FIXED_WORDS, cand, at, tail, notes, seen)
+    walk.depth += 1
+    walk.steps[walk.depth] = step
+    walk.row_length = FIXED_WORDS + tail
+    copy_words(row, 0, cand, at, FIXED_WORDS + tail)
     return bad != NONE and notes[UNDEFINED] == 0
 
 
 def walk_from_corpus(
-    walk: Array[Word],
-    corpus: Array[Word],
-    index: Array[Word],
+    words: Array[Word],
     features: Array[Hash],
     weights: Array[Word],
     cand: Array[Word],
@@ -188,31 +213,33 @@ def walk_from_corpus(
     max_depth: Word,
     walks: Word,
 ) -> bool:
-    """Add the first state in `walk` to the corpus, and take some walks.
+    """Add the first state in the walk to the corpus, and take some walks.
 
-    Returns whether `walk` has a run to a violation. An undefined expression only ends its walk.
+    Returns whether the walk is a run to a violation. An undefined expression only ends its walk.
     """
+    corpus = Corpus(words)
+    walk, row = corpus.walk, array_of(corpus.row, corpus.row_room)
     for i in range(features.size):
         features[i] = Hash(0)
-    note_state(walk, corpus, index, features)
+    note_state(corpus, row, features)
     for _ in range(walks):
-        load(walk, corpus, rare_record(index, draws))
-        features_of(walk, ROW, features)
+        load(corpus, rare_record(corpus, draws))
+        features_of(row, 0, features)
         # With equal weights, crashes and timeouts would end nearly every long exchange.
         for action in range(weights.size):
             weights[action] = 1 << SPREAD * draw(draws, 3)
-        for _ in range(min(WALK_STEPS, max_depth - walk[DEPTH])):
-            if not expandable(walk, ROW, walk[ROW_LENGTH] - FIXED_WORDS, notes):
+        for _ in range(min(WALK_STEPS, max_depth - walk.depth)):
+            if not expandable(row, 0, walk.row_length - FIXED_WORDS, notes):
                 break
             step = random_step(
-                walk, weights, cand, cand_at, cand_tail, cand_meta, notes, evaluated, draws
+                walk, row, weights, cand, cand_at, cand_tail, cand_meta, notes, evaluated, draws
             )
             if step == NONE:
                 break
-            if step_violates(walk, step, cand, cand_at, notes, seen):
+            if step_violates(walk, row, step, cand, cand_at, notes, seen):
                 return True
             if notes[UNDEFINED] == 0:
-                note_state(walk, corpus, index, features)
+                note_state(corpus, row, features)
         if notes[UNDEFINED] == STOPPED:
             break
         notes[UNDEFINED] = 0
