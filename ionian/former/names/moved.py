@@ -196,6 +196,9 @@ MOVES: dict[str, dict[str, str]] = {
         "model_check.simulation": "simulate",
     },
     "model_check.explore.audit": {"model_check.simulation": "walks=audit"},
+    "model_check.explore.certify.checker.kernel": {
+        "model_check.explore.certify.checker.kernel": "inclusion=closure index=states steps=closure"
+    },
     "model_check.explore.liveness": {"model_check.explore.common": "wanted=temporal"},
     "model_check.explore.native": {
         "model_check.explore.common": "cache",

@@ -159,7 +159,7 @@ class Program:
         return call_of(condition)
 
     def _write_renaming(self, certificate: Certificate) -> None:
-        """Write `renamed_row`, and the `signature` that only `kernel/index.py` uses."""
+        """Write `renamed_row`, and the `signature` that only `kernel/states.py` uses."""
         orbit = Orbit(self.writer, list(certificate.sorts))
         orbit.write_renamed_row()
         slots = [s for s in orbit.slots if s.variable.name not in certificate.message_sets]

@@ -39,6 +39,7 @@ from ionian.model_check.explore.native.compiling.signatures import Annotations, 
 from ionian.model_check.explore.native.records import Heap
 
 ENTRY = "entry"
+_CALLERS_HEAP = "%heap"
 _MAX_INLINED = 150
 """Functions with more instructions are not inlined. LLVM would optimize them again in each caller:
 twice the time, and the code is no faster.
@@ -143,7 +144,7 @@ class _Function(Expressions):
             values.append(Value(code, type_, self.name() if array else "", kind=kind))
             self._assign(ast.Name(parameter.arg), values[-1])
             if isinstance(kind, type):
-                self.heap = "%heap"
+                self.heap = _CALLERS_HEAP
         return operands_of(passed(values), self.heap)
 
     def _inlining(self, name: str) -> str:
@@ -290,6 +291,8 @@ class _Function(Expressions):
         kinds = self.module.annotations.kinds(self.function, "return")
         for kind, value in zip(kinds, values, strict=False):
             self.expect(kind, value)
+            if isinstance(kind, type) and self.heap != _CALLERS_HEAP:
+                self.refuse("a record can be returned only if the caller has given its heap")
         if self.results not in (None, types):
             self.refuse(f"an earlier `return` has the types {self.results}")
         self.results, type_, result = (

@@ -56,6 +56,9 @@ def both(H: Memory, node: Node) -> tuple[Pair, Node]:
     H.total += 1
     return node.pair, node.next
 
+def foreign(words: Array[Word]) -> Node:
+    return Memory(words).first
+
 def f(words: Array[Word]) -> Word:
     H = Memory(words)
     node, pair = H.first, H.pairs[0]
@@ -164,6 +167,7 @@ NOT_COMPILED = [
     "x = node[:2]",
     "x = node[-1]",
     "other = Memory(words)",
+    "node = foreign(words)",
 ]
 
 

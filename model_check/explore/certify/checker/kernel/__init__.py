@@ -7,6 +7,6 @@ records, and reads the certificate from the array `data`. A function that finds 
 - `records.py`: the records, and the layout of the heap.
 - `memory.py`: lists, and the memo table.
 - `rows.py`: evaluates the spec on one state.
-- `index.py`, `states.py`: check a certificate that lists states.
-- `loading.py`, `inclusion.py`, `steps.py`, `closure.py`, `boxes.py`: the same for boxes.
+- `states.py`: checks a certificate that lists states.
+- `loading.py`, `closure.py`, `boxes.py`: the same for boxes.
 """

@@ -11,8 +11,7 @@ from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import NULL, Items, List, PackedList
 
-from .closure import check_closure
-from .inclusion import find_absent, is_contained
+from .closure import build_row, check_closure, find_absent, is_contained
 from .loading import (
     clear_messages,
     grouped,
@@ -27,7 +26,6 @@ from .loading import (
 from .memory import Kind, add_bit, append, copy, fail, intern, pair, recall, remember, zeros
 from .records import Bits, Context, Failure, Interned, LocalSet, Memory, Obligation, Part, Row
 from .rows import check_state, list_messages
-from .steps import build_row
 
 _MAX_COMBINATIONS = 1 << 22
 
