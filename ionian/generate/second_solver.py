@@ -22,7 +22,7 @@ from ionian.folders import folder_of
 from ionian.generate.clone import require_clone
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.prove.proof_obligations.obligations import UNTOUCHED, Obligation, Query
-from ionian.model_check.prove.solving.prover import Limits, Prover, Support
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import shipped_proof
 from ionian.spec.language import IonianError, Protocol
@@ -95,11 +95,15 @@ def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opi
     """cvc5's opinion on each path of each obligation."""
     prover, known = Prover(protocol, frozenset(), Limits()), supports(protocol)
     for obligation in prover.encoding.obligations:
-        for path, query in enumerate(prover.encoding.queries(obligation)):
+        queries = prover.encoding.queries(obligation)
+        hinted = prover.hinted(
+            Discharge(obligation, "unsat", 0, known.get(obligation, ())), len(queries)
+        )
+        for path, query in enumerate(queries):
             if query is UNTOUCHED:
                 continue
             began = time.process_time()
-            answer, strategy = decide(prover, query, known[obligation][path], seconds)
+            answer, strategy = decide(prover, query, hinted[path] or (), seconds)
             yield Opinion(obligation, path, answer, time.process_time() - began, strategy)
 
 

@@ -76,7 +76,7 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
         who = "any number of ids" if subject.nodes == ANY_SIZE else counted(subject.nodes, "id")
     out.print(verdict_line(proof.verdict, f"{_place(proof)} follows {subject.spec}, for {who}"))
     if subject.has_changes:
-        put(out, "with membership changes, but without leases, under the assumptions below", 0)
+        put(out, "with membership changes and leases, under the assumptions below", 0)
     put(out, f"covered: {subject.covers}", 0)
     if subject.nodes == 1:
         put(out, "a single node exchanges no message, so this says little about a cluster", 2)

@@ -48,6 +48,7 @@ from ionian.model_check.symbolic.values.lists import (
     length,
     sorted_list,
 )
+from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Derived, Stream
@@ -126,6 +127,8 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
             return _extreme_of_any(content, plain is max, **options)
         if content and "key" not in options and all(type(v) in (int, Int) for v in content):
             return functools.reduce(pick, map(as_int, content))
+        if content and "key" not in options and all(type(v) is Real for v in content):
+            return functools.reduce(pick, cast("list[int]", content))
         return plain(content, **options)
 
     return model
@@ -355,6 +358,11 @@ def _int(value: Any = 0) -> Any:
     return value + 0 if type(value) in _NUMBERS else _natively(int)(value)
 
 
+def _float(value: Any = 0.0) -> Any:
+    value = resolve(value)
+    return now.path.timing.as_time(value) if is_symbolic(value) else _natively(float)(value)
+
+
 def _setattr(thing: object, name: str, value: object) -> None:
     setattr(changing(thing, name), name, value)
 
@@ -427,6 +435,7 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (isinstance, is_instance),
     (bool, lambda value=False: truth(value)),
     (int, _int),
+    (float, _float),
     (abs, lambda value: abs(resolve(value))),
     (str, lambda value: text_of(value, str)),
     (repr, lambda value: text_of(value, repr)),

@@ -16,18 +16,33 @@ from ionian.model_check.symbolic.values.containers import (
     OfAllNodes,
 )
 from ionian.model_check.symbolic.values.lists import Deque, Items, List, as_items, either_item
+from ionian.model_check.symbolic.values.reals import Real
+from ionian.model_check.symbolic.values.records import (
+    are_alike_records,
+    is_record,
+    parts_of,
+    with_parts,
+)
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unlike
 from ionian.model_check.symbolic.values.tables import Dict, Set
-from ionian.model_check.symbolic.values.terms import INDEX, KINDS, Opaque, Term, ite, not_
+from ionian.model_check.symbolic.values.terms import (
+    INDEX,
+    KINDS,
+    Opaque,
+    Term,
+    fits_a_term,
+    ite,
+    not_,
+)
 from ionian.model_check.symbolic.values.writes import fields_of
 
 
 def _form(item: object) -> object:
-    """The kinds of a term, or of a tuple of terms."""
-    if type(item) is tuple:
-        return tuple(map(_form, item))
-    if type(item) not in KINDS or (type(item) is bytes and item):
+    """The kinds of a term, or of a record of terms."""
+    if is_record(item):
+        return type(item), *map(_form, parts_of(item))
+    if not fits_a_term(item):
         raise Unlike
     return KINDS[type(item)]
 
@@ -40,7 +55,8 @@ def _fields(thing: object) -> dict[str, Any]:
 
 def _is_immutable(thing: object) -> bool:
     options = getattr(type(thing), "__dataclass_params__", None)
-    return thing is None or isinstance(thing, enum.Enum) or bool(options and options.frozen)
+    is_a_value = thing is None or isinstance(thing, enum.Enum | float | Real)
+    return is_a_value or bool(options and options.frozen)
 
 
 class ValueJoiner:
@@ -61,8 +77,8 @@ class ValueJoiner:
         """Merge a result, a field or an item."""
         if a is b:
             return a
-        if type(a) is type(b) is tuple and len(a) == len(b):
-            return tuple(map(self.value, a, b))
+        if isinstance(a, tuple) and are_alike_records(a, b):
+            return with_parts(type(a), map(self.value, a, b))
         if type(a) is type(b) and self._is_new(a) and self._is_new(b):
             return self._pair(a, b)
         cases = [(self._is_a, a), (not_(self._is_a), b)]
@@ -83,7 +99,7 @@ class ValueJoiner:
                 raise Unlike
             for part in _fields(thing).values():
                 self._keep(part)
-        elif not (thing is None or isinstance(thing, Term | int | bytes | enum.Enum)):
+        elif not (thing is None or isinstance(thing, Term | int | float | bytes | enum.Enum)):
             raise Unlike
 
     def _pair(self, a: Any, b: Any) -> Any:

@@ -17,6 +17,7 @@ from ionian.model_check.symbolic.values.counts import Counts
 from ionian.model_check.symbolic.values.lists import List, content_of
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.ratios import Ratio
+from ionian.model_check.symbolic.values.reals import Quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
 from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
@@ -68,7 +69,7 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
 def _shown_in(value: Any) -> Iterable[object]:
     """The values whose strings are part of this value's string."""
     kind: Any = type(value)
-    if isinstance(value, Term | Ratio | Counts) or kind.__repr__ is object.__repr__:
+    if isinstance(value, Term | Ratio | Quantity | Counts) or kind.__repr__ is object.__repr__:
         return []
     if isinstance(value, List):
         content = content_of(value)

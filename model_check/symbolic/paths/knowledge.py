@@ -119,8 +119,8 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
     return found
 
 
-def _kinds_of_tallies(way: Knowledge) -> list[tuple[str, bool]]:
-    return [(tally.role, tally.among is None) for tally in way.tallies]
+def _kinds_of_tallies(way: Knowledge) -> list[tuple[str, bool, bool]]:
+    return [(tally.role, tally.among is None, tally.has_reached) for tally in way.tallies]
 
 
 def _by_block(way: Knowledge) -> dict[tuple[str, int], bool]:

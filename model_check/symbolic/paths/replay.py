@@ -11,7 +11,7 @@ from typing import Any, TypeAlias
 from ionian.model_check.symbolic.values.run import Fact, Run, T
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Violation
 
-Scalar: TypeAlias = int | bool | bytes
+Scalar: TypeAlias = int | bool | bytes | float
 Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]
 """Values by their names. A function keeps each listed value up to the next listed index."""
 

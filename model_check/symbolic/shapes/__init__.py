@@ -3,6 +3,7 @@
 - `kinds.py`: shapes, which say what a field may hold. `inference.py` finds those that no table has.
   `monitoring.py` has those for statistics. `declared.py`: the types that annotations name.
 - `objects.py` makes an object with such fields, and checks it after a call.
+- `records.py`: a tuple that the code may also write as a named tuple or a dataclass.
 - `possible.py`: whether the code can have such an object at all.
 - `constants.py`: fields that only the constructor sets. `ids.py`: the ids of a cluster.
 """
@@ -14,8 +15,10 @@ from ionian.model_check.symbolic.shapes.kinds import (
     GIVEN,
     NUMBER,
     SHARE,
+    TIME,
     Among,
     AtLeast,
+    Deadline,
     DictOf,
     ListOf,
     Misfit,
@@ -40,8 +43,10 @@ __all__ = [
     "GIVEN",
     "NUMBER",
     "SHARE",
+    "TIME",
     "Among",
     "AtLeast",
+    "Deadline",
     "DictOf",
     "ListOf",
     "Misfit",

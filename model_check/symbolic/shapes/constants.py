@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
@@ -11,7 +11,14 @@ from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.paths.decisions import Script
 from ionian.model_check.symbolic.values import lists, tables
-from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve, same, type_of
+from ionian.model_check.symbolic.values.choices import (
+    Case,
+    Choice,
+    cases_of,
+    resolve,
+    same,
+    type_of,
+)
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
@@ -22,7 +29,7 @@ from ionian.model_check.symbolic.values.per_node_containers import (
 )
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
-from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies
+from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies, key_of
 from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -39,18 +46,29 @@ def constant(name: str, make: Callable[[], T]) -> T:
     return frozen(make()) if made[name] is _FORKS else cast("T", made[name])
 
 
-def _without_fork(make: Callable[[], object]) -> object:
+def in_each_case(cases: Sequence[Case[Callable[[], T]]]) -> list[Case[T]]:
+    """What a constructor makes in each case. One case holds. This forks only if it must."""
+    if now.is_symbolic:
+        found = [(when, _without_fork(make, when)) for when, make in cases if when is not False]
+        if all(made is not _FORKS for _, made in found):
+            return cast("list[Case[T]]", found)
+    return [(True, next(make for when, make in cases if when)())]
+
+
+def _without_fork(make: Callable[[], object], given: bool = True) -> object:
     """Call `make` without changing the path, because later paths do not run it."""
     path, trial = now.path, Script([], [])
     sizes, before = path.sizes(), (path.script, path.search.joins, path.uses.copy())
     path.script, path.search.joins = trial, False
     try:
+        path.define(given)
         found = frozen(make())
     except Signal:
         return _FORKS
     finally:
         path.script, path.search.joins, path.uses = before
         learnt = path.cut_back(sizes)
+    learnt.facts.pop(key_of(given), None)
     return (
         _FORKS
         if trial.later or learnt.facts or learnt.inputs or learnt.claims or learnt.tallies

@@ -9,6 +9,7 @@ import enum
 import sys
 from collections import Counter, defaultdict, deque
 from collections.abc import Sequence
+from contextlib import suppress
 from types import UnionType
 from typing import Any, Union, get_args, get_origin, get_type_hints
 
@@ -20,7 +21,9 @@ from ionian.model_check.symbolic.shapes.kinds import (
     FLAG,
     GIVEN,
     NUMBER,
+    TIME,
     AtLeast,
+    Deadline,
     DictOf,
     DictWith,
     Guessed,
@@ -38,12 +41,14 @@ from ionian.model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Co
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.lists import Deque
 from ionian.model_check.symbolic.values.ratios import Ratio
+from ionian.model_check.symbolic.values.reals import Quantity, Real
+from ionian.model_check.symbolic.values.records import field_names
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import Symbolic
 from ionian.model_check.symbolic.values.writes import fields_of
 
-_SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, str: AnyText()}
+_SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, float: TIME, str: AnyText()}
 _CONTAINERS = (list, deque, set, dict)
 _USUAL: dict[type, object] = {
     type(None): int | None,
@@ -55,7 +60,7 @@ _USUAL: dict[type, object] = {
 """For a field without an annotation, by the class of its first value."""
 
 
-class _NoShape(Exception):
+class NoShape(Exception):
     """No shape has the values of a type."""
 
 
@@ -72,6 +77,7 @@ def completed(table: Table, template: object, ids: Sequence[int]) -> Table:
     """A shape for each field of a new object. A set or a dict may have these ids as its keys."""
     fields = fields_of(template)
     found = {name: shape for name, shape in listed_in(table, template).items() if name in fields}
+    found |= _lists_of_records(found, template, ids)
     gone = [shape for name, shape in table.items() if name not in fields]
     new = [name for name in fields if name not in table]
     for name in new:
@@ -85,28 +91,53 @@ def completed(table: Table, template: object, ids: Sequence[int]) -> Table:
     return found
 
 
+def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Table:
+    """The lists that a table has with numbers, although the code declares records."""
+    found = {}
+    for name, shape in table.items():
+        if type(shape) is ListOf and shape.item is NUMBER:
+            declared = declared_in(type(template), name)
+            with suppress(NoShape):
+                if get_args(declared) not in ((), (int,)):
+                    found[name] = _of_field(declared, ids, maxlen_of(getattr(template, name)))
+    return found
+
+
+def declared_in(cls: type, name: str) -> object:
+    """The annotation of a field, or None. A change of it repeats the obligation."""
+    if not now.is_symbolic:
+        return declared_type(cls, name)
+    search, key = now.path.search, f"type of {cls.__qualname__}.{name}"
+    if key not in search.constants:
+        search.dependencies.add(f"={name}")
+        search.constants[key] = declared_type(cls, name)
+    return search.constants[key]
+
+
 def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
     module = sys.modules[cls.__module__]
     written = assignments_to(name, module.__package__ or module.__name__)
     if now.is_symbolic:
         now.path.search.dependencies.add(f"={name}")  # all obligations must use the same shape
-    kind = float if type(first) is Ratio else type_of(first)
+    kind = float if isinstance(first, Ratio | Quantity | Real) else type_of(first)
     if kind in (Counter, defaultdict):
         return AnyCounts(kind)
     if _is_a_record_of_zeros(first):
         return Counters(kind, fields_of(first))
     if written.is_set_once and kind not in _CONTAINERS:
         return CONSTANT
+    if type(first) is float:
+        return Deadline(first)
     if kind is int and written.only_counts:
         return AtLeast(0)
     try:
         if kind is dict and first and all(type(key) is str for key, _ in entries_of(first)):
-            return DictWith({key: _of_value(type_of(v)) for key, (_, v) in entries_of(first)})
+            return DictWith({key: shape_of(type_of(v)) for key, (_, v) in entries_of(first)})
         if written.is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
-        type_ = declared_type(cls, name) or _USUAL.get(kind, kind)
+        type_ = declared_in(cls, name) or _USUAL.get(kind, kind)
         return _of_field(type_, ids, maxlen_of(first))
-    except (_NoShape, NameError, RecursionError):
+    except (NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape
 
 
@@ -122,30 +153,30 @@ def _of_field(type_: object, ids: Sequence[int], maxlen: int | None) -> Shape:
     """Only a field itself may be a container. There, the proof sees who else holds it."""
     origin, parts = get_origin(type_), get_args(type_)
     if origin in (list, deque):
-        return ListOf(_of_value(parts[0]), origin, maxlen)
+        return ListOf(shape_of(parts[0]), origin, maxlen)
     if origin is dict and parts in ((str, int), (type, int)):
         return AnyCounts(dict)
     if origin in (set, dict):
         keys = ids if parts[0] is int else _members_of(parts[0])
-        return SetOf(keys) if origin is set else DictOf(keys, _of_value(parts[1]))
-    return _of_value(type_)
+        return SetOf(keys) if origin is set else DictOf(keys, shape_of(parts[1]))
+    return shape_of(type_)
 
 
-def _of_value(type_: Any) -> Shape:
+def shape_of(type_: Any) -> Shape:
+    """The shape of a value that is not a container. Raises NoShape."""
     origin, parts = get_origin(type_), get_args(type_)
     if type_ in _SCALARS:
         return _SCALARS[type_]
     if origin in (Union, UnionType) and parts[1:] == (type(None),):
-        return Optional(_of_value(parts[0]))
+        return Optional(shape_of(parts[0]))
     if origin is tuple:
-        return TupleOf(*map(_of_value, parts))
-    is_frozen = hasattr(type_, "__dataclass_params__") and type_.__dataclass_params__.frozen
-    if is_frozen or hasattr(type_, "_fields"):
-        return Record(type_, **{f: _of_value(part) for f, part in get_type_hints(type_).items()})
+        return TupleOf(*map(shape_of, parts))
+    if isinstance(type_, type) and field_names(type_) is not None:
+        return Record(type_, **{f: shape_of(part) for f, part in get_type_hints(type_).items()})
     return OneOf(*_members_of(type_))
 
 
 def _members_of(type_: object) -> Sequence[object]:
     if not isinstance(type_, enum.EnumType):
-        raise _NoShape
+        raise NoShape
     return list(type_)

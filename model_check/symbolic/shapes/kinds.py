@@ -7,6 +7,7 @@ which a proof starts include all states that its calls end in.
 from __future__ import annotations
 
 import dataclasses
+import math
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
@@ -25,6 +26,8 @@ from ionian.model_check.symbolic.values.clusters import (
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeDict, PerNodeSet
 from ionian.model_check.symbolic.values.ratios import Ratio, share
+from ionian.model_check.symbolic.values.reals import Real
+from ionian.model_check.symbolic.values.records import field_names, with_parts
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -86,6 +89,29 @@ class Scalar(Shape):
 NUMBER = Scalar(int)
 FLAG = Scalar(bool)
 BYTES = Scalar(bytes)
+
+
+class _AnyTime(Scalar):
+    def has(self, value: Any) -> bool:
+        return type(value) is Real or (type(value) in (int, float) and math.isfinite(value))
+
+
+TIME = _AnyTime(float)
+"""Any reading of a clock."""
+
+
+class Deadline(Shape):
+    """Any time, or the value that means "long ago", such as None or `-inf`."""
+
+    def __init__(self, long_ago: object) -> None:
+        self._long_ago = long_ago
+
+    def any(self, name: str) -> Any:
+        return one_of(f"has {name}", self._long_ago, TIME.any(name))
+
+    def has(self, value: Any) -> bool:
+        is_long_ago = type(value) is type(self._long_ago) and value == self._long_ago
+        return TIME.has(value) or is_long_ago
 
 
 class _AnyShare(Shape):
@@ -211,9 +237,14 @@ class Record(Shape):
             return False
         return all_of(*[shape.fits(getattr(value, f)) for f, shape in self._fields.items()])
 
+    def column(self, name: str) -> Any:
+        columns = {f: shape.column(f"{name}[{f}]") for f, shape in self._fields.items()}
+        order = [columns[f] for f in field_names(self._cls) or ()]
+        return lambda position: with_parts(self._cls, [column(position) for column in order])
+
 
 class ListOf(Shape):
-    """A list or a deque of any length. Its items are numbers, flags, bytes, or tuples of these."""
+    """A list or a deque of any length. Its items are numbers, flags, bytes, or records of these."""
 
     def __init__(self, item: Shape, kind: type = list, maxlen: int | None = None) -> None:
         self.item = item
@@ -348,6 +379,11 @@ class Guessed(Shape):
 
     def has(self, value: Any) -> bool:
         return self.shape.has(value)
+
+    def column(self, name: str) -> Any:
+        if now.is_symbolic:
+            now.path.guessed[name.rstrip("]")] = self._field
+        return self.shape.column(name)
 
 
 class Special(Shape):

@@ -1,7 +1,8 @@
 """Symbolic values, which replace Python's own during a proof.
 
 - `terms.py`: numbers, truth values and byte strings. `choices.py`: one of several objects.
-  `z3_c_api.py` builds their terms. `ratios.py`: floats from 0 to below 1.
+  `z3_c_api.py` builds their terms. `ratios.py`: floats from 0 to below 1. `reals.py`: times.
+- `records.py`: named tuples and dataclasses as values.
 - `lists.py`, `tables.py`, `streams.py`: lists of any length, sets and dicts, iterators.
   `containers.py` has what they share. `counts.py`: dicts for monitoring.
 - `iterables.py`: arguments that may be any kind of collection.

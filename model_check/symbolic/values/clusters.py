@@ -179,6 +179,8 @@ class Tally:
     """The code's result. It does not depend on which nodes are watched."""
     among: Subset | None = None
     """The group within which the code has counted; None for the whole cluster."""
+    has_reached: bool = False
+    """Whether they are the nodes that have reached some number. This is only a hint."""
 
     def unless(self, condition: bool, other: Tally) -> Tally:
         """The other one if a condition holds, else this one."""
@@ -188,4 +190,5 @@ class Tally:
             ite(condition, other.unseen, self.unseen),
             ite(condition, other.size, self.size),
             self.among and other.among and self.among.unless(condition, other.among),
+            other.has_reached,
         )

@@ -1,4 +1,4 @@
-"""A number from 0 to below 1, such as the drift of a clock. The code may only compare it."""
+"""A number from 0 to below 1, such as the drift of a clock. A proof has at most one."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ import struct
 from collections.abc import Callable
 from typing import cast
 
+from ionian.model_check.symbolic.values.reals import DRIFT, give_arithmetic, quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Symbolic, number
@@ -51,6 +52,9 @@ class Ratio(Symbolic):
 
     def __bool__(self) -> bool:
         return bool(self.rank)
+
+
+give_arithmetic(Ratio, lambda _: quantity(DRIFT))
 
 
 def share(name: str) -> float:

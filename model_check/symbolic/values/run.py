@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from ionian.model_check.symbolic.values.terms import Bool
     from ionian.model_check.symbolic.values.writes import Writes
 
-T = TypeVar("T", int, bool, bytes)
+T = TypeVar("T", int, bool, bytes, float)
 
 
 class Fact(ABC):

@@ -73,5 +73,6 @@ def simplified(term: z3.ExprRef, is_formula: bool) -> z3.ExprRef | int:
         value = z3.Z3_get_bool_value(CONTEXT, found.ast)
         return found if value == z3.Z3_L_UNDEF else value == z3.Z3_L_TRUE
     if z3.Z3_is_numeral_ast(CONTEXT, found.ast):
-        return int(z3.Z3_get_numeral_string(CONTEXT, found.ast))
+        digits = z3.Z3_get_numeral_string(CONTEXT, found.ast)
+        return found if "/" in digits else int(digits)
     return found

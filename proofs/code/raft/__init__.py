@@ -15,5 +15,6 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 - `membership/`: configurations, for any number of ids. It extends the modules above to the default
   proof. Without it, they cover a given number of fixed members, for `--nodes` and for
   counterexamples.
+- `byte_strings.py`: commands, states and contexts. `leases/`: leases, and the node's clock.
 - `monitor.py` evaluates the invariant in real states, for `ionian refine impl raft`.
 """

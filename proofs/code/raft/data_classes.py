@@ -15,7 +15,7 @@ from ionian.proofs.code.raft.scope import SCOPE, is_covered, is_excluded
 
 def config(nodes: int) -> None:
     """Each Config that can be made is one that the other obligations start from, or is excluded."""
-    found = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks"))
+    found = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift"))
     SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
 
 

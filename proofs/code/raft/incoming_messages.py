@@ -66,7 +66,8 @@ def from_a_peer(pre_state: PreState, kind: type[Message], sender: int) -> Arriva
     given: dict[str, object] = {"sender": sender, "receiver": pre_state.world.me}
     m = _any_message(pre_state, kind, given)
     now.run.assume(_has_usual_numbers(m))
-    if isinstance(m, messages.ReadRequest):
+    may_be_a_notice = kind is messages.ReadReply and pre_state.has_changes
+    if isinstance(m, messages.ReadRequest | messages.ReadReply) and not may_be_a_notice:
         now.run.assume(m.context != removal.ANSWER)
     return _arrival_of(pre_state, m)
 

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from ionian.impl.raft import Role
 from ionian.model_check.symbolic.code.loops import Frame
-from ionian.model_check.symbolic.values.choices import is_none, type_of
+from ionian.model_check.symbolic.values.choices import cases_of, is_none, type_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import implies, number
@@ -19,6 +19,7 @@ from ionian.proofs.code.raft.invariant import (
     cached_run_is_the_tail,
     waiting_reads_need_later_rounds,
 )
+from ionian.proofs.code.raft.leases.steps import TakingBatches
 from ionian.proofs.code.raft.pre_state import any_cache
 from ionian.proofs.code.raft.refinement import Refinement
 
@@ -32,6 +33,13 @@ class Answering(Frame):
     def __init__(self, refinement: Refinement) -> None:
         self.refinement = refinement
         self.w = refinement.w
+
+    def for_last_round(self, names: Mapping[str, object]) -> Frame | None:
+        """A `while` with the lease at hand takes its committed batches."""
+        held = {id(case) for value in names.values() for _, case in cases_of(value)}
+        if not any(id(lease) in held for lease in self.w.leases):
+            return None
+        return TakingBatches(self.refinement.pre_state.shaped()["lease."])
 
     def check(self) -> None:
         """The spec has all output so far, and the cache is right."""

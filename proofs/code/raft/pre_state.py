@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, cast
 
 from ionian.conformance.raft.refinement.mapping import ROLES
@@ -13,20 +14,24 @@ from ionian.impl.raft.progress import Progress
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.proving.obligations import Random, result
 from ionian.model_check.symbolic.shapes import Objects, Record, Shaped, build
-from ionian.model_check.symbolic.shapes.constants import constant
+from ionian.model_check.symbolic.shapes.constants import alike, constant, in_each_case
 from ionian.model_check.symbolic.shapes.ids import any_ids, one_and_the_others
+from ionian.model_check.symbolic.shapes.records import record_in
 from ionian.model_check.symbolic.spec import values
-from ionian.model_check.symbolic.values.choices import is_none, mapped, one_of
+from ionian.model_check.symbolic.values.choices import cases_of, distinct, is_none, mapped, one_of
 from ionian.model_check.symbolic.values.lists import Items, List, list_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import dict_of
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, number
+from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.raft import fields
 from ionian.proofs.code.raft.byte_strings import ByteStrings
 from ionian.proofs.code.raft.invariant import BUILT, INVARIANT, write_has_ended
+from ionian.proofs.code.raft.leases import fields as lease_fields
+from ionian.proofs.code.raft.leases.clock import Clock, Time
+from ionian.proofs.code.raft.leases.invariant import OF_LEASES
 from ionian.proofs.code.raft.scope import OPTIONS
 from ionian.proofs.code.raft.world import (
     Log,
@@ -59,11 +64,22 @@ class Templates:
     followers: list[Progress]
 
     @classmethod
-    def of(cls, config: Config, peers: list[int]) -> Templates:
-        """For a node with this Config."""
+    def of(cls, config: Config, peers: list[int], clock: Clock, lacks_a_clock: bool) -> Templates:
+        """For a node with this Config. A field that depends on leases or the clock is a choice."""
         random, storage = Random(), result(MemoryStorage)
-        node = result(Raft, config, storage, random)
+        make, has_leases = partial(result, Raft, config, storage, random), config.lease_ticks > 0
+        cases = [
+            (all_of(not_(has_leases), lacks_a_clock), make),
+            (all_of(not_(has_leases), not_(lacks_a_clock)), partial(make, None, clock)),
+            (has_leases, partial(make, None, clock)),
+        ]
+        nodes = in_each_case(cases)
         random.is_fixed = False
+        _, node = nodes[0]
+        for name, first in fields_of(node).items():
+            options = [(when, getattr(other, name)) for when, other in nodes]
+            if name != "log" and any(alike(first, value) is not True for _, value in options[1:]):
+                setattr(node, name, distinct(options))
         return cls(config, random, storage, node, [result(Progress, peer, 1) for peer in peers])
 
 
@@ -163,10 +179,16 @@ _READERS = ("hard_state", "snapshot", "first_index", "last_index", "term", "entr
 class PreState:
     """An arbitrary world with a given number of fixed members, and the shapes of its objects."""
 
+    has_changes = False
+
     def __init__(self, nodes: int, leads: bool) -> None:
         config = self._any_cluster(nodes)
         now.run.define(config.election_ticks > config.heartbeat_ticks)
-        self.templates = constant("node", lambda: Templates.of(config, self.peers))
+        self.clock, self.lacks_a_clock = constant("clock", Clock), flag("lacks a clock")
+        time = self.clock.time = Time.any(config)
+        self.spec.watch_an_entry(time)
+        given = config, self.peers, self.clock, self.lacks_a_clock
+        self.templates = constant("node", lambda: Templates.of(*given))
         self.objects = Objects(self.voters)
         self.reader = Reader()
         self.reader.pre_state = self
@@ -181,7 +203,9 @@ class PreState:
             number("watched.index"),
         )
         applied = number("applied")
-        self.world = World(self.first_node, storage, self.spec, applied, self._snapshots, watched)
+        self.world = World(
+            self.first_node, storage, self.spec, applied, self._snapshots, watched, time
+        )
         self._share_with_the_spec()
         self.objects.spell(self.first_node, "w.node")
         self.objects.spell(self.first_log, "w.node.log")
@@ -206,10 +230,12 @@ class PreState:
     def claim_invariant(self) -> None:
         """Claim the invariant of the world as it is now."""
         INVARIANT.claim(self.world)
+        OF_LEASES.claim(self.world)
 
     def assume_invariant(self) -> World:
         """The world, from now on with the invariant and the lemmas."""
         INVARIANT.assume_at_start(self.world, built=BUILT)
+        OF_LEASES.assume_at_start(self.world)
         self.spec.use(*OF_A_NODE)
         log = self.world.node.log
         self.reader.write = _Write(write_has_ended(self.world), is_none(log.snapshot), log.offset)
@@ -219,12 +245,23 @@ class PreState:
         """The objects of the world, by the prefixes of their inputs."""
         made, node = self.templates, self.world.node
         followers = enumerate(zip(self.world.followers, made.followers, strict=False), 1)
-        return {
+        found = {
             "": Shaped(node, self.fields.node, self.first_node),
             "log.": Shaped(node.log, self.fields.log, self.first_log),
             "storage.": Shaped(self.world.storage, self.fields.storage, made.storage),
             **{f"p{place}.": Shaped(p, fields.PROGRESS, new) for place, (p, new) in followers},
         }
+        for lease in self.world.leases:
+            found["lease."] = self._shaped_lease(lease)
+        return found
+
+    def _shaped_lease(self, lease: object) -> Shaped:
+        made = [case for _, case in cases_of(self.templates.node.read_lease) if case is not None]
+        new = made[0] if made else lease
+        return Shaped(lease, lease_fields.table_for(new), new)
+
+    def _any_lease(self, new: object) -> object:
+        return self.objects.any(new, lease_fields.table_for(new), "lease.")
 
     def check_shapes(self) -> None:
         """Raise Undecided unless the world is again a valid symbolic pre-state."""
@@ -280,6 +317,7 @@ class PreState:
             for place, (peer, new) in enumerate(peers, 1)
         ]
         roles = [Role.LEADER] if leads else [role for role in Role if role is not Role.LEADER]
+        held_in = record_in(Raft, "_writing")
         write = (
             number("write.last_index"),
             now.run.new("write.last_term", int),
@@ -294,7 +332,8 @@ class PreState:
             role=one_of("role", *roles),
             followers=List([*followers]) if now.is_symbolic else followers,
             progress=dict_of([(p.id, (True, p)) for p in followers]),
-            _writing=one_of("is writing", None, write),
+            _writing=one_of("is writing", None, fields.WRITE.any(held_in, "write", write)),
+            read_lease=mapped(made.node.read_lease, self._any_lease),
         )
 
     def _readers_in(self, template: object) -> dict[str, Any]:
@@ -312,6 +351,8 @@ class PreState:
         mine.ready_term = w.storage._hard_state.current_term
         now.run.define(mine.ready_term >= 0)
         mine.ready_vote = w.storage._hard_state.voted_for
+        for lease in w.leases:
+            mine.noticed_index, mine.noticed_term = lease_fields.NOTICED.of(lease._last)
         for p in w.followers:
             self.spec.write("match_index", (w.me, p.id), p.match_index)
             now.run.define(p.match_index >= 0)

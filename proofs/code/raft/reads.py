@@ -1,5 +1,7 @@
 """The spec's steps for the watched read: it begins when it arrives, and a quorum confirms it.
 
+A leader with a lease may answer it alone instead.
+
 A read may arrive twice, because the network duplicates its request. The spec begins it only once
 in a leader's term, and each answer must be right for that beginning.
 """
@@ -10,6 +12,7 @@ from ionian.impl.raft import Role
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, greatest, implies, ite, not_
+from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.world import Variables, World
 
 _IS_NOT_BEHIND = Claim(
@@ -30,6 +33,7 @@ def arrive(w: World, requester: int, context: bytes) -> None:
 def answer(w: World, requester: int, context: bytes, index: int, when: bool = True) -> None:
     """Claim that the spec can answer a read now, if it is the watched one."""
     is_watched = all_of(when, w.watched.is_read(requester, context))
+    is_watched = all_of(is_watched, not_(leases.answer(w, index, when=is_watched)))
     # The steps end the read, so a copy takes them: a duplicate may need them again.
     spec = w.spec.copy()
     awaited = Variables(spec, w.me).awaited_round

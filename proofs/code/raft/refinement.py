@@ -24,6 +24,7 @@ from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, no
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
+from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.ownership import Ownership
 from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
@@ -133,8 +134,11 @@ class Refinement:
                 w.spec.take("adopt_term", w.me, w.node.current_term)
         if all_of(not_(is_active), not_(same(mine.role, raft.Role.FOLLOWER))):
             w.spec.take("abdicate", w.me)
-        if leads:
+        if not leads:
+            leases.begin_wait(w, is_elected=False)
+        else:
             if not same(mine.role, raft.Role.LEADER):
+                leases.begin_wait(w, is_elected=True)
                 with w.spec.with_quorum(shows=mine.disk_term == mine.current_term):
                     w.spec.take("become_leader", w.me)
             self._append()
@@ -152,7 +156,12 @@ class Refinement:
         def up_to(last: int) -> Log:
             return old.then(old.last + 1, last, tail)
 
+        leases.catch_up(w)
         for index in _each("new entry", old.last + 1, tail.last):
+            if now.is_symbolic:  # the watched entry needs its own step
+                watched = w.spec.watched_entry
+                is_new = all_of(old.last < watched, watched <= tail.last)
+                now.run.define(implies(is_new, index == watched))
             w.mine.log = up_to(index - 1)
             w.spec.take("client_request", w.me, tail.at(index).value)
             is_the_step = all_of(
@@ -175,6 +184,8 @@ class Refinement:
     def _commit(self) -> None:
         """One `advance_commit` for each entry: the first, and by induction any later one."""
         w, mine, goal = self.w, self.w.mine, self.w.node.commit_index
+        leases.catch_up(w)
+        leases.age_the_wait(w)
         w.spec.take("advance_commit", w.me, goal)
         first, counted = mine.commit_index, mine.counted
         for index in _each("committed entry", first, goal):
@@ -325,13 +336,17 @@ def describe(w: World) -> str:
         lines.insert(0, f"has the id {w.me} among the voters {node.config.voters}")
     if log.snapshot is not None:
         lines.append(f"has received a snapshot up to {log.snapshot.last_index}")
-    if node._writing is not None:
-        lines.append(f"is writing up to {node._writing[0]}, unchanged up to {w.noted_unchanged}")
+    if w.write is not None:
+        lines.append(f"is writing up to {w.write.last_index}, unchanged up to {w.noted_unchanged}")
     if node.role is Role.CANDIDATE or node.role is Role.PRE_CANDIDATE:
         lines.append(f"votes {node.votes}")
     if node.followers:
         each = [f"n{p.id} {p.flow.value} {p.match_index}/{p.next_index}" for p in node.followers]
         lines.append(f"match/next: {', '.join(each)}")
+    for lease in w.leases:
+        lines.append(
+            f"at time {w.time.latest}: lease until {lease.end}, wait until {lease.old_end}"
+        )
     if node.reads:
         rounds = [p.read_round for p in node.followers]
         lines.append(f"reads {node.reads}, round {node.read_round}, confirmed {rounds}")

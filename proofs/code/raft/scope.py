@@ -17,7 +17,7 @@ from ionian.model_check.symbolic.proving.scope import (
     Limit,
     Scope,
 )
-from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, OneOf, Table
+from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, Table
 from ionian.model_check.symbolic.values.clusters import LIMIT
 from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
@@ -32,7 +32,7 @@ OPTIONS: Table = {
     "max_uncommitted_bytes": AtLeast(1),
     "forward_proposals": FLAG,
     "dynamic_members": FLAG,
-    "lease_ticks": OneOf(0),
+    "lease_ticks": AtLeast(0),
     "max_drift": SHARE,
 }
 """Each obligation holds for all of these values."""
@@ -56,7 +56,7 @@ def _has_usual_values(config: Config) -> bool:
 
 def is_excluded(config: Config) -> bool:
     """Whether a limit below names this Config. The obligation `config` shows that none is left."""
-    return any_of(config.lease_ticks > 0, *[n >= LIMIT for n in (config.id, *config.voters)])
+    return any_of(*[n >= LIMIT for n in (config.id, *config.voters)])
 
 
 _OF_CHANGES = {
@@ -73,12 +73,12 @@ _OF_CHANGES = {
 SCOPE = Scope(
     "ionian.impl.raft",
     __file__,
-    covers="safety for any log, snapshot and bytes; torn writes; ReadIndex",
+    covers="safety for any log, snapshot and bytes; torn writes; ReadIndex; leases",
     proved={
         **_OF_CHANGES,
         "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS)),
         "new_storage": "MemoryStorage",
-        "start": """Raft Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
+        "start": """Raft Raft(clock) Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
             MemoryStorage.first_index MemoryStorage.last_index MemoryStorage.term
             MemoryStorage.entries""",
         "step": "Raft.step Raft.step(message:Message)",
@@ -94,6 +94,8 @@ SCOPE = Scope(
         "advance": "Raft.advance",
         "compact": "MemoryStorage.compact",
         "tick": "Raft.tick",
+        "time_passes": "",
+        "rounding": "",
         "propose": "Raft.propose Raft.propose_batch",
         "read": "Raft.read",
         "transfer_leadership": "Raft.transfer_leadership",
@@ -129,21 +131,20 @@ SCOPE = Scope(
             "The proof does not model strings. The test covers each configuration of three ids, "
             "and some larger ones.",
         ),
+        Limit(
+            "leases: equal settings; clocks never go back, and keep within max_drift (12)",
+            "A clock may begin anywhere, also after a restart, and may advance within a call. "
+            "Only reads depend on it.",
+        ),
+        Limit(
+            "floats move a deadline by under 0.01 ticks (tested); max_drift has room for it",
+            "The proof computes with real numbers. A test compares the code's floats with exact "
+            "fractions, for times below 2^41 ticks. Z3 shows that the error is harmless if the "
+            "true drift is below `max_drift` by 0.01 / `lease_ticks` (requirement 12).",
+        ),
         *OF_THE_ENGINE,
     ),
     exclusions=(
-        Limit(
-            "leases and clocks",
-            "`lease_ticks` is 0, and the node has no `clock`. Leases are proved for "
-            "`durable-raft`, and tested in the code.",
-            "Raft(clock)",
-            Excluded(
-                off={"lease_ticks": 0, "read_lease": None, "clock": None},
-                holders="Config State Raft",
-                functions="lease*:* *:Lease.*",
-                guard=Guard("*:Raft._append_own_entries", "self.changing"),
-            ),
-        ),
         Limit(
             "liveness and timers",
             "A node that never answers is safe. So are wrong timers and a useless PreVote. "

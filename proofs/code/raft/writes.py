@@ -10,7 +10,15 @@ import copy
 from dataclasses import replace
 from typing import Any
 
-from ionian.impl.raft import Entries, MemoryStorage, Raft, Ready, StorageError, TermsExhausted
+from ionian.impl.raft import (
+    ConfigError,
+    Entries,
+    MemoryStorage,
+    Raft,
+    Ready,
+    StorageError,
+    TermsExhausted,
+)
 from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
 from ionian.model_check.symbolic.shapes import Shaped, build
@@ -228,11 +236,18 @@ def start(pre_state: PreState) -> None:
     )
     pre_state.reader.is_starting = True
     made = pre_state.templates
-    node = call(Raft, made.config, pre_state.reader, made.random, may_raise=(StorageError,))
+    given = [made.config, pre_state.reader, made.random]
+    given += [] if pre_state.lacks_a_clock else [None, pre_state.clock]
+    node = call(Raft, *given, may_raise=(StorageError, ConfigError))
+    needs_a_clock = all_of(pre_state.lacks_a_clock, w.time.has_leases)
+    if isinstance(node, Refused) and isinstance(node.error, ConfigError):
+        now.run.claim("A node needs a clock only for leases.", needs_a_clock)
+        return
     if isinstance(node, Refused):
         sentence = "A node starts from each storage whose snapshot is available."
         now.run.claim(sentence, pre_state.reader.has_lacked_its_snapshot)
         return
+    now.run.claim("A node with leases needs a clock.", not_(needs_a_clock))
     w.node = node
     now.run.show("after", lambda: describe(w))
     now.run.observe(node)

@@ -85,7 +85,10 @@ def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(("options", "proofs"), [([], 4), (["--deployed"], 1)])
+@pytest.mark.parametrize(
+    ("options", "proofs"),
+    [([], 4), (["--deployed"], 1), pytest.param(["--durable"], 1, marks=pytest.mark.long)],
+)
 def test_the_command_renews_only_its_rows(options, proofs, tmp_path, monkeypatch):
     """With two queries of each proof."""
     pytest.importorskip("cvc5", reason="needs pip install -e '.[second-solver]'")

@@ -14,8 +14,9 @@ from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.shapes.objects import renew
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.lists import Items, content_of
+from ionian.model_check.symbolic.values.records import is_record
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import INDEX, all_of, least, number
+from ionian.model_check.symbolic.values.terms import INDEX, all_of, flag, least, number
 from ionian.proofs.code.raft import invariant
 from ionian.proofs.code.raft.loop_invariants import Answering, Sending
 from ionian.proofs.code.raft.membership.configurations_summary import (
@@ -88,7 +89,7 @@ class Changing(Answering):
         has_no_reads = content_of(self.w.node.reads) == []
         return (
             _ReadingAgain(self.refinement)
-            if has_no_reads and type(items.read(INDEX)) is tuple
+            if has_no_reads and is_record(items.read(INDEX))
             else self
         )
 
@@ -110,6 +111,9 @@ class _ReadingAgain(Answering):
         pre_state, names = self.refinement.pre_state, ("reads", "read_round", "read_round_open")
         free = pre_state.objects.forget(pre_state.shaped()[""], "later ", names)
         free.add(renew(node, "to_replicate", True))
+        for lease in self.w.leases:
+            free |= {renew(lease, "renew", flag("later renew")), (id(self.w.time), "latest")}
+        self.w.time.pass_on()
         invariant.INVARIANT.assume(self.w, only=_OF_READS)
         return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
 

@@ -19,7 +19,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     Refused,
 )
 from ionian.model_check.symbolic.proving.scope import Body
-from ionian.model_check.symbolic.values.choices import one_of, resolve
+from ionian.model_check.symbolic.values.choices import one_of, resolve, same
 from ionian.model_check.symbolic.values.clusters import Cluster, same_flags
 from ionian.model_check.symbolic.values.iterables import Listed
 from ionian.model_check.symbolic.values.run import now
@@ -84,10 +84,15 @@ def ready(w: World, refinement: MembershipRefinement) -> None:
     node = w.node
     now.run.assume(w.is_idle)
     refinement.goal = refinement.pre_state.encoding.groups(node.log.configurations.latest).goal
-    last_index, to_replicate = node.log.last_index, node.to_replicate
+    refinement.may_renew, to_replicate = True, node.to_replicate
+
+    def progress() -> tuple[object, ...]:
+        return node.log.last_index, node.to_replicate, *[lease.renew for lease in w.leases]
+
+    before = progress()
 
     def has_changed() -> bool:
-        return any_of(node.log.last_index != last_index, node.to_replicate != to_replicate)
+        return not_(same(before, progress()))
 
     def finish() -> None:
         boxes = node.outbox, node.outbox_after_write, node.read_states

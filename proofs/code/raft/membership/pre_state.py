@@ -23,6 +23,7 @@ from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, key_of, not_
 from ionian.proofs.code.raft import fields
 from ionian.proofs.code.raft.invariant import INVARIANT, only_a_leader_has_followers
+from ionian.proofs.code.raft.leases.invariant import OF_LEASES
 from ionian.proofs.code.raft.membership.configurations_summary import (
     Rows,
     checked_rows,
@@ -71,6 +72,8 @@ class _Start:
 
 class MembershipPreState(PreState):
     """`voters` are all ids that the cluster ever has, or the watched ones; the node's is first."""
+
+    has_changes = True
 
     def __init__(self, nodes: int, leads: bool, lowest: int | None = 1) -> None:
         """With None as the lowest id, the peers are any integers."""
@@ -158,6 +161,7 @@ class MembershipPreState(PreState):
         now.run.show("members", lambda: describe(w.node.log.configurations))
         kept = [each for each in INVARIANT.clauses if each is not only_a_leader_has_followers]
         INVARIANT.claim(w, only=kept)
+        OF_LEASES.claim(w)
         self._claim_further_clauses()
 
     def _claim_further_clauses(self) -> None:

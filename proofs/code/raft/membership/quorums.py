@@ -7,6 +7,7 @@ a quorum has both majorities. The nodes of each majority are left as a tally for
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from dataclasses import replace
 from functools import reduce
 
 from ionian.model_check.symbolic.values.choices import resolve
@@ -82,7 +83,9 @@ def reached_by_quorum(groups: Groups, values: Sequence[int]) -> int:
 
     if not is_exact(groups):
         found = now.run.new("reached by a quorum", int)
+        tallies, before = now.path.tallies, len(now.path.tallies)
         now.run.define(is_reached(found))
+        tallies[before:] = [replace(each, has_reached=True) for each in tallies[before:]]
         return found
     found = reduce(least, values)
     for value in values:

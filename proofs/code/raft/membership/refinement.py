@@ -12,6 +12,7 @@ from ionian.model_check.symbolic.values.lists import holds_item, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
 from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
 from ionian.proofs.code.raft.membership.quorums import flags_of
@@ -30,6 +31,8 @@ class MembershipRefinement(Refinement):
     pre_state: MembershipPreState
     goal: Goal | None = None
     """If this call may append a configuration: the voters and learners that it must lead to."""
+    may_renew = False
+    """Whether empty entries may follow, which renew a lease."""
 
     def __init__(self, pre_state: MembershipPreState) -> None:
         super().__init__(pre_state)
@@ -50,6 +53,9 @@ class MembershipRefinement(Refinement):
             if self.goal is None or w.tail.last < index:
                 break
             command = command_at(w.tail, index)
+            if self.may_renew and command == b"":
+                break
+            leases.catch_up(w)
             is_plain = all_of(is_marked(command), rest_of(command) == b"")
             now.run.claim("The entry of a change holds a configuration, and no command.", is_plain)
             groups = encoding.groups(command)

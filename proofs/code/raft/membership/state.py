@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from ionian.model_check.symbolic.paths.last_index import last_where
-from ionian.model_check.symbolic.spec.state import Spec, State
+from ionian.model_check.symbolic.spec.state import Spec
 from ionian.model_check.symbolic.spec.values import Group, Members, Universe, equal
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero, unseen_in
 from ionian.model_check.symbolic.values.run import now
@@ -26,6 +26,7 @@ from ionian.model_check.symbolic.values.terms import (
     ite,
     variable,
 )
+from ionian.proofs.code.raft.leases.clock import StateWithLeases
 from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked, rest_of
 from ionian.proofs.code.raft.membership.summaries import decoded
 from ionian.proofs.code.raft.world import Log, Snapshots, World, term_at
@@ -41,13 +42,15 @@ def command_at(log: Log, index: int) -> bytes:
     return cast("bytes", log.at(index).value)
 
 
-class StateWithMembers(State):
+class StateWithMembers(StateWithLeases):
     """The spec's state, whose variable `configuration` is a view of the node's log."""
 
     def __init__(self, spec: Spec, encoding: Encoding) -> None:
         ids = tuple(encoding.ids) if is_zero(unseen_in(encoding.ids)) else encoding.ids
         super().__init__(spec, Universe({"Node": ids}, strings=("Value",), ids=ids))
         self.encoding = encoding
+        self.switch("reads", True)
+        self.switch("members", True)
         for name in _LEMMAS:
             now.run.cite(name)
 

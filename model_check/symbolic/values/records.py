@@ -1,0 +1,51 @@
+"""Records: tuples, named tuples and dataclasses, as values that consist of their fields."""
+
+from __future__ import annotations
+
+import dataclasses
+from collections.abc import Iterable
+from functools import cache
+from typing import Any, TypeVar
+
+from ionian.model_check.symbolic.values.terms import Symbolic
+
+T = TypeVar("T")
+
+
+@cache
+def field_names(cls: type) -> tuple[str, ...] | None:
+    """The fields of a named tuple or a dataclass, in their order. None for any other class."""
+    if issubclass(cls, tuple):
+        return getattr(cls, "_fields", None)
+    if dataclasses.is_dataclass(cls) and not issubclass(cls, Symbolic):  # a summary has no fields
+        return tuple(field.name for field in dataclasses.fields(cls))
+    return None
+
+
+def is_record(value: object) -> bool:
+    """Whether a value is a tuple, a named tuple or an object of a dataclass."""
+    cls: type = type(value)
+    return cls is tuple or field_names(cls) is not None
+
+
+def parts_of(record: Any) -> tuple[Any, ...]:
+    """The values of a record's fields."""
+    if isinstance(record, tuple):
+        return tuple(record)
+    cls: type = type(record)
+    return tuple(getattr(record, name) for name in field_names(cls) or ())
+
+
+def are_alike_records(a: object, b: object) -> bool:
+    """Whether two values are records with the same class and the same number of fields."""
+    return type(a) is type(b) and is_record(a) and len(parts_of(a)) == len(parts_of(b))
+
+
+def with_parts(cls: type[T], parts: Iterable[object]) -> T:
+    """A record with these values. No code of its class runs."""
+    if issubclass(cls, tuple):
+        return tuple.__new__(cls, parts)
+    made, kind = object.__new__(cls), cls.mro()[0]
+    for name, part in zip(field_names(kind) or (), parts, strict=True):
+        object.__setattr__(made, name, part)
+    return made

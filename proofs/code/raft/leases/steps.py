@@ -1,0 +1,84 @@
+"""The spec's steps for leases, and the loop in which a leader takes its committed batches."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from ionian.impl.raft import Role
+from ionian.model_check.symbolic.code.loops import Frame
+from ionian.model_check.symbolic.shapes import Shaped
+from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import INDEX, all_of, implies, ite, not_, number
+from ionian.proofs.code.raft.leases.fields import NOTICED
+from ionian.proofs.code.raft.leases.invariant import holds_of
+from ionian.proofs.code.raft.world import World, term_at
+
+
+def begin_wait(w: World, is_elected: bool) -> None:
+    """The spec begins its wait again if the node has noticed another last entry, or must do so.
+
+    The code of an election may notice that entry after a loop, whose check takes the spec's steps.
+    """
+    mine = w.mine
+    for lease in w.leases:
+        end = (mine.log.last, term_at(mine.log, mine.log.last))
+        noticed = end if is_elected else NOTICED.of(lease._last)
+        is_new = not_(same(noticed, (mine.noticed_index, mine.noticed_term)))
+        w.spec.take("begin_lease_wait", w.me, when=all_of(w.time.has_leases, is_new))
+
+
+def catch_up(w: World) -> None:
+    """The spec's time passes, up to the node's last reading."""
+    w.spec.write("true_time", (), w.time.latest)
+
+
+def age_the_wait(w: World) -> None:
+    """The beginning of the wait is old if the clock shows enough time, and perhaps only then."""
+    began = w.mine.wait_began
+    is_old = began + w.time.wait <= w.spec.read("true_time")
+    w.spec.write("old_before", (), ite(is_old, began + 1, began))
+
+
+def answer(w: World, index: int, when: bool) -> bool:
+    """Let the spec answer a read if the node has a lease. Returns whether it has."""
+    if not w.leases or when is False:
+        return False
+    spec, mine, time = w.spec.copy(), w.mine, w.spec.read("true_time")
+    lasts = holds_of(w.leases[0].end, lambda end: end > time)
+    is_current = all_of(w.time.has_leases, w.has_role(Role.LEADER), mine.commit_index <= index)
+    entry = w.spec.watched_entry
+    has_expired = all_of(entry <= mine.log.last, w.spec.lease_began + w.time.lease <= time)
+    spec.write("expired", (w.me,), ite(has_expired, entry, 0))
+    spec.take("read_by_lease", w.me, when=all_of(when, is_current, lasts))
+    return all_of(is_current, lasts)
+
+
+class TakingBatches(Frame):
+    """An iteration may remove the first batches, and set `end`. The last one sets it for good."""
+
+    def __init__(self, lease: Shaped) -> None:
+        self._lease: Any = lease.thing
+        self._end = lease.table["end"]
+        self._before = items_of(self._lease._batches)
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """Any number of batches are gone."""
+        lease, before = self._lease, self._before
+        lease._batches.changes()
+        lease._batches.content = before.part(number("taken batches", 0, before.size), before.size)
+        now.run.writes.field(lease, "end")
+        lease.end = self._end.any("end so far")
+        return lambda thing, name: thing is lease._batches or (thing is lease and name == "end")
+
+    def check(self) -> None:
+        """The remaining batches are the last of those before the loop."""
+        left, before = items_of(self._lease._batches), self._before
+        gone, is_within = before.size - left.size, all_of(INDEX >= 0, left.size > INDEX)
+        is_kept = same(left.read(INDEX), before.read(INDEX + gone))
+        holds = all_of(gone >= 0, implies(is_within, is_kept), self._end.fits(self._lease.end))
+        if now.run.may_be(not_(holds)):
+            raise Undecided("this loop may only remove the first batches of a lease, and set `end`")
