@@ -1,6 +1,6 @@
 """`python -m benchmarks.code_proofs [CHECKOUT]`: the proofs of the code.
 
-CHECKOUT is a folder with e79ec7dc, as `git worktree add` makes one. Each proof of Raft is compared
+CHECKOUT is a folder with ca3ebfdc, as `git worktree add` makes one. Each proof of Raft is compared
 with the same proof there, in processor time. `benchmarks.in_turns` compares the speed of the core.
 """
 
@@ -121,7 +121,9 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     targets = target("Raft: under 2 GB", [("", f"{memory / 1e6:.0f} MB", memory < 2e9)])
     if checkout != ROOT:
         for work, before in _proofs_of_raft(checkout, nodes).items():
-            targets += _ratio(f"{work}, beside e79ec7dc", 1, runs[work], before)
+            targets += _ratio(
+                f"{work}, beside ca3ebfdc", 1.3 if work == _WHOLE else 1.2, runs[work], before
+            )
     print_targets(targets)
     with tempfile.TemporaryDirectory() as name:
         runs["`ionian prove impl raft --nodes 3`"] = run_command(fixed, ROOT, Path(name))
@@ -144,7 +146,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     asked, others = parser.parse_known_args(arguments)
     checkout = asked.checkout.resolve()
     if not (checkout / "ionian" / "__main__.py").is_file():
-        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR e79ec7dc`")
+        parser.error(f"{checkout} is not a checkout of Ionian; try `git worktree add DIR ca3ebfdc`")
     return publish(PERFORMANCE, lambda quick: measure(checkout, quick), others)
 
 

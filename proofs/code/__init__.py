@@ -36,7 +36,8 @@ such storage satisfies the invariant after the spec's `restart`.
 in a reachable state, so its lemmas hold. The call extends the spec's behaviour. No step of another
 node changes this node's variables, or removes a message that a clause names, so its invariant still
 holds at its next call. Hence all terms, votes, logs and applied entries are those of a safe
-behaviour. The spec tracks one arbitrary read, and each answer to it must be a step `answer_read`.
+behaviour. The spec tracks one arbitrary read, and each answer to it must be a step `answer_read`
+or `read_by_lease`. `raft/leases/` says how a node's clock relates to the spec's time.
 `paxos/obligations.py` says how Paxos treats crashes.
 
 **Any cluster size.** A path *watches* three nodes, and only counts the others. For Raft, these are

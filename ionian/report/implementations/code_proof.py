@@ -13,7 +13,7 @@ from ionian.folders import path_of
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
-from ionian.report.shared.printing import put, verdict_line
+from ionian.report.shared.printing import print_next, put, verdict_line
 
 _BAR = 20
 _MOST_DOUBTS = 3
@@ -123,7 +123,7 @@ def _print_unreached(out: Console, proof: CodeProof, full: bool) -> None:
             for file, lines in files.items():
                 put(out, f"{file}: {line_ranges(lines)}", 4 if words else 2)
     elif counts:
-        put(out, f"next: {_command(proof)} --full (lists these lines)", 0)
+        print_next(out, f"next: {_command(proof)} --full (lists these lines)")
 
 
 def line_ranges(lines: list[int]) -> str:
@@ -160,7 +160,7 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
     put(out, "The first state satisfies the invariant, but it may be unreachable.", 0)
     where = f"node {outcome.refuted_node} of {proof.nodes}: {outcome.name}"
     out.print(verdict_line(proof.verdict, f"{_place(proof)} at {where}"))
-    put(out, f"next: ionian refine impl {proof.subject.name} (looks for a failing run)", 0)
+    print_next(out, f"next: ionian refine impl {proof.subject.name} (looks for a failing run)")
 
 
 def _print_labelled(out: Console, label: str, text: str) -> None:
@@ -191,8 +191,8 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
         )
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
     if proof.stopped:
-        put(out, f"next: {_command(proof)} (continues with the open obligations)", 0)
+        print_next(out, f"next: {_command(proof)} (continues with the open obligations)")
     elif any(doubt.needs_a_size for doubt in proof.doubts):
         changes = " --membership-changes" if proof.subject.has_changes else ""
         command = f"{_command(proof)}{changes} --nodes {_FEW_IDS}"
-        put(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)", 0)
+        print_next(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)")

@@ -6,6 +6,7 @@ import logging
 from types import ModuleType
 from typing import Any
 
+from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.strings import LOGGING
 from ionian.model_check.symbolic.values.choices import Choice, resolve
 from ionian.model_check.symbolic.values.counts import Counts
@@ -51,7 +52,8 @@ def attribute(thing: object, name: str) -> Any:
 
 def _hides(thing: object, name: str) -> bool:
     if isinstance(thing, Symbolic):
-        return name.startswith("_") or not hasattr(thing.stands_for, name)
+        is_of_the_model = name.startswith("_") and is_python(thing.stands_for.__module__)
+        return is_of_the_model or not hasattr(thing.stands_for, name)
     if isinstance(thing, logging.Logger):
         return name not in LOGGING
     # The errors of the models have different messages from Python's.

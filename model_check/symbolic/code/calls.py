@@ -46,9 +46,12 @@ from ionian.model_check.symbolic.values.lists import (
     content_of,
     is_open,
     length,
+    passing_prefix,
     sorted_list,
 )
+from ionian.model_check.symbolic.values.per_node_containers import SortedPrefix
 from ionian.model_check.symbolic.values.reals import Real
+from ionian.model_check.symbolic.values.records import is_record
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Derived, Stream
@@ -121,6 +124,8 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
     def model(*values: Any, **options: Any) -> Any:
         if len(values) != 1 and "default" in options:
             raise TypeError("a default needs a single iterable")
+        if type(values[0] if values else None) is SortedPrefix and not values[1:] and not options:
+            return values[0].extreme(is_max=plain is max)
         read = content_of if "key" in options else content_in_any_order
         content = read(values[0]) if len(values) == 1 else list(map(resolve, values))
         if isinstance(content, Items):
@@ -175,6 +180,8 @@ def _sum(values: Any, start: int = 0) -> int:
     if isinstance(content, list):
         return sum(cast("list[int]", content), start)  # other items raise Python's error
     items = _numbers_in(content)
+    if type(constant := items.read(INDEX)) is int:
+        return start + constant * items.size
     is_natural = not now.run.may_be(items.read(INDEX) < 0)
     total = number("sum") if is_natural else now.run.new("sum", int)
     now.run.wish(lambda _: [items.size <= _FEW, total == _first_items(items, _FEW)])
@@ -301,6 +308,10 @@ def _bisect(plain: Any) -> Any:
         # The key and the comparison must not raise for any item.
         for item in Stream(values).find(lambda item: before(rank(item), wanted) is None):
             before(rank(item), wanted)
+        if not lo and type(values) is not Range and (key or is_record(items.read(INDEX))):
+            size = passing_prefix(items, lambda item: before(rank(item), wanted))
+            if size is not None:
+                return size
         place = number("place of a bisection", lo, items.size)
         if key is None:
             # A bisection ends between such neighbours, even if the list is not sorted.
@@ -308,7 +319,7 @@ def _bisect(plain: Any) -> Any:
             now.run.define(any_of(place == items.size, not_(before(items.read(place), wanted))))
             _exact_if_short(items, lambda i: i < lo or before(items.read(i), wanted) == (i < place))
         else:
-            now.run.approximate()
+            now.run.approximate("this bisection may end anywhere: search with `for` and `break`")
         return place
 
     return model
@@ -321,13 +332,8 @@ def _tuple(given: Iterable[object] = ()) -> Iterable[object]:
 
 def _dict(source: Any = (), /, **named: Any) -> Dict:
     source = resolve(source)
-    if type(source) not in (Dict, dict) and hasattr(type(source), "keys"):
-        raise Undecided("a dict of another mapping is not modelled")
     found = source.copy() if type(source) is Dict else Dict({})
-    for key, value in (
-        () if type(source) is Dict else source.items() if type(source) is dict else source
-    ):
-        found[key] = value
+    found.update(() if type(source) is Dict else source)
     for key, value in named.items():
         found[key] = value
     return found

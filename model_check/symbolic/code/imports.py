@@ -15,8 +15,8 @@ from typing import NamedTuple
 from ionian.folders import path_of
 
 _ALWAYS_ALIKE = {
-    "abc", "bisect", "collections", "dataclasses", "enum", "functools", "itertools", "json",
-    "logging", "math", "operator", "re", "struct", "types", "typing",
+    "abc", "bisect", "collections", "dataclasses", "enum", "functools", "heapq", "itertools",
+    "json", "logging", "math", "operator", "re", "struct", "types", "typing",
 }  # fmt: skip
 _BUILT_IN = {"open", "input", "hash", "id", "eval", "exec", "__import__", "__debug__"}
 

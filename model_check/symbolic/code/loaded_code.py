@@ -8,12 +8,13 @@ from __future__ import annotations
 import hashlib
 import importlib
 import inspect
+import operator
 import pkgutil
 import re
 import sys
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from types import (
     BuiltinFunctionType,
     CodeType,
@@ -55,6 +56,16 @@ def _names_in(function: FunctionType) -> set[str]:
 
 def _defaults_of(function: FunctionType) -> list[object]:
     return [*(function.__defaults__ or ()), *(function.__kwdefaults__ or {}).values()]
+
+
+def _is_of_python(thing: Any) -> bool:
+    """Whether this is a module of Python, or a function or a class that such a module has."""
+    if type(thing) is ModuleType:
+        return is_python(thing.__name__)
+    if not isinstance(thing, FunctionType | BuiltinFunctionType | type):
+        return False
+    home = sys.modules.get(thing.__module__ or "")
+    return is_python(thing.__module__) and getattr(home, thing.__name__, None) is thing
 
 
 def _held_by(thing: Any) -> Iterable[object] | None:
@@ -152,6 +163,8 @@ class Program(hooks.Program):
             return self._function(thing)
         if issubclass(kind, type):
             return [] if is_python(thing.__module__) else self._class(thing, name)
+        if kind in (operator.itemgetter, operator.attrgetter):
+            return [(name, part) for part in thing.__reduce__()[1]]
         if kind is SimpleNamespace or not is_python(kind.__module__):
             items = [(name, item) for item in thing] if issubclass(kind, tuple) else []
             fields = [(f"{name}.{k}", v) for k, v in fields_of(thing).items()]
@@ -176,13 +189,16 @@ class Program(hooks.Program):
         return [*self._members(name, vars(cls)), *others, types]
 
     def _members(self, owner: str, members: Mapping[str, object]) -> list[tuple[str, object]]:
-        """Functions stay out of the outline. So a new one repeats only what uses its name."""
+        """Functions and imports stay out of the outline. A new one repeats only what uses it."""
         found: list[tuple[str, object]] = []
         for name, value in sorted(members.items()):
             if self._is_simple(value) and not is_special(name):
                 function = self._name_of(value)
                 self._mentions[function].add(name)
                 self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{owner}={function} "
+            elif _is_of_python(value) and not is_special(name):
+                imported = getattr(value, "__module__", ""), getattr(value, "__name__", "")
+                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{owner}={imported} "
             elif name not in _NOT_BEHAVIOUR:
                 found.append((f"{owner}.{name}", value))
         return found
@@ -235,7 +251,7 @@ class Program(hooks.Program):
 
     def sources(self) -> list[Marked]:
         """Each function, with its blocks. Raises Undecided."""
-        with self.rewritten():
+        with nullcontext() if hooks.program is self else self.rewritten():
             return [self._rewritten[function].source for function in self._names]
 
     def owns(self, file: str) -> bool:

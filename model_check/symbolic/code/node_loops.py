@@ -1,9 +1,10 @@
-"""Recognizes the loops over nodes that are a comprehension or an `any` in another form."""
+"""Recognizes the loops over nodes that are a comprehension, a `sum` or an `any` in another form."""
 
 from __future__ import annotations
 
 import ast
 import copy
+from collections.abc import Collection
 from dataclasses import dataclass
 
 from ionian.model_check.symbolic.code.syntax import assigned, has, needs_its_frame
@@ -17,7 +18,7 @@ _NO_PART_OF_AN_ITEM = (
 
 @dataclass(frozen=True)
 class Target:
-    """A local container that a loop fills."""
+    """A local container that a loop fills, or a local number with which it counts."""
 
     name: str
     kind: str
@@ -30,6 +31,7 @@ class Filling:
         self._targets: set[Target] = set()
         self._is_plain = not (loop.orelse or has(_NO_PART_OF_AN_ITEM, *loop.body))
         self._is_plain &= not needs_its_frame(*loop.body)
+        self._acts = any(map(_is_an_effect, ast.walk(loop)))
         self.may_skip = False
         self.body = copy.deepcopy(loop.body) if self._is_plain else []
         """The body of a function which returns the item in a tuple, or else None."""
@@ -58,14 +60,60 @@ class Filling:
                 self._add(body, Target(name, _METHODS[method]), item)
             case [ast.Assign([ast.Subscript(ast.Name(name), key)], value)] if is_last:
                 self._add(body, Target(name, "dict"), ast.Tuple([key, value], ast.Load()))
+            case [ast.AugAssign(ast.Name(name), ast.Add(), step)] if is_last and self._counts(step):
+                self._add(body, Target(name, "int"), step)
+            case [ast.Assign([ast.Name(name)], ast.BinOp(ast.Name(old), ast.Add(), step))] if (
+                is_last and old == name and self._counts(step)
+            ):
+                self._add(body, Target(name, "int"), step)
             case [ast.If()]:
                 pass
             case _:
                 self.may_skip |= is_last
 
+    def _counts(self, step: ast.expr) -> bool:
+        """Any other loop with a number is left to the general rule, which allows effects."""
+        match step:
+            case ast.Constant(1) | ast.Compare() | ast.IfExp(_, ast.Constant(), ast.Constant()):
+                return not self._acts
+        return False
+
     def _add(self, body: list[ast.stmt], target: Target, item: ast.expr) -> None:
         self._targets.add(target)
         body[-1] = ast.copy_location(ast.Return(ast.Tuple([item], ast.Load())), body[-1])
+
+
+def _is_an_effect(node: ast.AST) -> bool:
+    if isinstance(node, ast.Attribute | ast.Subscript):
+        return not isinstance(node.ctx, ast.Load)
+    return isinstance(node, ast.Expr) and isinstance(node.value, ast.Call)
+
+
+class Extend(ast.operator):
+    """`name.extend(x)`, as an augmented assignment."""
+
+
+class Update(ast.operator):
+    """`name.update(x)`, likewise."""
+
+
+def with_growth_as_assignment(body: list[ast.stmt], names: Collection[str]) -> list[ast.stmt]:
+    """If a local container gets an item for each node, another model must take over its name."""
+    found: list[ast.stmt] = []
+    for statement in body:
+        match statement:
+            case ast.If():
+                statement.body = with_growth_as_assignment(statement.body, names)
+                statement.orelse = with_growth_as_assignment(statement.orelse, names)
+            case ast.Expr(
+                ast.Call(ast.Attribute(ast.Name(name), "extend" | "update" as method), [more], [])
+            ) if name in names and not isinstance(more, ast.Starred):
+                how = Extend() if method == "extend" else Update()
+                grows = ast.AugAssign(ast.Name(name, ast.Store()), how, more)
+                found.append(ast.copy_location(grows, statement))
+                continue
+        found.append(statement)
+    return found
 
 
 def after_a_match(search: ast.For) -> list[ast.stmt]:

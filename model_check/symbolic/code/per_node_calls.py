@@ -29,7 +29,7 @@ from ionian.model_check.symbolic.values.rows import Rows, as_set, demand, refuse
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import Stream
 from ionian.model_check.symbolic.values.tables import Dict, Set
-from ionian.model_check.symbolic.values.terms import Opaque, all_of, implies, not_
+from ionian.model_check.symbolic.values.terms import Int, Opaque, all_of, implies, not_
 
 _HOLDER = "node with the extreme"
 
@@ -139,6 +139,8 @@ def with_per_node_containers(
             arguments = (resolve(arguments[0]),)
         if not arguments or not is_per_node(arguments[0]):
             return model(*arguments, **named)
+        if plain is dict and type(arguments[0]) is PerNodeDict:
+            arguments = (arguments[0].items(),)
         if named.get("key") is not None:
             named["key"] = callee(named["key"])
         rows = rows_of(arguments[0], reads_all=plain not in (any, all))
@@ -149,33 +151,44 @@ def with_per_node_containers(
 
 def fills(into: object, source: object, kind: str) -> bool:
     """Whether `collected` is for this loop."""
-    is_that_kind = type(into) is {"list": List, "set": Set, "dict": Dict}[kind]
-    return is_that_kind and is_per_node(resolve(source))
+    kinds = {"list": (List,), "set": (Set,), "dict": (Dict,), "int": (int, Int)}
+    return type(into) in kinds[kind] and is_per_node(resolve(source))
 
 
 def collected(
-    into: List | Set | Dict,
+    into: List | Set | Dict | int,
     source: PerNodeContainer | Stream,
     round_for: Callable[[Any], Any],
     may_skip: bool,
-) -> PerNodeContainer:
-    """The container after a loop whose iterations each add an item (`node_loops.py`).
+) -> PerNodeContainer | int:
+    """The container or the count after a loop whose iterations each add an item."""
 
-    The result takes the place of the old container, which refuses each further use.
-    """
+    def rows() -> Rows:
+        found = rows_of(resolve(source), reads_all=True)
+        return found.each(lambda x: round_for(x)[0], round_for if may_skip else None)
+
+    return _grown(into, rows) if isinstance(into, List | Set | Dict) else _sum(rows(), into)
+
+
+def grown(into: object, how: str, source: object) -> PerNodeContainer | None:
+    """`+=`, `|=`, `extend` or `update` of a plain container with a per-node one. Else None."""
+    ways = {List: ("Add", "Extend"), Set: ("BitOr", "Update"), Dict: ("BitOr", "Update")}
+    if not isinstance(into, List | Set | Dict) or how not in ways.get(type(into), ()):
+        return None
+    more: Any = resolve(source)
+    if not is_per_node(more) or (how == "BitOr" and type_of(more) is not type_of(into)):
+        return None
+    if type(into) is Dict and type(more) is PerNodeDict:
+        more = more.items()
+    return _grown(into, lambda: rows_of(more, reads_all=True))
+
+
+def _grown(into: List | Set | Dict, read: Callable[[], Rows]) -> PerNodeContainer:
+    """The result takes the place of the old container, which refuses each further use."""
     before = into.copy()
     into.changes()
     setattr(into, into.parts[0], Opaque())
-    rows = rows_of(resolve(source), reads_all=True)
-    rows = rows.each(lambda x: round_for(x)[0], round_for if may_skip else None)
+    rows = read()
     if isinstance(before, Set):
         return PerNodeSet(as_set(rows)).union(before)
-    if not isinstance(before, Dict):
-        return PerNodeList(rows) + before
-    found = _dict(rows)
-    for present, item in before.items().cases():
-        key, value = _pair(item)
-        if present:
-            demand(not_(found.has(key)), "a loop that replaces a value")
-            found[key] = value
-    return found
+    return before | _dict(rows) if isinstance(before, Dict) else PerNodeList(rows) + before

@@ -22,7 +22,7 @@ _ONLY_READ = {
     "isinstance", "len", "list", "map", "max", "min", "range", "repr", "set", "sorted", "str",
     "sum", "super", "tuple", "type", "zip",
     "bit_length", "get", "hex", "items", "join", "keys", "match", "partition", "values",
-    "getLogger", *LOGGING,
+    "bisect_left", "bisect_right", "startswith", "getLogger", *LOGGING,
 }  # fmt: skip
 """Python's functions and methods that change nothing."""
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
@@ -70,7 +70,7 @@ class Errors:
 
     def _only_returns_a_string(self, function: Definition) -> bool:
         returns = getattr(function, "returns", None)
-        return returns is not None and name_in(returns) == "str" and self._changes_nothing(function)
+        return returns is not None and name_in(returns) == "str" and self.changes_nothing(function)
 
     def _is_a_check(self, node: ast.AST) -> bool:
         """Whether a statement without effect can only raise an error, or pass."""
@@ -122,7 +122,7 @@ class Errors:
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         """A property counts as pure if it only names and returns values."""
         getters = filter(is_a_property, self._names.definitions_of(attribute))
-        return all(self._changes_nothing(each) for each in getters if _acts(each))
+        return all(self.changes_nothing(each) for each in getters if _acts(each))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
@@ -132,9 +132,10 @@ class Errors:
         passed = [each.value for each in call.keywords if each.arg == "key"]
         passed += call.args[:1] if name == "map" else []
         are_pure = all(self._is_pure_call(ast.Call(each, [], []), False) for each in passed)
-        return are_pure and all(map(self._changes_nothing, definitions))
+        return are_pure and all(map(self.changes_nothing, definitions))
 
-    def _changes_nothing(self, function: Definition) -> bool:
+    def changes_nothing(self, function: Definition) -> bool:
+        """Whether a whole function has no effect."""
         if function not in self._is_pure:
             self._is_pure[function] = False  # for a recursive call
             is_constructor = getattr(function, "name", "") == "__init__"

@@ -9,19 +9,14 @@ from fnmatch import fnmatchcase
 
 from ionian.model_check.symbolic.code.blocks import Block, Kind, Mark, Marked, Piece, mark_of
 from ionian.model_check.symbolic.coverage.errors import Errors
-from ionian.model_check.symbolic.coverage.names import Names, module_of, path_of, within
+from ionian.model_check.symbolic.coverage.names import (
+    Names,
+    is_a_property,
+    module_of,
+    path_of,
+    within,
+)
 from ionian.model_check.symbolic.coverage.switches import Switch
-
-
-@dataclass(frozen=True)
-class Guard:
-    """One `if` with an *empty branch*: an omitted `else`, `return`, or `return False`.
-
-    Either field finds it, so a refactor may rename the function or rewrite the condition.
-    """
-
-    function: str
-    condition: str
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -39,9 +34,10 @@ class Excluded:
     """Whole functions, as long as no path enters them and no other code uses them."""
     checks: str = ""
     """The functions in which an empty branch, or an operand without effect, may stay unreached."""
-    guard: Guard | None = None
     errors: bool = False
-    """Whether it has all code that only raises or describes an error."""
+    """Whether it has all code that only raises or describes an error, or only skips the rest."""
+    properties: bool = False
+    """Whether it has the properties without effects that no path enters."""
     imports: bool = False
     """Whether it has the functions that only an import calls."""
 
@@ -63,7 +59,6 @@ def unreached_in(
     owners = _Owners(names, exclusions)
     entered = {block.function for block in reached}
     owners.add_functions([each for each in names.functions if each.name not in entered])
-    owners.add_guards(reached)
     return [
         Unreached(function, piece, owners.of(piece.nodes))
         for function in names.functions
@@ -85,11 +80,21 @@ def _empty_branches(function: Marked) -> Iterator[tuple[Block, ast.AST]]:
                 yield block, node
 
 
-def _condition_of(branch: ast.AST, function: Marked) -> str:
+def _guard_clauses(function: Marked, is_pure: bool) -> Iterator[ast.AST]:
+    """The branches that do nothing, as when an operand of `and` is false.
+
+    In a function without effects, `return True` is that of an `or`.
+    """
     for node in within(function.tree):
-        if isinstance(node, ast.If) and branch in (mark_of(node), *node.body):
-            return ast.unparse(node.test)
-    return ""
+        match node:
+            case ast.If(_, [Mark(), ast.Continue() | ast.Return(None) as leaving]):
+                yield leaving
+            case ast.If(_, [Mark(), ast.Return(ast.Constant(value)) as leaving]):
+                if value is None or value is False or (value is True and is_pure):
+                    yield leaving
+            case ast.If(_, [Mark(), *before, ast.If(orelse=[]) as inner], []):
+                if all(isinstance(each, ast.Assign | Mark) for each in before):
+                    yield from filter(None, map(mark_of, (node, inner)))
 
 
 def _ends_of_case_distinctions(function: Marked) -> Iterator[ast.AST]:
@@ -114,6 +119,7 @@ class _Owners:
     def __init__(self, names: Names, exclusions: Mapping[str, Excluded]) -> None:
         self._names = names
         self._exclusions = exclusions
+        self._errors = Errors(names)
         self._owners: dict[ast.AST, str] = {}
         for words, excluded in exclusions.items():
             self._add(words, self._parts_of(excluded))
@@ -128,13 +134,14 @@ class _Owners:
 
     def _parts_of(self, excluded: Excluded) -> Iterator[ast.AST]:
         switch = Switch(excluded.off, excluded.holders.split(), self._names)
-        errors = Errors(self._names)
+        errors = self._errors
         for function in self._names.functions:
             if excluded.off:
                 yield from switch.found_in(function.tree)
             if excluded.errors:
                 yield from errors.found_in(function.tree)
                 yield from _ends_of_case_distinctions(function)
+                yield from _guard_clauses(function, errors.changes_nothing(function.tree))
             if _matches(function, excluded.checks):
                 yield from [node for _, node in _empty_branches(function)]
                 operands = [
@@ -144,20 +151,6 @@ class _Owners:
         for node in self._names.at_import if excluded.imports else ():
             yield from [node.func] if isinstance(node, ast.Call) else ()
             yield from getattr(node, "decorator_list", ())
-
-    def add_guards(self, reached: Collection[Block]) -> None:
-        """Each one covers a single block. So a second one in the same function is not excluded."""
-        found = [
-            (function, node)
-            for function in self._names.functions
-            for block, node in _empty_branches(function)
-            if block not in reached and node not in self._owners
-        ]
-        for words, excluded in self._exclusions.items():
-            if guard := excluded.guard:
-                alike = [n for f, n in found if _condition_of(n, f) == guard.condition]
-                there = [n for f, n in found if _matches(f, guard.function)]
-                self._add(words, ([n for n in alike if n in there] + there + alike)[:1])
 
     def add_functions(self, unentered: list[Marked]) -> None:
         """One function may be the only user of another, so this repeats until none is new."""
@@ -177,4 +170,6 @@ class _Owners:
                 return named[0]
             if self.of(uses):
                 return self.of(uses)
+        if is_a_property(function.tree) and self._errors.changes_nothing(function.tree):
+            return next((w for w, each in self._exclusions.items() if each.properties), "")
         return ""

@@ -14,11 +14,15 @@ from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 from functools import partial
+from types import FunctionType
 from typing import Any, TypeVar, cast, get_origin
 
+from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
-from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
+from ionian.model_check.symbolic.code.loaded_code import EVERYTHING, Program
+from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
+from ionian.model_check.symbolic.coverage.names import Names, is_a_property, path_of
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
@@ -81,9 +85,16 @@ OF_THE_ENGINE = (
 DEFENSIVE_CHECKS = Limit(
     "checks that never fail",
     "Under the assumptions, no path reaches some code that only raises or describes an error, "
-    "or the omitted `else` after an `elif` chain over all cases of one value.",
+    "a guard clause that only returns, or the omitted `else` of a nested `if` or an `elif` chain.",
     code=Excluded(errors=True),
 )
+PROPERTIES = Limit(
+    "new properties",
+    "A property without effects needs no obligation, and nothing is claimed of its value. The same "
+    "holds for a public method without effects that the core calls itself.",
+    code=Excluded(properties=True),
+)
+
 THE_IMPORT = Limit(
     "the import",
     "The proof reads the constants that the import has computed, not the functions that did so.",
@@ -103,6 +114,8 @@ class Scope:
     """For each kind of obligation: the parts that it calls or has a claim for."""
     assumptions: tuple[Limit, ...]
     exclusions: tuple[Limit, ...]
+    inner_class: str = ""
+    """A base class whose methods only the package may call, by one of the assumptions."""
 
     def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> ProofTarget:
         """The proof. `bodies_of` gives the obligations of a kind, by their names."""
@@ -146,6 +159,8 @@ class Scope:
         if now.is_symbolic:
             now.path.search.dependencies.add(EVERYTHING)
         for part, source in self.unknown_parts().items():
+            if _is_harmless(source, self.inner_class):
+                continue
             reason = f"`{part}` is public, but neither proved nor excluded"
             advice = f"name it in {short_path(self.file)}, with an obligation or as an exclusion"
             raise Undecided(reason, advice, _place_of(source))
@@ -155,6 +170,23 @@ class Scope:
         if now.run.may_be(not_(is_inside)):
             reason = "a Config may have values that are neither proved nor excluded"
             raise Undecided(reason, f"refuse them, or add them to {short_path(self.file)}")
+
+
+def _is_harmless(source: object, inner_class: str) -> bool:
+    """Whether a new part is a property without effects, or a helper that the package calls."""
+    if not isinstance(source, FunctionType) or not isinstance(hooks.program, Program):
+        return False
+    names = Names(hooks.program.sources())
+    name = f"{source.__module__}:{source.__qualname__}"
+    found = [each for each in names.functions if each.name.rstrip("'") == name]
+    if len(found) != 1 or len(path_of(found[0])) != 2 or is_special(source.__name__):
+        return False  # it may have a setter
+    (function,) = found
+    is_pure = Errors(names).changes_nothing(function.tree)
+    if is_a_property(function.tree):
+        return is_pure
+    is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
+    return is_called and (is_pure or path_of(function)[0] == inner_class)
 
 
 def _obligation(name: str, body: Body, nodes: int) -> Obligation:

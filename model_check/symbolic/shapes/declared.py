@@ -1,6 +1,7 @@
-"""Whether what leaves a node has exactly the classes that its annotations name.
+"""Claims that each message and Ready of a node has exactly the classes of its annotations.
 
-The obligations receive only such objects. A subclass could act in another way.
+The obligations for incoming messages build only objects of those classes. If a node sent a subclass
+of `VoteReply`, or a `bool` for an `int`, its receiver would get an input that no path has covered.
 """
 
 from __future__ import annotations

@@ -8,10 +8,10 @@ from __future__ import annotations
 import enum
 import sys
 from collections import Counter, defaultdict, deque
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from types import UnionType
-from typing import Any, Union, get_args, get_origin, get_type_hints
+from typing import Any, TypeVar, Union, cast, get_args, get_origin, get_type_hints
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.assignments import assignments_to, declared_type
@@ -46,7 +46,9 @@ from ionian.model_check.symbolic.values.records import field_names
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import Symbolic
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.values.writes import fields_of, former_names
+
+T = TypeVar("T")
 
 _SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, float: TIME, str: AnyText()}
 _CONTAINERS = (list, deque, set, dict)
@@ -105,20 +107,25 @@ def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Tab
 
 def declared_in(cls: type, name: str) -> object:
     """The annotation of a field, or None. A change of it repeats the obligation."""
+    name = next((new for new, old in former_names.get(cls, {}).items() if old == name), name)
+    return _read_once(f"type in {cls.__qualname__}", name, lambda: declared_type(cls, name))
+
+
+def _read_once(what: str, field: str, read: Callable[[], T]) -> T:
+    """What the source says of a field. All obligations must use the same shape for it."""
     if not now.is_symbolic:
-        return declared_type(cls, name)
-    search, key = now.path.search, f"type of {cls.__qualname__}.{name}"
+        return read()
+    search, key = now.path.search, f"{what} of {field}"
     if key not in search.constants:
-        search.dependencies.add(f"={name}")
-        search.constants[key] = declared_type(cls, name)
-    return search.constants[key]
+        search.dependencies.add(f"={field}")
+        search.constants[key] = read()
+    return cast("T", search.constants[key])
 
 
 def _guess(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
     module = sys.modules[cls.__module__]
-    written = assignments_to(name, module.__package__ or module.__name__)
-    if now.is_symbolic:
-        now.path.search.dependencies.add(f"={name}")  # all obligations must use the same shape
+    package = module.__package__ or module.__name__
+    written = _read_once(f"assignments in {package}", name, lambda: assignments_to(name, package))
     kind = float if isinstance(first, Ratio | Quantity | Real) else type_of(first)
     if kind in (Counter, defaultdict):
         return AnyCounts(kind)

@@ -18,7 +18,7 @@ from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.assignments import declared_type
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.values.lists import Earlier
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.symbolic.values.writes import fields_of, former_names
 
 _ABOUT_A_PLAIN_CLASS = re.compile(r"\b(tuple|list|deque|dict|set|int|bool|bytes)\b|to unpack")
 _MOST_ITEMS = 4
@@ -35,7 +35,9 @@ class Impossible:
 
 def impossible_in(thing: object) -> Impossible | None:
     """A field of a built object with another class than it declares, or what it would refuse."""
-    cls = type(thing)
+    cls: type = type(thing)
+    for new, old in former_names.get(cls, {}).items():
+        return Impossible(cls, new, f"a claim fails if `{new}` means what `{old}` has meant")
     fields = thing._asdict() if hasattr(thing, "_asdict") else fields_of(thing)
     for name, value in fields.items():
         if not _is_a(value, declared_type(cls, name)):
@@ -62,8 +64,10 @@ def _is_a(value: Any, type_: Any) -> bool:
         return True
     if isinstance(value, Trusted | Earlier) or (cls is float and type(value) is int):
         return True
-    if not isinstance(value, cls):
-        return False
+    return isinstance(value, cls) and _has_its_items(value, cls, parts)
+
+
+def _has_its_items(value: Any, cls: object, parts: tuple[Any, ...]) -> bool:
     if cls is tuple and parts and parts[-1] is not ...:
         return len(value) == len(parts) and all(map(_is_a, value, parts))
     if cls is dict and parts:

@@ -39,8 +39,25 @@ from ionian.model_check.symbolic.values.rows import (
 )
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import Dict, Set, SetLike, elements_of, members_of
-from ionian.model_check.symbolic.values.terms import Int, all_of, any_of, flag, ite, not_, variable
+from ionian.model_check.symbolic.values.tables import (
+    Dict,
+    Set,
+    SetLike,
+    elements_of,
+    entries_of,
+    members_of,
+)
+from ionian.model_check.symbolic.values.terms import (
+    Int,
+    all_of,
+    any_of,
+    flag,
+    greatest,
+    ite,
+    least,
+    not_,
+    variable,
+)
 
 T = TypeVar("T")
 _MISSING = object()
@@ -223,6 +240,9 @@ class PerNodeList(PerNodeTuple):
 
     def __getitem__(self, index: object) -> object:
         """The value that so many items reach, and fewer exceed."""
+        is_a_prefix = type(index) is slice and index.start is None and index.step is None
+        if self.falls is not None and is_a_prefix and is_int(stop := getattr(index, "stop", None)):
+            return SortedPrefix(self, stop)
         if self.falls is None or not is_int(index):
             return self._listed()[index]
         go_through_all_nodes()
@@ -243,6 +263,36 @@ class PerNodeList(PerNodeTuple):
         if self.falls is None:
             return List(list(iter(self)))
         return sorted_list(self._present_items(), reverse=self.falls)
+
+
+class SortedPrefix(OfAllNodes):
+    """The first items of a sorted list, such as the result of `heapq.nlargest`."""
+
+    __slots__ = ("_size", "_whole")
+    stands_for = list
+
+    def __init__(self, whole: PerNodeList, stop: int) -> None:
+        super().__init__()
+        self._whole, size = PerNodeList(whole.rows), whole.rows.size()
+        self._whole.falls = whole.falls
+        self._size = ite(stop < 0, greatest(size + stop, 0), least(stop, size))
+
+    def size(self) -> int:
+        """The number of its items."""
+        return self._size
+
+    def __getitem__(self, index: object) -> object:
+        place = as_int(index)
+        place = place + self._size if place < 0 else place
+        if not all_of(place >= 0, place < self._size):
+            raise IndexError("list index out of range")
+        return self._whole[place]
+
+    def extreme(self, is_max: bool) -> object:
+        """`max` or `min`."""
+        if self._size == 0:
+            raise ValueError("an empty sequence has no extreme")
+        return self[0 if is_max is self._whole.falls else -1]
 
 
 class PerNodeFrozenSet(PerNodeContainer):
@@ -309,6 +359,12 @@ class PerNodeFrozenSet(PerNodeContainer):
 
     def difference(self, other: object) -> PerNodeContainer:
         return self - self._set_of(other)
+
+    def isdisjoint(self, other: object) -> bool:
+        return not_(self.intersection(other).is_filled())
+
+    def issuperset(self, other: object) -> bool:
+        return self >= self._set_of(other)
 
     def issubset(self, other: object) -> bool:
         return self <= self._set_of(other)
@@ -435,6 +491,34 @@ class PerNodeDict(PerNodeContainer):
         watched = list(self.with_values().watched)
         watched[place] = True, value
         self._become(replace(self.rows, watched=tuple(watched)))
+
+    def copy(self) -> PerNodeDict:
+        return PerNodeDict(self.rows, self.of_unseen)
+
+    def update(self, other: object, /) -> None:
+        if type(resolve(other)) not in (Dict, dict):
+            refuse("updating a dict of nodes with anything but a few entries")
+        for key, (present, value) in entries_of(cast("dict[object, object]", resolve(other))):
+            if present:
+                self[key] = value
+
+    def __ior__(self, other: object) -> Self:
+        self.update(other)
+        return self
+
+    def __or__(self, other: object) -> PerNodeDict:
+        found = self.copy()
+        found.update(other)
+        return found
+
+    def __ror__(self, other: object) -> PerNodeDict:
+        if type(other) not in (Dict, dict):
+            refuse("this `|`")
+        found = self.copy()
+        for key, (present, value) in entries_of(cast("dict[object, object]", other)):
+            if present and not self.has(key):
+                found[key] = value
+        return found
 
     def keys(self) -> PerNodeKeys:
         return PerNodeKeys(self, lambda node, _: node)

@@ -94,8 +94,11 @@ class Run(ABC):
     def wish(self, wishes: Callable[[list[int]], list[bool]]) -> None:  # noqa: B027  # optional
         """Prefer counterexamples with these properties, given their indexes. No proof uses them."""
 
-    def approximate(self) -> None:  # noqa: B027  # optional
-        """Note that a model over-approximates Python, so a replay may take a different path."""
+    def approximate(self, rewrite: str = "") -> None:  # noqa: B027  # optional
+        """Note that a model over-approximates Python, so a replay may take a different path.
+
+        `rewrite` says what the code could do instead, in case a claim then stays open.
+        """
 
     def cite(self, lemma: str) -> None:  # noqa: B027  # optional
         """Note that the proof depends on a lemma of the spec."""

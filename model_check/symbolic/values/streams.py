@@ -20,6 +20,7 @@ from ionian.model_check.symbolic.values.lists import (
     is_open,
     items_in,
     items_of,
+    passing_prefix,
 )
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.rows import Rows
@@ -147,9 +148,9 @@ class Stream(Lazy):
         """All items."""
         if not self.is_open():
             return [item for item in self]  # noqa: C416  # `list` would ask for a length
-        if self.keep is not None:
-            raise Undecided("filtering a list of any length is not modelled")
         source, make = self._open_source(), self.make
+        if self.keep is not None:
+            source = _filtered(source, self.keep)
         if make is None:
             return source
         return Items(source.size, now.path.tabulate(source.size, lambda i: make(source.read(i))))
@@ -226,6 +227,16 @@ class Stream(Lazy):
                 return None
             found.append((all_of(present, kept), made))
         return found
+
+
+def _filtered(items: Items[object], keep: Function) -> Items[object]:
+    """Only a filter that keeps one end of a list has a model, such as a limit on a sorted one."""
+    if (size := passing_prefix(items, keep)) is not None:
+        return items.part(0, size)
+    if (size := passing_prefix(items, lambda item: not keep(item))) is not None:
+        return items.part(size, items.size)
+    advice = "loop over the list, and test each item in the body"
+    raise Undecided("filtering a list of any length is not modelled", advice)
 
 
 def yielded_by(values: Iterator[T]) -> Items[T]:

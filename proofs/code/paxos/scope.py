@@ -10,6 +10,7 @@ from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.scope import (
     DEFENSIVE_CHECKS,
     OF_THE_ENGINE,
+    PROPERTIES,
     THE_IMPORT,
     Limit,
     Scope,
@@ -60,8 +61,9 @@ SCOPE = Scope(
             "Config.quorums explicit explicit(* weighted weighted(*",
             Excluded(off={"quorums": None}, holders="Config", functions="*:explicit *:weighted"),
         ),
-        Limit("liveness and timers", "A machine that never answers is safe."),
+        Limit("liveness and timers", "The proof accepts a machine that never answers."),
         DEFENSIVE_CHECKS,
+        PROPERTIES,
         THE_IMPORT,
     ),
 )

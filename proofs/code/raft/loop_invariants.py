@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections import deque
 from collections.abc import Callable, Mapping
 from typing import Any
 
 from ionian.impl.raft import Role
 from ionian.model_check.symbolic.code.loops import Frame
-from ionian.model_check.symbolic.values.choices import cases_of, is_none, type_of
+from ionian.model_check.symbolic.values.choices import cases_of, is_none
+from ionian.model_check.symbolic.values.lists import is_open
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import implies, number
@@ -34,6 +34,10 @@ class Answering(Frame):
         self.refinement = refinement
         self.w = refinement.w
 
+    def while_loop(self) -> Frame:
+        """A `while` may take reads out, if there are any."""
+        return _TakingReads(self.refinement) if is_open(self.w.node.reads) else self
+
     def for_last_round(self, names: Mapping[str, object]) -> Frame | None:
         """A `while` with the lease at hand takes its committed batches."""
         held = {id(case) for value in names.values() for _, case in cases_of(value)}
@@ -52,8 +56,6 @@ class Answering(Frame):
         refinement.check_output()
         self.check_rounds(sent_round)
         INVARIANT.claim(self.w, only=[cached_run_is_the_tail])
-        if self._pops_reads():
-            INVARIANT.claim(self.w, only=[waiting_reads_need_later_rounds])
         refinement.lists.check()
 
     def check_rounds(self, before: int) -> None:
@@ -75,24 +77,31 @@ class Answering(Frame):
             listed = shaped.table if shaped.table is fields.PROGRESS else ()
             names = [name for name in listed if self.frees(name, is_while)]
             free |= refinement.pre_state.objects.forget(shaped, prefix, names)
-        if is_while and self._pops_reads():
-            free |= refinement.pre_state.objects.forget(
-                refinement.pre_state.shaped()[""], "", ["reads"]
-            )
-            INVARIANT.assume(self.w, only=[waiting_reads_need_later_rounds])
         return lambda thing, name: (id(thing), name) in free
-
-    def _pops_reads(self) -> bool:
-        """A deque has no slices. So if the reads wait in one, a loop takes them out."""
-        return type_of(self.w.node.reads) is deque
 
     def frees(self, name: str, is_while: bool) -> bool:
         """Whether an iteration may change this field of a Progress."""
         return name not in fields.KEPT_WHILE_ANSWERING and (is_while or name != "inflight")
 
 
+class _TakingReads(Answering):
+    def check(self) -> None:
+        super().check()
+        INVARIANT.claim(self.w, only=[waiting_reads_need_later_rounds])
+
+    def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        may_change, pre_state = super().forget(is_while), self.refinement.pre_state
+        free = pre_state.objects.forget(pre_state.shaped()[""], "", ["reads"])
+        INVARIANT.assume(self.w, only=[waiting_reads_need_later_rounds])
+        return lambda thing, name: may_change(thing, name) or (id(thing), name) in free
+
+
 class Sending(Answering):
     """A loop in `ready` may also send to followers, and note that in their Progress."""
+
+    def while_loop(self) -> Frame:
+        """It sends batch after batch."""
+        return self
 
     def takes_one_round_of(self, values: object) -> bool:
         """One follower at a time, or the paths of all followers would multiply."""

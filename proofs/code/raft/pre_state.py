@@ -295,7 +295,8 @@ class PreState:
 
     def _any_node(self, leads: bool) -> Raft:
         made, whole = self.templates, self._log
-        offset = number("offset", 1, whole.last + 1)
+        offset = number("offset", 1)  # a test of its bounds would keep paths from sharing facts
+        now.run.define(offset <= whole.last + 1)
         terms, commands = columns(whole, offset - 1, whole.last)
         received = self.any_snapshot("received")
         log = self.objects.any(

@@ -9,10 +9,11 @@ from __future__ import annotations
 from dataclasses import replace
 
 from ionian.impl.raft import Config
-from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
+from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.scope import (
     DEFENSIVE_CHECKS,
     OF_THE_ENGINE,
+    PROPERTIES,
     THE_IMPORT,
     Limit,
     Scope,
@@ -147,10 +148,10 @@ SCOPE = Scope(
     exclusions=(
         Limit(
             "liveness and timers",
-            "A node that never answers is safe. So are wrong timers and a useless PreVote. "
+            "The proof accepts a node that never answers, or whose timers or PreVote are wrong. "
             "The refinement tests look for such bugs.",
         ),
-        Limit("flow control", "A node that ignores `max_inflight` is safe."),
+        Limit("flow control", "The proof accepts a node that ignores `max_inflight`."),
         Limit(
             "tracers",
             "The node has no tracer.",
@@ -171,16 +172,15 @@ SCOPE = Scope(
         ),
         Limit(
             "repeated checks",
-            "`Log.persisted` repeats a check of its caller. The slow check of a message runs only "
-            "if the fast one has failed. So some of their branches, which do nothing, never run.",
-            code=Excluded(
-                checks="messages:* *check*:*",
-                guard=Guard("*:Log.persisted", "index < self.offset or self.term(index) != term"),
-            ),
+            "The slow check of a message runs only if the fast one has failed. So some of its "
+            "branches, which do nothing, never run.",
+            code=Excluded(checks="messages:* *check*:*"),
         ),
         DEFENSIVE_CHECKS,
+        PROPERTIES,
         THE_IMPORT,
     ),
+    inner_class="State",
 )
 CHANGES = Limit(
     "membership changes, and bytes that encode members",

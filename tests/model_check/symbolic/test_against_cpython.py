@@ -32,6 +32,9 @@ FORMS = {
         "sum(S)", "min(S, default=I)", "find(L, I)", "len(range(I, I))",
         "len(q)", "q[I]", "len({I, I, I})", "{I: I, I: I}.get(I, I)", "getattr(box, 'm', I)",
         "(I << 2)", "[I, I].count(I)", "[I, I].index(I)", "len(frozenset(S))", "max(d, default=I)",
+        "(d | {K: I})[2]", "len({K: I, **d, 3: I})", "nlargest(I, [I, I, 7])[-1]",
+        "bisect_right([0, 1, 5], I, key=lambda x: x + 1)", "sum(1 for _ in L)",
+        "itemgetter(1)(Row(I, I)._replace(b=I))", "attrgetter('n')(box)",
     ],
     "B": [
         "(I < I)", "(I == I)", "(I != I)", "(I <= I < I)", "(not B)", "(not L)", "(not S)",
@@ -42,6 +45,7 @@ FORMS = {
         "all(x <= y for x, y in zip(xs, ys))", "(o in S)", "any(v for v in d.values())",
         "(I in q)", "(q == L)", "(q == deque(L))", "bool(f'{I:d}')", "S.issubset(S)", "(B | B)",
         "((I, I) in {(I, I), (1, 2)})", "(d.keys() >= S)", "hasattr(box, 'n')", "(B & B)",
+        "all(x <= y for x, y in pairwise(L))", "S.isdisjoint(S)", "S.issuperset(S)",
     ],
     "L": [
         "(L + L)", "L[I:I]", "L[I:]", "L[:I]", "L[:]", "L[:o]", "([I] * I)", "[x + I for x in L]",
@@ -51,6 +55,8 @@ FORMS = {
         "sorted([I, *(n + 1 for n in S)])", "sorted([*S, *d])", "sorted([I, I], reverse=True)",
         "list(q)", "list({I: 0, I: 0, I: 0})", "list(filter(None, [I, I]))", "L.copy()",
         "[f() for f in [lambda: n for n in (I, I)]]", "list(dict.fromkeys((I, K, I)))",
+        "nsmallest(I, [I, I, I])", "list(takewhile(lambda x: x > I, L))",
+        "list(chain([I], (I, I)))",
     ],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "{n for n in S if n > I}", "(d.keys() - S)", "set(d)",
@@ -72,6 +78,7 @@ FORMS = {
         "b = q.pop()", "q.extend(L)", "q.clear()", "s.update([I, I])", "s.clear()", "d = dict(d)",
         "q = deque(L, maxlen=2).copy(); q.append(I)", "q = deque(L, 2); q.appendleft(I)",
         "d[I] = I", "log.debug('%s', L)", "ys = [I, I]; ys.sort()", "ys = [I, I]; ys.reverse()",
+        "d |= {K: I}", "d.update([(K, I)])", "ys = [I]; ys.extend(L)",
         "match o:\n case None: X\n case 1 | 2 if B: X\n case int(a): X",
         "match L:\n case []: X\n case [a, 1]: X\n case [b, *ys, a]: X",
         "match box, B:\n case Box(n=0), True: X\n case Box(n=b), _ as p: X",
@@ -79,7 +86,16 @@ FORMS = {
 }  # fmt: skip
 PROGRAM = """
 import logging
+from bisect import bisect_right
 from collections import deque
+from heapq import nlargest, nsmallest
+from itertools import chain, pairwise, takewhile
+from operator import attrgetter, itemgetter
+from typing import NamedTuple
+
+class Row(NamedTuple):
+    a: int
+    b: int
 
 log = logging.getLogger("program")
 

@@ -9,7 +9,7 @@ import pytest
 
 from ionian.conformance.refactor_check.proof import Status, summary_of
 from ionian.model_check.symbolic.coverage.errors import Errors
-from ionian.model_check.symbolic.coverage.exclusions import Excluded, Guard
+from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import prover, runner
 from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
@@ -21,7 +21,7 @@ EXCLUSIONS = {
     "sharing": Excluded(off={"shared": 0}, holders="Tally", functions="*:share_*"),
     "errors": Excluded(errors=True),
     "the import": Excluded(imports=True),
-    "a guard": Excluded(guard=Guard("*:Tally.clear", "self.count < -7")),
+    "properties": Excluded(properties=True),
 }
 NEVER, HARM = "self.count < 0", "self.items.clear()"
 SHARE = f"def share_all(self): {HARM}"
@@ -58,7 +58,9 @@ def named_lines(proof):
         (f"{NEVER} and {HARM}  # here", ""),
         (f"[{HARM} for _ in ()]  # here", ""),
         (f"later = lambda: {HARM}  # here", ""),
-        (f"if {NEVER}: return  # here", ""),
+        (f"if {NEVER}: return {HARM}  # here", ""),
+        ("item += act(self)", f"def act(self):\n    if {NEVER}: return 1  # here\n    return 0"),
+        ("pass", f"class Box:\n    @property\n    def size(self): {HARM}  # here"),
         (f"if False: {HARM}  # here", ""),
         (f"try: item += 1\nexcept KeyError: {HARM}  # here", ""),
         (
@@ -132,7 +134,13 @@ def test_unreached_code_is_named(prove, add, more):
         ("pass", SHARE),
         (f"x = Box()\nx.is_on = self.shared > 0\nif x.is_on: {HARM}", "class Box: pass"),
         ("pass", "def limit(): return 3\nLIMIT = limit()"),
-        ("if self.count < -7: return", ""),
+        (f"if {NEVER}: return", ""),
+        (f"if not {NEVER}:\n    if item: item += 1", ""),
+        (
+            "item += on(self)",
+            f"def on(self):\n    if {NEVER}: return False\n    return self.count > 3",
+        ),
+        ("pass", "class Box:\n    @property\n    def size(self): return len(self.items)"),
         ("if fault := mode(self): raise ValueError(fault)", MODE),
         ("fault = mode(self)\nif fault: raise ValueError(fault)", MODE),
         ("for f in MODES:\n    if f(self): raise ValueError", f"{MODE}\nMODES = (mode,)"),
@@ -160,12 +168,6 @@ def test_a_table_is_followed_into_another_module(tmp_path, table, use):
     mode = functions[0].tree
     is_excused = mode in Errors(Names(functions)).found_in(mode)
     assert is_excused == ((table, use) == ("MODES", "assert f(t)"))
-
-
-def test_a_guard_excludes_one_branch(prove):
-    guard = f"if {NEVER}: return\n"
-    assert prove(clear=guard)
-    assert len(prove(clear=guard * 2).gaps) == 1
 
 
 def test_the_cache_the_report_and_a_comparison_keep_the_proof_open(prove):

@@ -46,6 +46,9 @@ FORMS = {
         "len(some_of(G, s))", "(G + G).count(K)", "sum((g + h + g).count(n) for n in (a, b))",
         "len(filled(iter(G)))", "len(L.copy())", "len(without(S, K))",
         "len([n for n in (m + 1 for m in G) if n > 3])", "read_twice(iter(G))",
+        "counted_in(G, S)", "nlargest(2, L)[-1]", "min(nsmallest(2, [*L, 3]))",
+        "({K: 7} | d)[a]", "(d | {K: 7})[a]", "{**d, K: 7}[b]", "S.isdisjoint(G)",
+        "len(nlargest(I, L))", "S.issuperset(G)", "len(list(chain(g, h)))", "grown(G, d)",
     ],
     "G": ["g", "h", "tuple(S)", "(G + G)"],
     "S": [
@@ -57,6 +60,21 @@ FORMS = {
     "K": ["a", "b"],
 }  # fmt: skip
 PROGRAM = """
+from heapq import nlargest, nsmallest
+from itertools import chain
+
+def counted_in(nodes, others):
+    count = 1
+    for n in nodes:
+        if n in others: count += 1
+    return count
+
+def grown(nodes, d):
+    listed, found = [0], dict()
+    listed.extend(n for n in nodes)
+    found.update(d)
+    return len(listed) + 10 * len(found)
+
 def counted(nodes):
     count = 0
     for _ in nodes: count += 1

@@ -186,7 +186,7 @@ OUT_OF_SCOPE = {
     "quorums other than majorities": ["a part of a listed quorum counts as a quorum"],
 }
 INJECTED = [*[m for m in everyone() if m.package in PROVABLE], *BELIEFS_AND_TIMERS]
-"""The other bugs of `reported_mutants.py` need leases, or are in `test_membership.py`."""
+"""The other bugs of `reported_mutants.py` are in `test_leases.py` and `test_membership.py`."""
 CASES = [
     (package, call, name)
     for package, table in (("raft", IN_RAFT), ("paxos", IN_PAXOS))

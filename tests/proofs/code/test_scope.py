@@ -128,10 +128,21 @@ def test_two_ballots_must_not_share_their_set_of_voters(monkeypatch):
     assert doubt.reason == "Learner._votes holds a container that belongs to others"
 
 
-@pytest.mark.parametrize("options", [{"lease_ticks": 5}, {"id": 2**63, "dynamic_members": True}])
-def test_a_config_outside_is_excluded(options):
-    config = Config(**{"id": 1, "voters": (1,)} | options)
-    assert (is_covered(config), is_excluded(config)) == (False, True)
+def test_a_config_is_covered_or_excluded():
+    leased, large = Config(1, (1,), lease_ticks=5), Config(2**63, (1,), dynamic_members=True)
+    assert (is_covered(leased), is_excluded(leased)) == (True, False)
+    assert (is_covered(large), is_excluded(large)) == (False, True)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("body", "is_proved"), [("self.role", True), ("self.reads.pop()", False)])
+def test_a_new_property_passes_unless_it_has_an_effect(body, is_proved, tmp_path, monkeypatch):
+    file = tmp_path / "core.py"
+    file.write_text(f"class Raft:\n    @property\n    def news(self):\n        return {body}\n")
+    made = {}
+    exec(compile(file.read_text(), file, "exec"), vars(ionian.impl.raft.core), made)
+    monkeypatch.setattr(Raft, "news", made["Raft"].news, raising=False)
+    assert bool(prove_calls("raft", "interface")) == is_proved
 
 
 class Nothing:
@@ -160,7 +171,7 @@ def _report_the_node(start, folder, addresses, pipe):
     """In a process of its own, which ends before it has a node."""
 
     def report(self, config, storage, random, tracer=None, clock=None):
-        pipe.send((config, tracer is None and clock is None))
+        pipe.send((config, tracer is None))
         os._exit(0)
 
     Raft.__init__ = report
@@ -184,9 +195,9 @@ def test_the_nodes_that_users_run_are_covered(start, tmp_path):
         stack.callback(process.kill)
         theirs.close()
         assert ours.poll(120)
-        config, has_no_tracer_or_clock = ours.recv()
+        config, has_no_tracer = ours.recv()
     assert len(config.voters) == 3
     assert is_covered(config)
     assert config.dynamic_members
     assert config.voters == tuple(sorted(config.voters))
-    assert has_no_tracer_or_clock
+    assert has_no_tracer

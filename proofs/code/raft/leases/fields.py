@@ -15,6 +15,10 @@ NOTICED = Parts(Part(int, "index"), Part(int, "term"))
 """What `_last` holds."""
 
 
+READ_BY_CLAUSES = ("end", "old_end", "renew", "_last", "_batches")
+CONSTANTS = ("_clock", "duration", "wait")
+
+
 def table_for(new: Any) -> Table:
     """The shapes, given a new object. Its clock and its durations are found to be constants."""
     batch = BATCH.shape(record_in(type(new), "_batches"), NUMBER, TIME)

@@ -39,6 +39,12 @@ def node_has_its_lease(w: World) -> bool:
     return not_(is_none(w.node.read_lease)) == w.time.has_leases
 
 
+@clause()
+def only_a_leader_replicates(w: World) -> bool:
+    """Only a leader has something to replicate. So no other node renews a lease."""
+    return implies(w.node.to_replicate, w.has_role(Role.LEADER))
+
+
 @clause(rule="wait for old leases")
 def wait_is_the_specs(w: World) -> Facts:
     """A node waits for the entry that the spec has noticed, and long enough for any drift."""

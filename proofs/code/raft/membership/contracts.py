@@ -14,7 +14,7 @@ from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.proving.obligations import result, run_test
 from ionian.model_check.symbolic.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
-from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.constants import alike, frozen
 from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.spec.quorums import Support
 from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
@@ -91,15 +91,35 @@ def quorums(nodes: int) -> None:
     has_them = _holds_just(ids, voters.nodes, groups.deciding)
     now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
     now.run.claim(_QUORUM, voters.majority == groups.voters.size() // 2 + 1)
+    _claim_private_fields(ids, groups, voters)
     if flag("asks for a quorum"):
         _is_quorum(ids, groups, voters)
     else:
         _reached_by_quorum(ids, groups, voters)
 
 
+def _claim_private_fields(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
+    """A new method may read these on the summary. Another meaning is no bug, so no replay asks."""
+    if not now.is_symbolic or not (hasattr(Voters, "_ids") and hasattr(Voters, "_old")):
+        return
+    old = resolve(voters._old)
+    has_the_old = not_(groups.old_voters.is_filled())
+    if old is not None:
+        has_the_old = type(old) is Voters and all_of(
+            groups.old_voters.is_filled(),
+            alike(old, result(Voters, ids_in(ids, groups.old_voters))),
+        )
+    is_right = all_of(_holds_just(ids, voters._ids, groups.voters.flags), has_the_old)
+    now.run.claim("`Voters` keeps its voters in `_ids`, and the old ones in `_old`.", is_right)
+
+
 def _is_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
     some: Collection[int] = SetOf(ids).any("supporters")
-    some = frozen(Listed.any(ids, "listed").as_list() if flag("is a list") else some)
+    is_a_list = flag("is a list")
+    some = Listed.any(ids, "listed").as_list() if is_a_list else some
+    if flag("is immutable"):
+        some = result(tuple if is_a_list else frozenset, some)
+    some = frozen(some)
     flags = formulas.flags_of(ids, some)
     is_quorum = result(voters.is_quorum, some, quietly=False)
     if not formulas.is_exact(groups):

@@ -1,11 +1,21 @@
-"""Byte strings that begin with a configuration.
+"""How the proof sees a configuration within a command or a snapshot, without modelling bytes.
 
-A symbolic string is only its rank (`../byte_strings.py`). Any of those that begin with the mark may
-be *marked*: they hold a configuration. Others lie before, between and after them. Functions of the
-rank give the configuration a number, and say what follows it, which may be marked again. Functions
-of that number say which watched ids each group has, and count its unseen ones. So two strings agree
-if their numbers are equal. In a replay,
-`impl/raft/members.py` reads the real bytes.
+The core stores members inside ordinary byte strings: a mark, four groups of ids, then anything.
+`MARK + b"1,2,3;;4;;" + state` is a snapshot with the voters 1, 2 and 3 and the learner 4. Z3 is
+slow with strings, and the code only ever asks a few questions of one: how it compares with
+another, whether it holds members, which ones, and what follows them.
+
+So a symbolic string is one integer, its rank among all strings (`../byte_strings.py`), and each
+question is an unknown function of that rank. For the snapshot above, with a rank r:
+
+    matches(r)                     true: it is *marked*. Strings that are not lie on both sides.
+    h = number of the members(r)   equal numbers mean equal members
+    0 in voters(h), ...            whether each watched id is in each group
+    unseen nodes in voters(h)      how many other ids that group has
+    rank after the members(r)      the rank of `state`, which may itself be marked
+
+The proof holds for all such functions, and so for the real ones. For a counterexample, `plain`
+turns Z3's choices back into real bytes, which `impl/raft/members.py` then reads.
 """
 
 from __future__ import annotations

@@ -91,8 +91,11 @@ def own_attribute(cls: type, thing: object, name: str) -> object:
     found = vars(cls).get(name)
     if isinstance(found, property):
         return hooks.callee(found.fget)(thing)
+    if isinstance(found, staticmethod | classmethod):
+        return getattr(cls, name)
     if not isinstance(found, FunctionType):
-        raise Undecided(f"`.{name}` of {cls.__name__} has no model")
+        advice = f"compute it in a method or a property of {cls.__name__}"
+        raise Undecided(f"the field `{name}` of {cls.__name__} has no model", advice)
     return _Bound(found, thing)
 
 
@@ -138,7 +141,7 @@ class AnyMembers(Term):
 
 
 class AnyVoters(Term):
-    """The summary of `Voters`. Its methods are those of that class."""
+    """The summary of `Voters`. Other methods run unchanged."""
 
     __slots__ = ()
     stands_for = Voters
@@ -152,6 +155,15 @@ class AnyVoters(Term):
     def nodes(self) -> tuple[int, ...]:
         """The voters and the old voters, in an unknown order."""
         return _group(_encoding().union(string_in(self), 2))
+
+    def __getattr__(self, name: str) -> Any:
+        has_both = hasattr(Voters, "_ids") and hasattr(Voters, "_old")
+        if name == "_ids" and has_both:
+            return _group(_groups(self).voters)
+        if name == "_old" and has_both:
+            old = _groups(self).old_voters
+            return _voters(_group(old)) if old.is_filled() else None
+        return own_attribute(Voters, self, name)
 
     @property
     def majority(self) -> int:
@@ -195,7 +207,8 @@ def _are_ids(nodes: Collection[int]) -> bool:
 
 
 def _supporters(nodes: Collection[int]) -> Flags:
-    _demand(type_of(nodes) in (set, list) and _are_ids(nodes), "a set or a list of ids")
+    is_known = type_of(nodes) in (set, frozenset, list, tuple)
+    _demand(is_known and _are_ids(nodes), "a set, a list or a tuple of ids")
     return flags_of(_encoding().ids, nodes)
 
 

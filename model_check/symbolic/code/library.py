@@ -1,0 +1,102 @@
+"""Models of functions from `heapq`, `itertools` and `operator`, in terms of the built-in ones."""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+import operator
+from collections.abc import Callable
+from functools import partial, reduce
+from typing import Any
+
+from ionian.model_check.symbolic.code.attributes import looked_up
+from ionian.model_check.symbolic.code.calls import with_keywords
+from ionian.model_check.symbolic.code.per_node_calls import is_per_node
+from ionian.model_check.symbolic.code.strings import is_plain
+from ionian.model_check.symbolic.values.choices import as_int, resolve
+from ionian.model_check.symbolic.values.lists import Items, List, is_open
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.streams import Derived, Stream
+from ionian.model_check.symbolic.values.terms import greatest
+
+Callee = Callable[[Any], Any]
+
+
+def getter(function: Any) -> Callable[[object], object]:
+    """What an `itemgetter` or an `attrgetter` does."""
+    kind, keys = function.__reduce__()[:2]
+
+    def one(thing: Any, key: Any) -> object:
+        if kind is operator.itemgetter:
+            return thing[key]
+        return reduce(looked_up, key.split("."), thing)
+
+    return lambda thing: one(thing, *keys) if not keys[1:] else tuple(one(thing, k) for k in keys)
+
+
+def _new_getter(kind: type, *keys: object) -> object:
+    if not is_plain(keys):
+        raise Undecided(f"`{kind.__name__}` of a symbolic value is not modelled", "write a lambda")
+    return kind(*keys)
+
+
+def _first_sorted(
+    callee: Callee, reverse: bool, count: int, values: object, key: Any = None
+) -> Any:
+    if as_int(count) <= 0:
+        return List([])
+    return callee(sorted)(values, key=key, reverse=reverse)[:count]
+
+
+def _pairwise(callee: Callee, values: object) -> Stream:
+    stream = callee(iter)(values)
+    if not stream.is_open():
+        return Stream(itertools.pairwise(stream))
+
+    def pairs(columns: list[Items[object]]) -> Items[object]:
+        (items,) = columns
+        return Items(greatest(items.size - 1, 0), lambda i: (items.read(i), items.read(i + 1)))
+
+    return Stream(Derived(pairs, stream))
+
+
+def _takewhile(callee: Callee, test: object, values: object) -> Stream:
+    stream, passes = callee(iter)(values), callee(test)
+    if not stream.is_open():
+        return Stream(itertools.takewhile(passes, stream))
+
+    def prefix(columns: list[Items[object]]) -> Items[object]:
+        (items,) = columns
+        size = now.run.first(0, items.size - 1, lambda i: not passes(items.read(i)))
+        if size is not None:
+            passes(items.read(size))  # a search also stops where its test raises an error
+        return items if size is None else items.part(0, size)
+
+    # A `make` marks it as computed: Python tests each item only when a loop gets to it.
+    return Stream(Derived(prefix, stream), lambda item: item)
+
+
+def _chain(callee: Callee, *sources: object) -> Stream:
+    parts = list(map(resolve, sources))
+    if not any(is_per_node(part) or is_open(part) for part in parts):
+        return Stream(item for part in parts for item in callee(iter)(part))
+    if not all(getattr(type(part), "stands_for", type(part)) is tuple for part in parts):
+        advice = "write `[*a, *b]`"  # Python would see a later change of the other sources
+        raise Undecided("`chain` of containers of any size is modelled only for tuples", advice)
+    return Stream(reduce(operator.add, parts))
+
+
+def models(callee: Callee) -> dict[int, Callable[..., Any]]:
+    """The model of each function, by its id."""
+    found: dict[object, Callable[..., Any]] = {
+        heapq.nlargest: partial(_first_sorted, callee, True),
+        heapq.nsmallest: partial(_first_sorted, callee, False),
+        itertools.chain: partial(_chain, callee),
+        itertools.pairwise: partial(_pairwise, callee),
+        itertools.takewhile: partial(_takewhile, callee),
+        operator.attrgetter: partial(_new_getter, operator.attrgetter),
+        operator.itemgetter: partial(_new_getter, operator.itemgetter),
+    }
+    keywords = dict.fromkeys((heapq.nlargest, heapq.nsmallest), ("key",))
+    return {id(f): with_keywords(model, keywords.get(f, ())) for f, model in found.items()}
