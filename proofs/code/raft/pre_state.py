@@ -36,6 +36,7 @@ from ionian.proofs.code.raft.scope import OPTIONS
 from ionian.proofs.code.raft.world import (
     Log,
     Snapshots,
+    Variables,
     Watched,
     World,
     durable_raft,
@@ -357,3 +358,5 @@ class PreState:
         for p in w.followers:
             self.spec.write("match_index", (w.me, p.id), p.match_index)
             now.run.define(p.match_index >= 0)
+        for name in Variables.__annotations__:
+            getattr(mine, name)  # paths share the clauses' facts, so all need these same inputs
