@@ -18,6 +18,7 @@ from types import UnionType
 from typing import Any, cast, get_args
 
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
+from ionian.model_check.symbolic.code.loops import sum_of_generator
 from ionian.model_check.symbolic.code.per_node_calls import (
     from_keys,
     is_per_node,
@@ -171,6 +172,8 @@ def _first_items(items: Items[int], count: int) -> int:
 
 def _sum(values: Any, start: int = 0) -> int:
     values = resolve(values)
+    if type(values) is Stream and (total := sum_of_generator(values, start)) is not None:
+        return total
     if isinstance(values, Table) or (type(values) is Stream and not values.is_open()):
         cases = values.cases()
         if all(type(item) in _NUMBERS for _, item in cases):
@@ -313,6 +316,8 @@ def _bisect(plain: Any) -> Any:
             if size is not None:
                 return size
         place = number("place of a bisection", lo, items.size)
+        if key is not None and type(values) is not Range:
+            items, key = Stream(values, rank).take(), None
         if key is None:
             # A bisection ends between such neighbours, even if the list is not sorted.
             now.run.define(any_of(place == lo, before(items.read(place - 1), wanted)))

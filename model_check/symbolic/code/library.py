@@ -98,5 +98,5 @@ def models(callee: Callee) -> dict[int, Callable[..., Any]]:
         operator.attrgetter: partial(_new_getter, operator.attrgetter),
         operator.itemgetter: partial(_new_getter, operator.itemgetter),
     }
-    keywords = dict.fromkeys((heapq.nlargest, heapq.nsmallest), ("key",))
+    keywords: dict[object, tuple[str]] = dict.fromkeys((heapq.nlargest, heapq.nsmallest), ("key",))
     return {id(f): with_keywords(model, keywords.get(f, ())) for f, model in found.items()}

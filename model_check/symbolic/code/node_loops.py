@@ -27,7 +27,9 @@ class Target:
 class Filling:
     """The body of a loop whose iterations end by adding at most one item to a container."""
 
-    def __init__(self, loop: ast.For) -> None:
+    def __init__(self, loop: ast.For, only: Target | None = None) -> None:
+        """With `only`, the branches that add to another container skip their item."""
+        self._only = only
         self._targets: set[Target] = set()
         self._is_plain = not (loop.orelse or has(_NO_PART_OF_AN_ITEM, *loop.body))
         self._is_plain &= not needs_its_frame(*loop.body)
@@ -38,12 +40,13 @@ class Filling:
         self._end_with_return(self.body, is_last=True)
 
     @property
-    def target(self) -> Target | None:
-        """The container that the loop fills; None if the loop has another form."""
-        if len(self._targets) != 1 or has(ast.Continue, *self.body):
-            return None
-        (found,) = self._targets
-        return None if found.name in _names_within(self.body) else found
+    def targets(self) -> list[Target]:
+        """The containers that the loop fills; none if the loop has another form."""
+        names = {each.name for each in self._targets}
+        if len(names) < len(self._targets) or has(ast.Continue, *self.body):
+            return []
+        found = sorted(self._targets, key=lambda each: each.name)
+        return [] if names & _names_within(self.body) else found
 
     def _end_with_return(self, body: list[ast.stmt], is_last: bool) -> None:
         for statement in body:
@@ -80,7 +83,10 @@ class Filling:
 
     def _add(self, body: list[ast.stmt], target: Target, item: ast.expr) -> None:
         self._targets.add(target)
-        body[-1] = ast.copy_location(ast.Return(ast.Tuple([item], ast.Load())), body[-1])
+        is_other = self._only not in (None, target)
+        self.may_skip |= is_other
+        found = None if is_other else ast.Tuple([item], ast.Load())
+        body[-1] = ast.copy_location(ast.Return(found), body[-1])
 
 
 def _is_an_effect(node: ast.AST) -> bool:

@@ -60,6 +60,7 @@ def _sorted(rows: Rows, *, key: object = None, reverse: object = False) -> PerNo
 
 
 def _pair(item: object) -> tuple[object, object]:
+    item = resolve(item)
     if type(item) is not tuple or len(item) != 2:
         refuse("this dict")
     return item
@@ -149,8 +150,10 @@ def with_per_node_containers(
     return call
 
 
-def fills(into: object, source: object, kind: str) -> bool:
-    """Whether `collected` is for this loop."""
+def fills(into: object, source: object, kind: str, is_alone: bool = True) -> bool:
+    """Whether `collected` is for this loop. It reads the source once for each container."""
+    if not is_alone and type(resolve(source)) is Stream:
+        return False
     kinds = {"list": (List,), "set": (Set,), "dict": (Dict,), "int": (int, Int)}
     return type(into) in kinds[kind] and is_per_node(resolve(source))
 
@@ -191,4 +194,4 @@ def _grown(into: List | Set | Dict, read: Callable[[], Rows]) -> PerNodeContaine
     rows = read()
     if isinstance(before, Set):
         return PerNodeSet(as_set(rows)).union(before)
-    return before | _dict(rows) if isinstance(before, Dict) else PerNodeList(rows) + before
+    return _dict(rows).__ror__(before) if isinstance(before, Dict) else PerNodeList(rows) + before

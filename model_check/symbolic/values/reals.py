@@ -84,7 +84,7 @@ def always(claim: z3.BoolRef) -> bool:
 class Timing:
     """The durations of a path. By default it has none."""
 
-    def __init__(self, ticks: int | None = None, needed: z3.ArithRef = TICKS) -> None:
+    def __init__(self, ticks: object = None, needed: z3.ArithRef = TICKS) -> None:
         """`ticks` is the input for TICKS. `needed` is a formula that is at least as large."""
         self._ticks, self._needed = ticks, needed
         self.needed = cast("float", terms.variable(Real, "the needed duration"))
@@ -169,7 +169,7 @@ def calculate(operate: Operator, left: object, right: object) -> object:
     left, right = timing.as_time(left), timing.as_time(right)
     if operate is operator.truediv and (type(right) is not float or not right):
         raise Undecided("a time may be divided only by a constant other than 0")
-    if operate is operator.mul and type(left) is type(right) is Real:
+    if operate is operator.mul and {type(left), type(right)} == {Real}:
         raise Undecided("a time may be multiplied only by a constant")
     return make(Bool if is_a_test else Real, operate, left, right)
 

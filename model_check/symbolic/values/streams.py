@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from types import FrameType, GeneratorType
 from typing import Self, TypeVar, cast
 
 from ionian.model_check.symbolic.values.choices import Case, as_int, joined, truth
@@ -95,6 +96,13 @@ class Stream(Lazy):
     def _streams(self) -> list[Stream]:
         bases = self.source.bases if type(self.source) is Derived else ()
         return [self, *[stream for base in bases for stream in base._streams()]]
+
+    def down_to_a_generator(self) -> tuple[list[Stream], FrameType | None]:
+        """The iterators through which it reads one of the code's generators, and its frame."""
+        if type(self.source) is not Stream:
+            return [self], self.source.gi_frame if type(self.source) is GeneratorType else None
+        inner, frame = self.source.down_to_a_generator()
+        return [self, *inner], frame
 
     def is_computed(self) -> bool:
         """Whether a function makes or chooses its items."""

@@ -49,6 +49,7 @@ FORMS = {
         "counted_in(G, S)", "nlargest(2, L)[-1]", "min(nsmallest(2, [*L, 3]))",
         "({K: 7} | d)[a]", "(d | {K: 7})[a]", "{**d, K: 7}[b]", "S.isdisjoint(G)",
         "len(nlargest(I, L))", "S.issuperset(G)", "len(list(chain(g, h)))", "grown(G, d)",
+        "split(d)", "len(by_id(S, d))",
     ],
     "G": ["g", "h", "tuple(S)", "(G + G)"],
     "S": [
@@ -68,6 +69,20 @@ def counted_in(nodes, others):
     for n in nodes:
         if n in others: count += 1
     return count
+
+def split(d):
+    low, high = [], []
+    for n, value in d.items():
+        if value < 2: low.append(n)
+        else: high.append(n)
+    return len(low) + 10 * len(high)
+
+def by_id(nodes, d):
+    found = dict()
+    for n in nodes:
+        if n in d: found[n] = 1
+        else: found[n] = None
+    return found
 
 def grown(nodes, d):
     listed, found = [0], dict()

@@ -47,6 +47,12 @@ def last_taken(rows, x):
         last = rows.pop(0)
     return -1 if last is None else last.b
 
+def up_to(x):
+    n = 0
+    while n < x:
+        yield n
+        n += 1
+
 def change_later(rows, x):
     row = Row(x, x)
     rows.append(row)
@@ -64,6 +70,8 @@ OF_RECORDS = [
     "len([row for row in rows if row.a <= x])",
     "[row.b for row in rows if row.a > x][0]",
     "last_taken(rows, x), len(rows)",
+    "bisect_left(rows + [Row(9, 9)], x, lo=1, key=attrgetter('a'))",
+    "sum(2 * n for n in up_to(x))",
     "sorted([row.b for row in rows]) == [row.b for row in rows]",
 ]
 
@@ -93,7 +101,10 @@ class Popping(Frame):
         self.rows = rows
 
     def for_last_round(self, names):
-        return self
+        return self if "rows" in names else None
+
+    def while_loop(self):
+        return Frame()
 
     def forget(self, is_while):
         items = items_of(self.rows)
@@ -139,7 +150,8 @@ def test_the_comparison_finds_a_wrong_result(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    "expression", ["change_later(rows, x)", "len([row for row in rows if row.b == 1])"]
+    "expression",
+    ["change_later(rows, x)", "list(up_to(x))", "len([row for row in rows if row.b == 1])"],
 )
 def test_what_a_list_of_any_length_cannot_follow_is_refused(expression, tmp_path):
     with (

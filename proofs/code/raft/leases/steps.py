@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any
+from typing import Any, cast
 
 from ionian.impl.raft import Role
 from ionian.model_check.symbolic.code.loops import Frame
@@ -61,7 +61,7 @@ class TakingBatches(Frame):
     """An iteration may remove the first batches, and set `end`. The last one sets it for good."""
 
     def __init__(self, lease: Shaped) -> None:
-        self._lease: Any = lease.thing
+        self._lease = cast("Any", lease.thing)
         self._end = lease.table["end"]
         self._before = items_of(self._lease._batches)
 

@@ -29,7 +29,7 @@ The modules:
 - `summaries.py`: the summaries of `Members` and `Voters`, with the formulas of `quorums.py`.
   `contracts.py` compares them with the real code.
 - `configurations_summary.py`: the summary of `Configurations`. `configurations_contract.py`
-  compares it with the real class.
+  compares it with the real class, whose lists `layout.py` finds.
 - `state.py`: the spec's configurations, as a log's commands give them.
 - `invariant.py`: the additional clauses. `pre_state.py`: a symbolic state that satisfies them.
 - `obligations.py`: the calls. `refinement.py`: the spec's steps for a membership change.

@@ -11,12 +11,12 @@ from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
-from ionian.model_check.symbolic.shapes import BYTES, NUMBER, ListOf, Objects, Shaped, Table, build
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Objects, Shaped, Table, build
 from ionian.model_check.symbolic.shapes.constants import frozen
 from ionian.model_check.symbolic.shapes.kinds import Scalar
 from ionian.model_check.symbolic.shapes.objects import renew
 from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
-from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
+from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
@@ -31,6 +31,7 @@ from ionian.proofs.code.raft.membership.configurations_summary import (
     rows_in,
 )
 from ionian.proofs.code.raft.membership.encoding import Encoding, is_marked
+from ionian.proofs.code.raft.membership.layout import Layout
 from ionian.proofs.code.raft.membership.summaries import (
     AnyMembers,
     AnyVoters,
@@ -42,8 +43,6 @@ from ionian.proofs.code.raft.pre_state import any_log, columns
 
 _POSITIONS = "positions"
 _FIELDS: Table = {
-    "_indexes": ListOf(NUMBER),
-    "_members": ListOf(Scalar(Members)),
     "index": NUMBER,
     "latest": Scalar(Members),
     "voters": Scalar(Voters),
@@ -56,25 +55,26 @@ class _Table:
     """A real object. The Frame of a loop and the calls share it."""
 
     def __init__(self, encoding: Encoding) -> None:
-        self.encoding = encoding
+        self.encoding, self.layout = encoding, Layout.of_the_code()
+        self._fields = {**self.layout.shapes(), **_FIELDS}
         self.objects = Objects(encoding.ids)
         self.real = self._new = result(Configurations, decoded(encoding.first).voters)
 
     @property
     def shaped(self) -> Shaped:
-        return Shaped(self.real, _FIELDS, self._new)
+        return Shaped(self.real, self._fields, self._new)
 
     def become_any(self, rows: Rows) -> None:
         """Any object with these rows. A further field, such as a counter, has any value."""
-        given = _any_fields("lists") if now.is_symbolic else plain_fields(rows)
-        self.real = self.objects.any(frozen(self._new), _FIELDS, "", **given)
+        given = _any_fields("lists", self.layout) if now.is_symbolic else plain_fields(rows)
+        self.real = self.objects.any(frozen(self._new), self._fields, "", **given)
         if now.is_symbolic:
             self.assume(rows)
 
     def has(self, rows: Rows) -> Facts:
         """Whether the lists hold exactly these rows, and the other fields repeat the last."""
         real, agree = self.real, self.encoding.agree
-        indexes, members = items_of(real._indexes), items_of(real._members)
+        indexes, members = self.layout.columns(real)
         size, index = indexes.size, indexes.read
 
         def is_a_row(position: int, _: int) -> bool:
@@ -112,7 +112,7 @@ class _Table:
             now.run.claim(_KEEPS, are_alike)
 
 
-def _any_fields(name: str) -> dict[str, object]:
+def _any_fields(name: str, layout: Layout) -> dict[str, object]:
     size = number(f"len({name})", 1)
     indexes = now.run.function(f"{name}.index", int, _POSITIONS)
     strings = now.run.function(f"{name}.members", bytes, _POSITIONS)
@@ -122,8 +122,7 @@ def _any_fields(name: str) -> dict[str, object]:
         return indexes(position)
 
     return {
-        "_indexes": list_of(Items(size, index_at)),
-        "_members": list_of(Items(size, lambda position: AnyMembers.of(strings(position)))),
+        **layout.lists(size, index_at, lambda position: AnyMembers.of(strings(position))),
         "index": index_at(size - 1),
         "latest": AnyMembers.of(strings(size - 1)),
         "voters": AnyVoters.of(strings(size - 1)),
@@ -153,7 +152,7 @@ class _Storing(Frame):
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         self._done = number("rounds so far", 0, self._rounds)
-        fields = _any_fields("stored").items()
+        fields = _any_fields("stored", self._table.layout).items()
         free = {renew(self._table.real, name, value) for name, value in fields}
         free |= self._table.objects.forget(self._table.shaped, "")
         now.path.universals.clear()  # those about the earlier lists would only cost time

@@ -12,6 +12,7 @@ import inspect
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from itertools import pairwise
+from types import MemberDescriptorType
 from typing import Any, NoReturn, cast
 
 from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
@@ -29,6 +30,7 @@ from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft.membership.encoding import is_marked
+from ionian.proofs.code.raft.membership.layout import Layout
 from ionian.proofs.code.raft.membership.summaries import (
     AnyMembers,
     AnyVoters,
@@ -121,7 +123,7 @@ def plain_fields(rows: Rows) -> dict[str, object]:
     members = [cast("Members", members_in(rows.read(i))) for i in indexes]
     latest = members[-1]
     voters = Voters(latest.voters, latest.old_voters)
-    lists = {"_indexes": indexes, "_members": members}
+    lists = Layout.of_the_code().lists(len(indexes), indexes.__getitem__, members.__getitem__)
     return {**lists, "index": rows.last, "latest": latest, "voters": voters}
 
 
@@ -135,7 +137,7 @@ def rows_in(table: Configurations | AnyConfigurations) -> Rows:
             return terms.make(Bytes, _at_row, term, index)
 
         return Rows(read, first, last)
-    indexes, members, latest = table._indexes, table._members, table.latest
+    (indexes, members), latest = Layout.of_the_code().plain_columns(table), table.latest
     rises = len(indexes) == len(members) and all(a < b for a, b in pairwise(indexes))
     now.run.claim(IN_ORDER, rises and (indexes[-1:], members[-1:]) == ([table.index], [latest]))
     now.run.claim(IN_ORDER, alike(table.voters, Voters(latest.voters, latest.old_voters)))
@@ -187,14 +189,14 @@ class AnyConfigurations(hooks.Trusted):
     __bool__ = __eq__ = __hash__ = __repr__ = _refuse
 
     def __getattr__(self, name: str) -> object:
-        if name in ("_indexes", "_members"):
-            return Opaque()
         if name == "index":
             return rows_in(self).last
         if name == "latest":
             return getattr(self, _FIELD)[-1]
         if is_summarized(name):
             return _Summary(self, name)
+        if isinstance(vars(Configurations).get(name), MemberDescriptorType) and name[0] == "_":
+            return Opaque()
         return own_attribute(Configurations, self, name)
 
 
@@ -285,7 +287,7 @@ class Methods(hooks.Trusted):
 def describe(table: Configurations) -> str:
     """The configurations in a replay."""
     lines = []
-    for index, members in zip(table._indexes, table._members, strict=False):
+    for index, members in zip(*Layout.of_the_code().plain_columns(table), strict=False):
         groups = [f"{name} {group}" for name, group in vars(members).items() if group]
         lines.append(f"from index {index}: {', '.join(groups)}")
     return "\n".join(lines)

@@ -1,0 +1,75 @@
+"""Where the real `Configurations` keeps its rows: in two parallel lists, or in one of records."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.impl.raft import Members
+from ionian.impl.raft.configurations import Configurations
+from ionian.model_check.symbolic.shapes import NUMBER, ListOf, Shape, UnknownField
+from ionian.model_check.symbolic.shapes.kinds import Scalar
+from ionian.model_check.symbolic.shapes.records import Part, Parts
+from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
+from ionian.model_check.symbolic.values.records import is_record
+from ionian.model_check.symbolic.values.run import running
+from ionian.model_check.symbolic.values.writes import fields_of
+
+_ROW = Parts(Part(int, "index"), Part(Members, "member"))
+_MEMBERS = Scalar(Members)
+
+
+@dataclass(frozen=True)
+class Layout:
+    """The names of the lists. With records, both names are the same."""
+
+    indexes: str
+    members: str
+    record: type | None = None
+
+    @classmethod
+    def of_the_code(cls) -> Layout:
+        """A new object shows it, because that has one row."""
+        with running(None):
+            fields = fields_of(Configurations((1,))).items()
+        first = {type(v[0]): (name, v[0]) for name, v in fields if type(v) is list and v}
+        if int in first and Members in first:
+            return cls(first[int][0], first[Members][0])
+        for kind, (name, item) in first.items():
+            if kind is not Members and is_record(item):
+                return cls(name, name, kind)
+        raise UnknownField(Configurations, "", "Configurations has no list of its members")
+
+    def shapes(self) -> dict[str, Shape]:
+        """The shape of each list."""
+        if self.record is None:
+            return {self.indexes: ListOf(NUMBER), self.members: ListOf(_MEMBERS)}
+        return {self.indexes: ListOf(_ROW.shape(self.record, NUMBER, _MEMBERS))}
+
+    def lists(
+        self, size: int, index: Callable[[int], int], members: Callable[[int], Members]
+    ) -> dict[str, object]:
+        """The lists with these rows."""
+        if (record := self.record) is None:
+            return {
+                self.indexes: list_of(Items(size, index)),
+                self.members: list_of(Items(size, members)),
+            }
+        rows = Items(size, lambda i: _ROW.any(record, "row", (index(i), members(i))))
+        return {self.indexes: list_of(rows)}
+
+    def columns(self, table: Configurations) -> tuple[Items[Any], Items[Any]]:
+        """The index and the members of each row."""
+        indexes, members = (items_of(getattr(table, name)) for name in (self.indexes, self.members))
+        if self.record is None:
+            return indexes, members
+        size, read = indexes.size, indexes.read
+        return Items(size, lambda i: _ROW.of(read(i))[0]), Items(
+            size, lambda i: _ROW.of(read(i))[1]
+        )
+
+    def plain_columns(self, table: Configurations) -> tuple[list[int], list[Members]]:
+        """The same, in a replay."""
+        indexes, members = self.columns(table)
+        return list_of(indexes), list_of(members)
