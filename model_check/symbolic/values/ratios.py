@@ -14,6 +14,9 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Symbolic, number
 
+RANK = "rank of "
+"""The inputs of ratios begin so. Their usual values are huge."""
+
 
 def rank_of(value: float) -> int:
     """How many floats lie from 0 up to a value. Their bits have the same order as they do."""
@@ -59,5 +62,5 @@ give_arithmetic(Ratio, lambda _: quantity(DRIFT))
 
 def share(name: str) -> float:
     """An arbitrary ratio."""
-    rank = number(f"rank of {name}")
+    rank = number(RANK + name)
     return cast("float", Ratio(rank)) if now.is_symbolic else with_rank(rank)

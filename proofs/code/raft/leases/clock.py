@@ -12,7 +12,7 @@ from ionian.model_check.symbolic.spec.state import State
 from ionian.model_check.symbolic.values import reals
 from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, implies, ite, number
+from ionian.model_check.symbolic.values.terms import all_of, any_of, ite, number
 
 
 def needed_wait(ticks: Any, drift: Any) -> Any:
@@ -51,7 +51,7 @@ class Time:
         wait = needed_wait(reals.USUAL_TICKS, reals.USUAL_DRIFT)
         has_the_drift = drift.rank == rank_of(reals.USUAL_DRIFT)
         is_usual = all_of(self.lease == reals.USUAL_TICKS, has_the_drift, self.wait == wait)
-        return [implies(self.has_leases, is_usual), self.lease == 0]
+        return [any_of(is_usual, all_of(self.lease == 0, drift.rank == 0)), self.lease == 0]
 
     @property
     def has_leases(self) -> bool:
