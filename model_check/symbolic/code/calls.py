@@ -317,7 +317,7 @@ def _bisect(plain: Any) -> Any:
                 return size
         place = number("place of a bisection", lo, items.size)
         if key is not None and type(values) is not Range:
-            items, key = Stream(values, rank).take(), None
+            items, key = _keys_of(items, cast("Items[int]", Stream(values, rank).take())), None
         if key is None:
             # A bisection ends between such neighbours, even if the list is not sorted.
             now.run.define(any_of(place == lo, before(items.read(place - 1), wanted)))
@@ -328,6 +328,14 @@ def _bisect(plain: Any) -> Any:
         return place
 
     return model
+
+
+def _keys_of(items: Items[object], keys: Items[int]) -> Items[int]:
+    def read(position: int) -> int:
+        items.read(position)  # what is known of the whole item is then used there
+        return keys.read(position)
+
+    return Items(items.size, read)
 
 
 def _tuple(given: Iterable[object] = ()) -> Iterable[object]:

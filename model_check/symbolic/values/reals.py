@@ -33,6 +33,7 @@ USUAL_TICKS, USUAL_DRIFT = 2, 0.5
 _COMPARISONS = (operator.eq, operator.ne, operator.lt, operator.le, operator.gt, operator.ge)
 _LARGEST_CONSTANT = 2**20
 _SECONDS = 10
+_ONLY_TIMES = "use integers for anything but times"
 
 
 class Real(Term):
@@ -108,6 +109,10 @@ class Timing:
         is_linear = z3.is_true(z3.simplify(value.z == low + slope * ticks, arith_lhs=True))
         return z3.simplify(low + slope * TICKS) if is_linear else None
 
+    def is_a_duration(self, number: object) -> bool:
+        """Whether a symbolic integer is one of the durations."""
+        return number is self._ticks or self.formula_of(number) is not None
+
     def as_time(self, value: object) -> float:
         """A term or a plain number, for a sum or a comparison with a time."""
         if isinstance(value, Quantity):
@@ -116,10 +121,8 @@ class Timing:
             return cast("float", value)
         if not isinstance(value, Term):
             return _constant(value)
-        if value is not self._ticks and self.formula_of(value) is None:
-            raise Undecided(
-                f"arithmetic with a float and this {value.stands_for.__name__} is not modelled"
-            )
+        if not self.is_a_duration(value):
+            raise Undecided("arithmetic with a float is not modelled", _ONLY_TIMES)
         return cast("float", make(Real, z3.ToReal, value))
 
     def with_float(self, operate: Operator, number: Term, plain: float, swap: bool) -> object:

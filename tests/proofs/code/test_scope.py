@@ -140,7 +140,11 @@ def test_a_new_property_passes_unless_it_has_an_effect(body, is_proved, tmp_path
     file = tmp_path / "core.py"
     file.write_text(f"class Raft:\n    @property\n    def news(self):\n        return {body}\n")
     made = {}
-    exec(compile(file.read_text(), file, "exec"), vars(ionian.impl.raft.core), made)
+    exec(
+        compile(file.read_text(), file, "exec", dont_inherit=True),
+        vars(ionian.impl.raft.core),
+        made,
+    )
     monkeypatch.setattr(Raft, "news", made["Raft"].news, raising=False)
     assert bool(prove_calls("raft", "interface")) == is_proved
 
