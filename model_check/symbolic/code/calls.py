@@ -314,6 +314,7 @@ def _bisect(plain: Any) -> Any:
         if not lo and type(values) is not Range and (key or is_record(items.read(INDEX))):
             size = passing_prefix(items, lambda item: before(rank(item), wanted))
             if size is not None:
+                items.read(size - 1)  # so that what is known of this neighbour is used
                 return size
         place = number("place of a bisection", lo, items.size)
         if key is not None and type(values) is not Range:
