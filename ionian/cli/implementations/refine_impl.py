@@ -156,7 +156,7 @@ def refine_impl(
 
     \b
     ionian refine impl raft --against HEAD           checks uncommitted changes
-    ionian refine impl raft                          takes about a minute
+    ionian refine impl raft                          the full test
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
 
     Exit status: 0 conforms or unchanged, 1 diverges, refuted or differs, 2 usage error, 3
