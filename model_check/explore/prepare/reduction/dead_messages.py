@@ -19,6 +19,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property, lru_cache, partial
+from types import EllipsisType
 from typing import Any, NamedTuple, TypeAlias, TypeVar
 
 import numpy as np
@@ -409,12 +410,15 @@ class Situations:
         for number, field in enumerate(analysis.fields):
             if field.key in self.given:
                 of_fields[number] = analysis._values(field.type).index(self.given[field.key])
-        own = statuses[*of_fields, ...]
+        rows: list[int | slice | EllipsisType] = [*of_fields, ...]
+        own = statuses[tuple(rows)]
         sizes = [len(axis) for axis in self._axes]
         found = self._statuses().T.reshape((*own.shape[: own.ndim - len(self.named)], *sizes))
         # Two names may denote one cell. Only the diagonal of their axes then describes a state.
         places = np.indices(sizes, sparse=True)
-        own[..., *(places[self.cells.index(cell)] for cell in self.named)] = found
+        of_cells = [places[self.cells.index(cell)] for cell in self.named]
+        index: list[EllipsisType | npt.NDArray[np.int_]] = [..., *of_cells]
+        own[tuple(index)] = found
 
     def _statuses(self) -> Statuses:
         """A row for each of the contents, and a column for each message."""
