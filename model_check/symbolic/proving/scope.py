@@ -158,8 +158,10 @@ class Scope:
         """The obligation that there is no unknown part. Raises Undecided."""
         if now.is_symbolic:
             now.path.search.dependencies.add(EVERYTHING)
-        for part, source in self.unknown_parts().items():
-            if _is_harmless(source, self.inner_class):
+        unknown = self.unknown_parts()
+        for part, source in unknown.items():
+            is_new = part.partition("(")[0] in unknown  # not a new keyword of a proved call
+            if is_new and _is_harmless(source, self.inner_class):
                 continue
             reason = f"`{part}` is public, but neither proved nor excluded"
             advice = f"name it in {short_path(self.file)}, with an obligation or as an exclusion"

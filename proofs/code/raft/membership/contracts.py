@@ -91,16 +91,16 @@ def quorums(nodes: int) -> None:
     has_them = _holds_just(ids, voters.nodes, groups.deciding)
     now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
     now.run.claim(_QUORUM, voters.majority == groups.voters.size() // 2 + 1)
-    _claim_private_fields(ids, groups, voters)
     if flag("asks for a quorum"):
         _is_quorum(ids, groups, voters)
     else:
         _reached_by_quorum(ids, groups, voters)
+        _claim_private_fields(ids, groups, voters)
 
 
 def _claim_private_fields(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
     """A new method may read these on the summary. Another meaning is no bug, so no replay asks."""
-    if not now.is_symbolic or not (hasattr(Voters, "_ids") and hasattr(Voters, "_old")):
+    if not now.is_symbolic or not summaries.has_usual_fields():
         return
     old = resolve(voters._old)
     has_the_old = not_(groups.old_voters.is_filled())

@@ -23,7 +23,7 @@ from ionian.model_check.symbolic.values.clusters import Subset
 from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer, ids_in
 from ionian.model_check.symbolic.values.rows import as_set
-from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import elements_of
 from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies
@@ -140,6 +140,13 @@ class AnyMembers(Term):
         return _encoding().encoded(string_in(self))
 
 
+def has_usual_fields() -> bool:
+    """Whether `Voters` seems to have `_ids` and `_old`. If so, its contract claims their values."""
+    with running(None):
+        sample = Voters((2, 1), (3,))
+    return getattr(sample, "_ids", None) == (2, 1) and type(getattr(sample, "_old", None)) is Voters
+
+
 class AnyVoters(Term):
     """The summary of `Voters`. Other methods run unchanged."""
 
@@ -157,10 +164,9 @@ class AnyVoters(Term):
         return _group(_encoding().union(string_in(self), 2))
 
     def __getattr__(self, name: str) -> Any:
-        has_both = hasattr(Voters, "_ids") and hasattr(Voters, "_old")
-        if name == "_ids" and has_both:
+        if name == "_ids" and has_usual_fields():
             return _group(_groups(self).voters)
-        if name == "_old" and has_both:
+        if name == "_old" and has_usual_fields():
             old = _groups(self).old_voters
             return _voters(_group(old)) if old.is_filled() else None
         return own_attribute(Voters, self, name)
