@@ -43,7 +43,7 @@ class Answering(Frame):
         held = {id(case) for value in names.values() for _, case in cases_of(value)}
         if not any(id(lease) in held for lease in self.w.leases):
             return None
-        return TakingBatches(self.refinement.pre_state.shaped()["lease."])
+        return TakingBatches(self.refinement.pre_state.shaped()["lease."], self.w.time)
 
     def check(self) -> None:
         """The spec has all output so far, and the cache is right."""

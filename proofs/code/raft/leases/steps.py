@@ -13,6 +13,7 @@ from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import INDEX, all_of, implies, ite, not_, number
+from ionian.proofs.code.raft.leases.clock import Time
 from ionian.proofs.code.raft.leases.fields import NOTICED
 from ionian.proofs.code.raft.leases.invariant import holds_of
 from ionian.proofs.code.raft.world import World, term_at
@@ -60,7 +61,8 @@ def answer(w: World, index: int, when: bool) -> bool:
 class TakingBatches(Frame):
     """An iteration may remove the first batches, and set `end`. The last one sets it for good."""
 
-    def __init__(self, lease: Shaped) -> None:
+    def __init__(self, lease: Shaped, time: Time) -> None:
+        self._time = time
         self._lease = cast("Any", lease.thing)
         self._end = lease.table["end"]
         self._before = items_of(self._lease._batches)
@@ -72,7 +74,9 @@ class TakingBatches(Frame):
         lease._batches.content = before.part(number("taken batches", 0, before.size), before.size)
         now.run.writes.field(lease, "end")
         lease.end = self._end.any("end so far")
-        return lambda thing, name: thing is lease._batches or (thing is lease and name == "end")
+        # The clock needs no new value: its next reading is any later one anyway.
+        free = {(id(lease._batches), ""), (id(lease), "end"), (id(self._time), "latest")}
+        return lambda thing, name: (id(thing), name) in free
 
     def check(self) -> None:
         """The remaining batches are the last of those before the loop."""
