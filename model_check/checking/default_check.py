@@ -1,7 +1,7 @@
 """`ionian check SPEC` without options: the default scope, then the spec's further small scopes.
 
-A further scope can only add a violation or more coverage. If it does not finish, the verdict of the
-default scope still holds, and says what is missing.
+A further scope can add a violation, an error or more coverage. If it does not finish, the verdict
+of the default scope still holds, and says what is missing.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
-from ionian.spec.language import Protocol, Scope, SpecError
+from ionian.spec.language import IonianError, Protocol, Scope
 
 MAX_SECONDS = 30.0
 """The time limit of each further scope."""
@@ -95,7 +95,7 @@ class DefaultCheckResult(EngineResult):
             **described.to_json(),
             "verdict": self.verdict,
             "stopped": self.stopped or described.stopped,
-            "certified": described.certified and not self.stopped,
+            "certified": bool(self) and all(result.certified for result in self.passed),
             "further_scopes": as_json(self.further),
             "untested_in_all_scopes": list(self.untested_rules),
         }
@@ -130,6 +130,6 @@ def _naming_the_scope(protocol: Protocol, search: Callable[[Protocol, float], Re
     """The user has not chosen this scope, and needs it to reproduce an error."""
     try:
         return search(protocol, MAX_SECONDS)
-    except SpecError as error:
+    except IonianError as error:
         error.args = (f"{error}\nin the scope of: {shlex.join(Origin.of(protocol).arguments())}",)
         raise

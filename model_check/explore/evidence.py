@@ -1,6 +1,6 @@
 """Gives a result its statement, from the request, and its evidence, from the stage `certify`.
 
-So no other stage can widen what a verdict says, or call it certified.
+So no other stage can call a verdict certified, or widen what a certified one says.
 """
 
 from __future__ import annotations

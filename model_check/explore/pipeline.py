@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from ionian.model_check.explore.certify.obligations import Obligations
 from ionian.model_check.explore.certify.stage import certify, expect_certificate
 from ionian.model_check.explore.choose.stage import choose
@@ -27,8 +29,7 @@ def explore(request: Request) -> Result:
     for entry in choose(prepared):
         if not entry.may_follow(failures):
             continue
-        expect_certificate(request.protocol, entry)
-        ending = search(entry, failures)
+        ending = search(entry, failures, partial(expect_certificate, request.protocol, entry))
         if isinstance(ending, ClosedSet):
             ending = certify(obligations, entry, ending)
         if not isinstance(ending, Unsuited):

@@ -39,7 +39,7 @@ class Obligations:
         # The induction begins in the initial states, and needs every assumption checked or proved.
         is_about_request = protocol is self.request.protocol and self.request.start is None
         if is_about_request and all(p in self._requested for p in (*wanted, *invariants)):
-            self._proved.update(names)
+            self._proved.update(p.name for p in wanted if p.name in names)
         return names
 
     @property

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 
 from ionian.model_check.explore.common.contract import AuditError, NotCompilable, Outcome
@@ -21,15 +21,20 @@ from ionian.model_check.shared.process.progress import announce, doing
 from ionian.spec.language import Protocol
 
 
-def search(entry: Entry, failures: Sequence[Failure]) -> Ending:
-    """Run a search. The user learns first why it replaces the ones that have failed."""
+def search(
+    entry: Entry, failures: Sequence[Failure], first: Callable[[], None] = lambda: None
+) -> Ending:
+    """Run a search. The user learns why it replaces the ones that have failed.
+
+    `first` is called before it, under the same limits.
+    """
     for warning in (*_warnings(failures, Cause.METHOD, Cause.REJECTED), *entry.warnings):
         announce(warning)
     slower = "".join(_warnings(failures, Cause.NOT_COMPILABLE))
     if slower:
         announce(slower)
     with doing(slower) if slower else nullcontext():
-        ending = _ending(entry)
+        ending = _ending(entry, first)
     if entry.options.as_written and entry.options.save:
         return _unless_steps_were_skipped(entry.protocol(), ending)
     return ending
@@ -40,11 +45,12 @@ def _warnings(failures: Sequence[Failure], *causes: Cause) -> list[str]:
     return [ending.warning for ending in endings if ending.warning and ending.cause in causes]
 
 
-def _ending(entry: Entry) -> Ending:
+def _ending(entry: Entry, first: Callable[[], None]) -> Ending:
     """The compiler and the audit raise their errors from deep within any search."""
     try:
         protocol = entry.protocol()
         with entry.limit.running():
+            first()
             return entry.search(protocol, entry.options)
     except NotCompilable as error:
         return Unsuited(Cause.NOT_COMPILABLE, error.args[0], error.warning, error)

@@ -1,7 +1,7 @@
-"""The one thread that calls LLVM, while other threads analyze a spec or search its states.
+"""The one thread that compiles with LLVM, while other threads analyze a spec or search its states.
 
 LLVM releases the GIL, so it can use a core that would be idle. More threads would not help, because
-llvmlite allows one call at a time. The main thread never calls it: Ctrl-C between two calls could
+llvmlite allows one call at a time. The main thread never compiles: Ctrl-C between two calls could
 cause memory to be freed twice.
 """
 
@@ -42,8 +42,9 @@ class _Queue:
 
     def start_thread(self) -> None:
         if self.jobs and self.thread is None:
-            self.thread = threading.Thread(target=self._run, name="compiler", daemon=False)
-            self.thread.start()
+            thread = threading.Thread(target=self._run, name="compiler", daemon=False)
+            thread.start()
+            self.thread = thread  # only now, so that the next job tries again after a failure
 
     def _run(self) -> None:
         usual = sys.getswitchinterval()
@@ -60,6 +61,8 @@ class _Queue:
 
     def _next(self) -> Job | None:
         with self.lock:
+            if self.thread is not threading.current_thread():  # its start was interrupted
+                return None
             due = [job for job in self.jobs if job.is_awaited]
             # Python waits for this thread at its exit, so no needless job may begin then.
             if not due and threading.main_thread().is_alive():
@@ -90,5 +93,15 @@ def finish() -> None:
         thread.join()
 
 
+def _hold_idle() -> None:
+    """A forked child would inherit llvmlite's lock, but not the thread that holds it."""
+    _queue.lock.acquire()
+    while _queue.thread is not None:
+        _queue.lock.release()
+        finish()
+        _queue.lock.acquire()
+
+
 if hasattr(os, "register_at_fork"):
-    os.register_at_fork(before=finish)  # a child would inherit llvmlite's lock, but not its owner
+    _release = _queue.lock.release
+    os.register_at_fork(before=_hold_idle, after_in_parent=_release, after_in_child=_release)

@@ -233,6 +233,7 @@ class _Version:
         self._run_seconds = (PATIENCE, cheap_seconds, math.inf)
         self._codes: list[_Code] = []
         """The last one is the best. A worker may still run an earlier one."""
+        self._lowered: dict[str, tuple[str, tuple[str, ...]]] = {}
         self._job: background.Job | None = None
         self._lock = threading.Lock()
         self.waited = 0.0
@@ -262,7 +263,7 @@ class _Version:
     def request(self, level: Level) -> background.Job:
         """The job that provides a level, or else the unfinished one.
 
-        Raises the error of an earlier job, so that no failure in the background is lost.
+        Raises the error of an earlier job, once. The next request tries again.
         """
         if os.environ.get("IONIAN_PROGRAM") == "optimized":
             level = Level.FULL
@@ -270,26 +271,25 @@ class _Version:
             if self._job is not None:
                 if not self._job.ended.done():
                     return self._job
-                self._job.wait()
+                ended, self._job = self._job, None
+                ended.wait()
                 if self._codes[-1].level >= level:
-                    return self._job
-            kept = _Object.cached(self._identity)
+                    self._job = ended
+                    return ended
+            # A function may be replaced between two levels, so key and text are made together.
+            key = f"{_toolchain()}\n{identity(self._function)}\n{self._signature}"
+            kept = _Object.cached(key)
             if kept is not None and kept.level >= level:
                 self._job = background.submit(functools.partial(self._load, kept))
             else:
                 # Lowering needs the GIL in any case, and its errors belong to the caller.
-                self._job = background.submit(functools.partial(self._make, *self._lowered, level))
+                if key not in self._lowered:
+                    self._lowered[key] = lower(self._function, self._signature)
+                make = functools.partial(self._make, key, *self._lowered[key], level)
+                self._job = background.submit(make)
             return self._job
 
-    @functools.cached_property
-    def _identity(self) -> str:
-        return f"{_toolchain()}\n{identity(self._function)}\n{self._signature}"
-
-    @functools.cached_property
-    def _lowered(self) -> tuple[str, tuple[str, ...]]:
-        return lower(self._function, self._signature)
-
-    def _make(self, text: str, results: tuple[str, ...], level: Level) -> None:
+    def _make(self, key: str, text: str, results: tuple[str, ...], level: Level) -> None:
         description = f"{_toolchain()}\n{text}"
         made = _Object.cached(description)
         if made is None or made.level < level:
@@ -298,7 +298,7 @@ class _Version:
                 cache.write(description, made.to_bytes())
         # Signed and unsigned results have the same intermediate code.
         made = replace(made, results=results)
-        cache.write(self._identity, made.to_bytes())
+        cache.write(key, made.to_bytes())
         self._load(made)
 
     def _load(self, machine_code: _Object) -> None:

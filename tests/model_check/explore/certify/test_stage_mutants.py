@@ -138,8 +138,8 @@ def test_prepare_and_choose(name, load_spec, monkeypatch):
 def test_a_search_cannot_certify_itself(ending, load_spec, monkeypatch):
     right = pipeline.search
 
-    def search(entry, failures):
-        closed = right(entry, failures)
+    def search(*given):
+        closed = right(*given)
         closed.outcome.certified = True
         return ending(closed.outcome, closed.audit, closed.certificate)
 

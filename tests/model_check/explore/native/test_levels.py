@@ -114,3 +114,12 @@ def test_signed_and_unsigned_results_do_not_share_an_entry():
     for function in (code.f, code.g):
         compiler.compile_ahead(function, (NUMBER,), Level.CHEAP)
     assert (code.f(-1), code.g(-1)) == (-1, np.uint64(2**64 - 1))
+
+
+def test_a_failure_does_not_last(monkeypatch):
+    function = Entry(double)
+    with monkeypatch.context() as patch:
+        patch.setattr(threading.Thread, "start", lambda _: 1 // 0)
+        with pytest.raises(ZeroDivisionError):
+            function(1)
+    assert function(2) == 4
