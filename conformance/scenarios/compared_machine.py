@@ -6,10 +6,14 @@ A *position* is the number of commands that a state machine has applied.
 
 from __future__ import annotations
 
+import gc
 import reprlib
+from collections import OrderedDict
 from collections.abc import Callable, Sequence
 from contextlib import closing, suppress
+from enum import Enum
 from inspect import isroutine
+from types import ModuleType
 
 from ionian.impl.host.host import CommandLog, StateMachine
 from ionian.impl.runtime.testing.comparing import Seen, View, difference, state_of
@@ -152,12 +156,21 @@ def _difference_without_view(own: StateMachine, faultless: StateMachine) -> str:
 
 
 def _has_opaque_state(machine: StateMachine) -> bool:
-    """Whether an attribute, such as a file or a database, has contents that its copy lacks."""
-    return any(
-        _seen("", value)[""] == type(value).__name__
-        for value in getattr(machine, "__dict__", {}).values()
-        if type(value).__module__.partition(".")[0] not in _WITHOUT_STATE and not isroutine(value)
-    )
+    """Whether any part of the state has contents that its plain copy lacks, as a database does."""
+    parts: list[object] = [machine]
+    seen: set[int] = set()
+    for part in parts:  # the list grows by what each part refers to
+        package = type(part).__module__.partition(".")[0]
+        is_code = isinstance(part, type | Enum | ModuleType) or isroutine(part)
+        if id(part) in seen or is_code or package in _WITHOUT_STATE:
+            continue
+        seen.add(id(part))
+        copy = _seen("", part)[""]
+        if isinstance(part, OrderedDict) or (copy == type(part).__name__ and type(part) is not str):
+            return True
+        if isinstance(copy, dict | list | set):
+            parts += gc.get_referents(part)
+    return False
 
 
 def _content(snapshot: bytes) -> object:

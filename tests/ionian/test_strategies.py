@@ -6,6 +6,7 @@ import re
 import sqlite3
 import threading
 from array import array
+from collections import OrderedDict
 from dataclasses import replace
 from decimal import Decimal
 from pathlib import Path
@@ -288,6 +289,36 @@ def test_a_database_is_compared_beside_other_attributes():
         name = "keys"
 
     assert "the snapshot is" in failure_of(QUIET, machine=Named)
+
+
+def test_a_database_is_compared_within_other_objects():
+    class Nested:
+        __slots__ = ("parts",)
+
+        def __init__(self):
+            self.parts = {"keys": [InSqlite()]}
+
+        def apply(self, command):
+            self.parts["keys"][0].apply(command)
+
+        def snapshot(self):
+            return self.parts["keys"][0].snapshot()
+
+        def restore(self, data):
+            pass
+
+    assert "the snapshot is" in failure_of(QUIET, machine=Nested)
+
+
+def test_the_order_of_an_ordered_dict_is_state():
+    class Reverses(Store):
+        def __init__(self):
+            self.values = OrderedDict()
+
+        def restore(self, data):
+            self.values = OrderedDict(reversed(json.loads(data).items()))
+
+    assert "the snapshot is" in failure_of(QUIET, machine=Reverses)
 
 
 def test_a_view_says_what_is_state():
