@@ -58,7 +58,7 @@ def _leaves(value: Any, path: _Path) -> Iterator[_Path]:
     if type(value) in (dict, list, tuple) and len(path) < _DEPTH and len(value) <= _MAX_PATHS:
         if type(value) is dict:
             items = [(key, value[key]) for key in sorted(k for k in value if type(k) is str)]
-        else:
+        elif type(value) is tuple or not path:  # the items of an inner list are data
             items = list(enumerate(value))
     if not items:
         yield path

@@ -45,7 +45,7 @@ async def visit(
     """Ask the node at an address. Raises NotApplied if it does not answer."""
     endpoints.parse(address)
     try:
-        with closing(await endpoints.dial(address, timeout)) as connection:
+        with closing(await endpoints.dial(address, timeout, dials_again=False)) as connection:
             connection.send(Handshake(_NON_MEMBER, _NON_MEMBER.node, has_log=False))
             roster = (await connection.receive(Handshake, timeout)).roster
             if roster.is_earlier_release:

@@ -10,7 +10,7 @@ import ssl
 from ionian.impl.runtime.network.certificates import TLS, Certificates
 from ionian.impl.runtime.network.connection import BadPeer, Connection
 from ionian.impl.runtime.system.current import system
-from ionian.impl.runtime.system.sockets import Accepted
+from ionian.impl.runtime.system.sockets import Accepted, Place
 from ionian.impl.runtime.tasks import logger
 
 _QUIET_SECONDS = 10.0
@@ -31,6 +31,7 @@ class Endpoints:
         self.certificates = None if tls is None else Certificates(tls, option)
         self._anywhere = insecure or tls is not None
         self._option = option
+        self._late: dict[tuple[str, int], asyncio.Future[list[Place]]] = {}
         self._quiet_until: dict[str, float] = {}
 
     def parse(self, address: object) -> tuple[str, int]:
@@ -59,14 +60,17 @@ class Endpoints:
             raise
         return connection
 
-    async def dial(self, address: str, timeout: float) -> Connection:
-        """Connect to an address. The timeout begins after the name look-up. Raises OSError."""
+    async def dial(self, address: str, timeout: float, *, dials_again: bool = True) -> Connection:
+        """Connect to an address. Raises OSError.
+
+        The name look-up and the connection each get the timeout. A look-up that is late serves the
+        next attempt. A caller that may make no other one waits for it.
+        """
         tls = None if self.certificates is None else (await self.certificates.renewed()).client
         connection = Connection()
         try:
             host, port = self.parse(address)
-            async with asyncio.timeout(_LOOK_UP_SECONDS):
-                places = await system().sockets.look_up(host, port)
+            places = await self._look_up(host, port, timeout if dials_again else _LOOK_UP_SECONDS)
             async with asyncio.timeout(timeout):
                 await system().sockets.dial(host, places, connection, tls)
         except (ValueError, ssl.SSLError) as error:
@@ -74,6 +78,16 @@ class Endpoints:
                 self._note_failure(address, error)
             raise BadPeer(str(error)) from error
         return connection
+
+    async def _look_up(self, host: str, port: int, timeout: float) -> list[Place]:
+        found = self._late.pop((host, port), None) or system().sockets.look_up(host, port)
+        if not found.done():
+            found.add_done_callback(asyncio.Future.exception)  # nobody may ever ask for it
+            await asyncio.wait([found], timeout=timeout)
+        if not found.done():
+            self._late[host, port] = found
+            raise TimeoutError("the name server has not answered yet")
+        return found.result()
 
     def _note_failure(self, remote: str, error: OSError) -> None:
         """Each cause has its own rate limit, so the probes of a load balancer hide no other one."""

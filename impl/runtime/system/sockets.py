@@ -48,7 +48,7 @@ class Sockets:
         """Listen at all addresses of the host that this machine has."""
         servers: list[Server] = []
         with ExitStack() as on_error:
-            for family, address in await _resolve(host, port):
+            for family, address in await self.look_up(host, port):
                 try:
                     servers.append(_Server(socket.create_server(address, family=family)))
                 except OSError as error:
@@ -59,9 +59,15 @@ class Sockets:
             on_error.pop_all()
         return servers
 
-    async def look_up(self, host: str, port: int) -> list[Place]:
-        """The addresses of a host."""
-        return await _resolve(host, port)
+    def look_up(self, host: str, port: int) -> asyncio.Future[list[Place]]:
+        """Begin to find the addresses of a host. This needs no task, so nobody has to end it."""
+        try:
+            places = _resolve(host, port, socket.AI_NUMERICHOST)
+        except socket.gaierror:
+            return last_work(ThreadWorker("ionian-names"), partial(_resolve, host, port, 0))
+        found = asyncio.get_running_loop().create_future()
+        found.set_result(places)
+        return found
 
     async def dial(
         self,
@@ -90,12 +96,8 @@ class Place(NamedTuple):
     address: tuple[Any, ...]
 
 
-async def _resolve(host: str, port: int) -> list[Place]:
-    look_up = partial(socket.getaddrinfo, host, port, type=socket.SOCK_STREAM)
-    try:
-        found = look_up(flags=socket.AI_NUMERICHOST)
-    except socket.gaierror:
-        found = await last_work(ThreadWorker("ionian-names"), look_up)
+def _resolve(host: str, port: int, flags: int) -> list[Place]:
+    found = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM, flags=flags)
     return list(dict.fromkeys(Place(family, address) for family, _, _, _, address in found))
 
 

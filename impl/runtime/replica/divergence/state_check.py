@@ -8,6 +8,7 @@ behind just answers later, and one with an earlier release ignores the entry.
 
 from __future__ import annotations
 
+import logging
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
@@ -21,6 +22,7 @@ from ionian.impl.runtime.network.frames import Hashed
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.state_comparison import (
     ADVICE,
+    OTHER_LAYOUT,
     StateComparison,
     compare,
     conflict,
@@ -37,6 +39,7 @@ _COST_FACTOR = 400
 _MIN_PAUSE = 0.05
 """Seconds for which any node may hold its object. A busy machine may need them for nothing."""
 _KEPT_ROUNDS = 16
+_SKIPS_TO_WARN = 10
 _LATE = "it has not answered in time"
 
 
@@ -101,7 +104,7 @@ class StateCheck:
         """When the last comparison since the start began."""
         self._ready_at = math.inf
         self._costs: dict[int, float] = {}
-        self._concluded = 0
+        self._concluded = self._skips = 0
         applier.at_hash_entry = self._at_entry
 
     def propose(self, number: int, reason: Reason) -> bool:
@@ -151,12 +154,14 @@ class StateCheck:
         """Report what a round has found so far. Raises Diverged."""
         each.has_news = False
         found = self.result(each)
-        own = each.answers.get(self._node.id)
+        if found.skipped.get(self._node.id) == OTHER_LAYOUT:
+            self._note_skip(each.index, OTHER_LAYOUT)
         if len(found.compared) < 2 or each.index < self._concluded or self._policy == "ignore":
             return
         self._concluded = each.index
-        if own is not None and not own.problem:
+        if self._node.id in found.compared:
             self.compared_index = each.index
+            self._skips = 0
         earlier = self.difference
         if found.differs:
             self.difference = found
@@ -233,10 +238,15 @@ class StateCheck:
         else:
             yield from self.hasher.at_entry(index, reason == Reason.MAY_PAUSE)
 
+    def _note_skip(self, index: int, reason: str) -> None:
+        """A few skips are normal, as during an upgrade. A long series needs attention."""
+        self._skips += 1
+        level = logging.WARNING if self._skips == _SKIPS_TO_WARN else logging.INFO
+        logger.log(level, "node %d is not compared at index %d: %s", self._node.id, index, reason)
+
     def _tell(self, answer: Hashed) -> None:
         if answer.problem and self._policy != "ignore":
-            text = "node %d is not compared at index %d, since %s"
-            logger.info(text, self._node.id, answer.index, answer.problem)
+            self._note_skip(answer.index, answer.problem)
         self.receive(self._node.id, answer)
         for peer in self._node.members.nodes:
             if peer != self._node.id and self._peers.compares_states(peer):

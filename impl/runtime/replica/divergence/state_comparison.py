@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from ionian.impl.runtime.network.frames import Hashed
 
 ADVICE = "to find and repair the difference, see docs/how-to/compare-replicas.md"
-_OTHER_LAYOUT = "its release has other fields; compare again after the upgrade"
+OTHER_LAYOUT = "its release has other fields; compare again after the upgrade"
 
 
 @dataclass(frozen=True)
@@ -57,7 +57,7 @@ def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -
     groups = sorted(map(tuple, by_state.values()), key=len, reverse=True)
     opposed = {a.state for a in hashed.values() if any(conflict(a, b) for b in hashed.values())}
     kept = [group for group in groups if hashed[group[0]].state in opposed] or groups[:1]
-    skipped |= {node: _OTHER_LAYOUT for group in groups if group not in kept for node in group}
+    skipped |= {node: OTHER_LAYOUT for group in groups if group not in kept for node in group}
     return StateComparison(index, tuple(kept), dict(sorted(skipped.items())))
 
 

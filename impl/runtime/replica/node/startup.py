@@ -138,7 +138,8 @@ async def _join(settings: Settings, own: Roster) -> Roster:
 
 async def _ask(settings: Settings, own: Roster, peer: int) -> Roster:
     dialing = settings.dialing
-    connection = await dialing.endpoints.dial(dialing.addresses[peer], dialing.patience)
+    address = dialing.addresses[peer]
+    connection = await dialing.endpoints.dial(address, dialing.patience, dials_again=False)
     with closing(connection):
         connection.send(Handshake(own, peer, has_log=False))
         theirs = (await connection.receive(Handshake, dialing.patience)).roster

@@ -80,9 +80,11 @@ class VirtualSockets(Sockets):
         server = self.network.servers[host, port] = _Server(self, (host, port))
         return [server]
 
-    async def look_up(self, host: str, port: int) -> list[Place]:
+    def look_up(self, host: str, port: int) -> asyncio.Future[list[Place]]:
         """A host's name is its address."""
-        return [Place(0, (host, port))]
+        found = asyncio.get_running_loop().create_future()
+        found.set_result([Place(0, (host, port))])
+        return found
 
     async def dial(
         self,

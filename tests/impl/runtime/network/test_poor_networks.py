@@ -284,15 +284,30 @@ def prepare_a_node_that_knows_only_node_2(virtual):
     virtual.nodes.members.append(new)
 
 
+def delay_names(monkeypatch, seconds, hosts):
+    def slowly(sockets, host, port, look_up=VirtualSockets.look_up):
+        loop = asyncio.get_running_loop()
+        found = loop.create_future()
+        places = look_up(sockets, host, port).result()
+        loop.call_later(seconds * (host in hosts), found.set_result, places)
+        return found
+
+    monkeypatch.setattr(VirtualSockets, "look_up", slowly)
+
+
 @in_virtual_time
 async def test_a_slow_name_server_only_delays_a_connection(virtual, monkeypatch):
-    async def slowly(sockets, host, port, look_up=VirtualSockets.look_up):
-        await asyncio.sleep(10.1)
-        return await look_up(sockets, host, port)
-
     await virtual.found()
-    monkeypatch.setattr(VirtualSockets, "look_up", slowly)
+    delay_names(monkeypatch, 10.1, ("node-1", "node-2", "node-3"))
     virtual.kill(3)
     await virtual.start(3)
     assert await virtual[3].submit("a", timeout=30) == 1
     assert await virtual.client().submit("b", timeout=30) == 2
+
+
+@in_virtual_time
+async def test_one_slow_name_does_not_keep_a_client_from_the_other_members(virtual, monkeypatch):
+    await virtual.found()
+    delay_names(monkeypatch, 60, ("node-2",))
+    await asyncio.gather(*(virtual.client(1, 2).submit(n, timeout=5) for n in range(12)))
+    assert len(await virtual[1].read(lambda journal: journal.items[:])) == 12

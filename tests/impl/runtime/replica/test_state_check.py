@@ -163,6 +163,20 @@ async def test_a_release_with_a_new_field_is_compared_as_far_as_possible(virtual
     found = await virtual[1].compare_states()
     assert (found.groups, "other fields" in found.skipped[3]) == (((1, 2),), True)
     assert not alarms(virtual)
+    for _ in range(10):
+        await virtual[3].compare_states()
+    assert virtual.status(3).compared_index is None
+    assert "node 3 is not compared" in "".join(virtual.world.story)
+
+
+@in_virtual_time
+async def test_a_longer_initial_list_is_a_difference(virtual):
+    class Configured(Journal):
+        def __init__(self):
+            self.items = {"admins": ["root", "bob"][: 1 + (system().computer.name == "node-3")]}
+
+    await virtual.found(machine=Configured)
+    assert (await virtual[1].compare_states()).groups == ((1, 2), (3,))
 
 
 @in_virtual_time

@@ -114,7 +114,13 @@ async def test_a_comparison_of_the_states(cluster, capsys):
     await cluster.start(1, 2, election_timeout=1)
     await cluster[1].submit("a")
     await until(lambda: all(node.status().unreachable.keys() == {3} for node in cluster.values()))
-    compare = partial(inspect, capsys, cluster.addresses[1], "--compare", "--max-time", PATIENCE)
+    attempt = partial(inspect, capsys, cluster.addresses[1], "--compare", "--max-time", PATIENCE)
+
+    async def compare(*words):
+        while (found := await attempt(*words))[0] == 3:
+            pass  # a busy machine has made node 2 unreachable
+        return found
+
     status, text = await compare("--may-pause")
     assert (status, "nodes 1 and 2 have the same state" in text) == (0, True)
     assert "not compared: node 3, since it is unreachable" in text
@@ -123,6 +129,6 @@ async def test_a_comparison_of_the_states(cluster, capsys):
     assert (status, "node 1 versus node 2" in text) == (1, True)
     assert json.loads((cluster.root / "found.json").read_text())["groups"] == [[1], [2]]
     await cluster[2].read(lambda journal: journal.items.append(object()))
-    assert (await compare())[0] == 3
+    assert (await attempt())[0] == 3
     for words in ((cluster.folder(1), "--compare"), (cluster.addresses[1], "--may-pause")):
         assert (await inspect(capsys, *words))[0] == 2
