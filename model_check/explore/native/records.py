@@ -31,7 +31,13 @@ from ionian.model_check.explore.native.kernel_types import Array, Word
 
 T = TypeVar("T")
 """The parameter of a generic record. Its fields must use this name."""
-NULL: Any = 0
+
+
+class _Null(int):
+    address = 0
+
+
+NULL: Any = _Null()
 
 
 def inline(words: int = 0) -> Any:
@@ -48,6 +54,13 @@ def kind_of(annotation: object) -> Any:
     return T if annotation is Any else None
 
 
+def _stored_kind(annotation: object) -> Any:
+    """The `kind_of` a field or an element. A heap has only signed words."""
+    if kind_of(annotation) is None and annotation not in (Word, int, bool, None):
+        raise TypeError(f"a record cannot hold {annotation}")
+    return kind_of(annotation)
+
+
 class Field:
     """A field of a class of records."""
 
@@ -61,9 +74,7 @@ class Field:
     def kind(self) -> Any:
         """The `kind_of` the field. It is found late, because classes refer to each other."""
         value = eval(self.annotation, vars(sys.modules[self.module]), {"T": self.owner.ELEMENT})
-        if kind_of(value) is None and value not in (Word, int, bool, None):
-            raise TypeError(f"`{self.owner.__name__}` cannot have a field of {self.annotation}")
-        return kind_of(value)
+        return _stored_kind(value)
 
     def __get__(self, record: Record, _: object) -> Any:
         address = record.address + self.offset
@@ -117,7 +128,7 @@ class Record:
         @classmethod
         @functools.cache
         def __class_getitem__(cls, parameter: object) -> type[Record]:
-            return type(cls.__name__, (cls,), {"ELEMENT": kind_of(parameter), "GENERIC": cls})
+            return type(cls.__name__, (cls,), {"ELEMENT": _stored_kind(parameter), "GENERIC": cls})
 
         def __int__(self) -> int:
             return self.address

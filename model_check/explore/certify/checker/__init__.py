@@ -24,7 +24,8 @@ message, so it leaves the box, and the linked box 1 must contain the result. In 
 A mistake of the search shows as one `Failure` of the loops in `kernel/`:
 
 - Box 1 lacks `done`, or box 0 lacks its link: NOT_CONTAINED, from `check_effects` or
-  `check_closure`. A step ends in a state that no box is known to have.
+  `check_closure`. A step ends in a state that no box is known to have. If a linked box has it,
+  the certificate is right after all.
 - Box 1 lacks `ping`: NOT_CONTAINED. The message is absent there, but the step of a sends it.
 - The effects say that `ping` does not matter at `waiting`: EFFECTS. `steps_of` delivers each such
   message anyway, and `check_effects` sees that b changes.

@@ -34,6 +34,8 @@ class Addresses(Instructions):
         """A value as the kind that a place, a parameter or a result declares."""
         is_unknown = T in (kind, value.kind) or (value.code == "0" and value.kind is None)
         fits = is_kind(value.kind, kind.GENERIC) if is_kind(kind, Record) else not value.kind
+        if fits and is_kind(kind, Items) and kind.IS_PACKED != value.kind.IS_PACKED:
+            self.refuse("packed records and their addresses are different elements")
         if not (fits or is_unknown):
             found, wanted = (getattr(k, "__name__", "number") for k in (value.kind, kind))
             self.refuse(f"found a {found}, but expected a {wanted}")

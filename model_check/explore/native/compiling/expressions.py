@@ -37,6 +37,7 @@ class Expressions(Addresses):
     def __init__(self, module: Definitions, function: Callable[..., Any]) -> None:
         super().__init__(function)
         self.module, self.globals = module, function.__globals__
+        self._variables = frozenset(function.__code__.co_varnames)
         self.locals: dict[str, Value] = {}
         """Arrays, and the addresses of numbers."""
         self.callees: list[str] = []
@@ -44,6 +45,9 @@ class Expressions(Addresses):
 
     def known(self, e: ast.expr) -> Any:
         """The value of an expression that has only constants of the module."""
+        names = [e] if isinstance(e, ast.Name) else ast.walk(e)
+        if any(isinstance(name, ast.Name) and name.id in self._variables for name in names):
+            self.refuse(f"`{ast.unparse(e)}` is not a constant of the module")
         try:
             return (
                 self.globals[e.id]

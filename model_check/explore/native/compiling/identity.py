@@ -68,8 +68,13 @@ def _layout(
 ) -> Iterator[str]:
     """The bases, constants and fields of a class of records."""
     for base in kind.__mro__[:-1]:
-        constants = {n: v for n, v in vars(base).items() if isinstance(v, int | np.integer)}
-        yield f"{base.__name__} {constants}"
+        yield base.__name__
+        for name, value in vars(base).items():
+            if isinstance(value, int | np.integer | np.ndarray):
+                yield name
+                yield from _described(value, (), seen, declared)
+            elif isinstance(value, classmethod) and isinstance(value.__func__, FunctionType):
+                yield _text_of(value.__func__)
     yield from _described(kind.ELEMENT, (), seen, declared)
     for name, field in kind.LAYOUT.items():
         yield f"{name} {field.offset} {field.is_inline}"

@@ -145,6 +145,8 @@ class Instructions:
         sign = "u" if self.common(left, right) == "uint64" else "s"
         if not isinstance(operator, (ast.Eq, ast.NotEq, *_ORDERS)):
             self.refuse("unknown comparison")
+        if type(operator) in _ORDERS and any(isinstance(v.kind, type) for v in (left, right)):
+            self.refuse("records have no order; compare their addresses")
         test = (
             "eq"
             if isinstance(operator, ast.Eq)

@@ -137,6 +137,16 @@ def test_generated_programs_agree_with_cpython(seed, load):
         assert ours.tolist() == theirs.tolist()
 
 
+def test_null_has_an_address(load):
+    f = load(_source(["node = NULL", "H.total = node.address + 1"]))
+    assert Entry(f)(np.zeros(60, np.int64)) == f(np.zeros(60, np.int64)) == 1
+
+
+def test_a_heap_holds_only_signed_words():
+    with pytest.raises(TypeError, match="cannot hold"):
+        records.Items[kernel_types.Hash]
+
+
 def test_a_field_costs_what_an_index_costs(load):
     def instructions(line):
         return lower(load(_source([line])), (("int64", True),))[0]
@@ -168,6 +178,10 @@ NOT_COMPILED = [
     "x = node[-1]",
     "other = Memory(words)",
     "node = foreign(words)",
+    "x = H.nodes[0:] if H.total else H.more",
+    "x = node < H.first",
+    "x = min(node, H.first)",
+    "NULL = 2\n    for x in range(0, 4, NULL + 1): pass",
 ]
 
 
@@ -204,6 +218,8 @@ def test_the_cache_key_has_each_layout_and_no_address(load, monkeypatch):
         ("second: Node = inline(4)", "second: Node = inline(5)"),
         ("more: Packed[Pair]", "more: Items[Pair]"),
         ("Cell[Node]", "Cell[Pair]"),
+        ("    left: Word", "    TABLE = __import__('numpy').arange(2)\n    left: Word"),
+        ("    left: Word", "    TABLE = __import__('numpy').arange(3)\n    left: Word"),
     ]
     keys = [identity(load(_source([], DECLARATIONS.replace(*change)))) for change in changes]
     assert len(set(keys)) == len(changes)

@@ -5,10 +5,9 @@ Most steps stay in the current box. The others are *exits*, and a linked box mus
 `H.parts` has a subset of each set of the current box, `H.box`. The context is the same throughout
 these parts, so the spec is asked only once for each context, local state and message.
 
-Take a step from a state s of box B to a state t whose local states and shared value are in box K.
-Suppose that the effects of t are within those of s, and that no message of B is absent in t, by K.
-Then each message that is absent in t is absent in s, by induction on the definition of "absent"
-(`common/certificate.py`). So s does not have it. If the step does not send it, K contains t.
+The calls go `check_closure` > `exits_of` > `find_exits` > `steps_of` > `receive_all` > `receive` >
+`check_effects`. So finding the exits also checks each step's properties and effects, the first time
+that the step is seen. `leads_inside` > `contains` then looks for a box for each exit.
 """
 
 from __future__ import annotations
@@ -210,7 +209,7 @@ def check_effects(H: Memory, local: Local, message: Word, target: Local, changes
     the messages of the box can lead out of it.
     """
     effects = local.effects
-    if not target.effects:
+    if not target.effects:  # no box that was loaded so far has the target
         fail(H, Failure.NOT_CONTAINED)
     elif union(H, effects, target.effects) != effects:
         fail(H, Failure.EFFECTS)
@@ -291,7 +290,13 @@ def intersect(H: Memory, messages: Bits, others: Bits) -> bool:
 
 
 def contains(H: Memory, box: Box, wanted: Box) -> bool:
-    """Whether a box has the values of another one, and none of the other's messages is absent."""
+    """Whether a box has the values of another one, and none of the other's messages is absent.
+
+    That is enough. Take a step from a state s of box B to a state t whose values are in box K. The
+    effects of t are within those of s, and no message of B is absent in t, by K. Then each message
+    that is absent in t is absent in s, by induction on the definition of "absent"
+    (`common/certificate.py`). So s does not have it. If the step does not send it, K contains t.
+    """
     if box.shared != wanted.shared:
         return False
     for node in range(H.nodes):

@@ -17,9 +17,15 @@ _GAP = ROOM + 71
 Row = List[Word]
 """A packed state: `Memory.fixed` words, then the members of its large sets, the *tail*."""
 Bits = Items[Word]
-"""A set of messages, with one bit for each, in `Memory.width` words."""
+"""A set of messages, with one bit for each, in `Memory.width` words.
+
+Message 0 means none. It is always live, in each box, and in each `Obligation.one_of`.
+"""
 Effects = List[Word]
-"""A matrix of effects: `Memory.effect_rows` sets of messages, end to end."""
+"""A matrix of effects: `Memory.effect_rows` sets of messages, end to end.
+
+As `Bits`, it is its first row: the live messages.
+"""
 
 
 class Question:
@@ -138,6 +144,7 @@ class Memory(Heap):
     """The heap of one worker. `../worker.py` fills in the description of the claim."""
 
     words: Items[Word] = inline(8)
+    """The whole heap, by address. Its first words stay 0, so no record is NULL."""
     size: Word
     top: Word
     failure: Word
@@ -161,10 +168,12 @@ class Memory(Heap):
     node_masks: List[Row]
     other_tags: Word
     """A bit for the tag of each large set that does not hold messages."""
+    # For the index: the ties of the last signature, and the size of the first renamed sort.
     ties: Word
     first_sort: Word
 
-    # Scratch space. No function is recursive, so each use can have its own.
+    # Scratch space. No function is recursive, so a few fixed lists are enough. `unused` takes the
+    # results that nobody reads, and `key`, `bits` and `image` hold results on their way.
     notes: Items[Word] = inline(_GAP)
     row: Row = inline(_GAP)
     successors: Items[Word] = inline(_GAP)
