@@ -22,7 +22,8 @@ _ONLY_READ = {
     "isinstance", "len", "list", "map", "max", "min", "range", "repr", "set", "sorted", "str",
     "sum", "super", "tuple", "type", "zip",
     "bit_length", "get", "hex", "items", "join", "keys", "match", "partition", "values",
-    "bisect_left", "bisect_right", "startswith", "getLogger", *LOGGING,
+    "bisect_left", "bisect_right", "end", "split", "startswith",
+    "getLogger", *LOGGING,
 }  # fmt: skip
 """Python's functions and methods that change nothing."""
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
@@ -47,6 +48,12 @@ class Errors:
             for part in ("body", "orelse"):
                 if isinstance(body := getattr(node, part, None), list):
                     yield from self._raising_end(body)
+
+    @cached_property
+    def _plain_classes(self) -> set[str]:
+        """The records whose constructors run no code of the package."""
+        classes = [node for node in self._names.at_import if isinstance(node, ast.ClassDef)]
+        return {each.name for each in classes if not each.bases and not _calls_in_fields(each)}
 
     @cached_property
     def _describers(self) -> set[Definition]:
@@ -121,13 +128,19 @@ class Errors:
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         """A property counts as pure if it only names and returns values."""
-        getters = filter(is_a_property, self._names.definitions_of(attribute))
+        getters: set[Definition] = set()
+        waiting: list[ast.AST] = [attribute]
+        while waiting:  # a property may read further ones
+            new = set(filter(is_a_property, self._names.definitions_of(waiting.pop()))) - getters
+            getters |= new
+            waiting += [node for node in within(*new) if isinstance(node, ast.Attribute)]
         return all(self.changes_nothing(each) for each in getters if _acts(each))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
         is_an_error = is_raised and name.lstrip("_")[:1].isupper()
-        if not definitions and name not in (*_ONLY_READ, _NEVER) and not is_an_error:
+        is_known = name in (*_ONLY_READ, _NEVER, *self._plain_classes)
+        if not (definitions or is_known or is_an_error):
             return False
         passed = [each.value for each in call.keywords if each.arg == "key"]
         passed += call.args[:1] if name == "map" else []
@@ -167,10 +180,16 @@ def _only_for_errors(function: Definition) -> set[ast.AST]:
     return found
 
 
+def _calls_in_fields(cls: ast.ClassDef) -> bool:
+    return has(ast.Call, *[each for each in cls.body if isinstance(each, ast.AnnAssign)])
+
+
 def _acts(function: Definition) -> bool:
     for node in within(function):
         match node:
             case ast.Expr(ast.Call()) | ast.AugAssign():
+                return True
+            case ast.Call(called) if name_in(called) not in _ONLY_READ:
                 return True
             case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                 return True

@@ -130,7 +130,14 @@ class Timing:
         own = 0 if math.isinf(plain) and operate in _COMPARISONS else self.as_time(number)
         return operate(plain, own) if swap else operate(own, plain)
 
+    def demand_ticks(self) -> None:
+        """Raises Undecided unless the ticks are at least 1, as `always` assumes."""
+        if self._ticks is None or now.run.may_be(cast("int", self._ticks) < 1):
+            advice = "compute it only after a test that the duration is above 0"
+            raise Undecided("a product with a ratio needs a duration above 0", advice)
+
     def _linear(self, formula: z3.ArithRef) -> float:
+        self.demand_ticks()
         if always(formula == self._needed):
             return self.needed
         value = cast("float", terms.variable(Real, str(formula)))
@@ -166,13 +173,15 @@ def calculate(operate: Operator, left: object, right: object) -> object:
     if Quantity in (type(left), type(right)) and not is_a_test:
         a, b = timing.formula_of(left), timing.formula_of(right)
         if a is not None and b is not None:
+            if operate is operator.truediv and not z3.substitute(b, (TICKS, DRIFT)).eq(b):
+                timing.demand_ticks()
             if operate is operator.truediv and not always(b != 0):
                 raise Undecided("this divisor may be 0")
             return quantity(operate(a, b))
     left, right = timing.as_time(left), timing.as_time(right)
     if operate is operator.truediv and (type(right) is not float or not right):
         raise Undecided("a time may be divided only by a constant other than 0")
-    if operate is operator.mul and {type(left), type(right)} == {Real}:
+    if operate is operator.mul and all(isinstance(side, Term) for side in (left, right)):
         raise Undecided("a time may be multiplied only by a constant")
     return make(Bool if is_a_test else Real, operate, left, right)
 

@@ -18,7 +18,9 @@ def field_names(cls: type) -> tuple[str, ...] | None:
     if issubclass(cls, tuple):
         return getattr(cls, "_fields", None)
     if dataclasses.is_dataclass(cls) and not issubclass(cls, Symbolic):  # a summary has no fields
-        return tuple(field.name for field in dataclasses.fields(cls))
+        # Each read of a list gives a copy, which only a comparison by fields cannot tell apart.
+        has_eq = getattr(cls, "__dataclass_params__").eq  # noqa: B009  # the stubs lack it
+        return tuple(field.name for field in dataclasses.fields(cls)) if has_eq else None
     return None
 
 

@@ -134,13 +134,14 @@ SCOPE = Scope(
         ),
         Limit(
             "leases: equal settings; clocks never go back, and keep within max_drift (12)",
-            "A clock may begin anywhere, also after a restart, and may advance within a call. "
-            "Only reads depend on it.",
+            "A clock may begin anywhere within 2^41 ticks of 0, also after a restart, and may "
+            "advance within a call. Only reads depend on it.",
         ),
         Limit(
             "floats move a deadline by under 0.01 ticks (tested); max_drift has room for it",
             "The proof computes with real numbers. A test compares the code's floats with exact "
-            "fractions, for times below 2^41 ticks. Z3 shows that the error is harmless if the "
+            "fractions, for times between -2^41 and 2^41 ticks. Z3 shows that the error is "
+            "harmless if the "
             "true drift is below `max_drift` by 0.01 / `lease_ticks` (requirement 12).",
         ),
         *OF_THE_ENGINE,

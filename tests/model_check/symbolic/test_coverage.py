@@ -200,3 +200,9 @@ def test_blocks_that_obligations_leave_to_each_other_are_those_of_the_plain_sear
                 plain = prove(add, sign, clear, fresh=True)
             assert named_lines(found) == named_lines(plain)
             assert found.verdict == plain.verdict
+
+
+def test_a_property_has_the_effects_of_those_that_it_reads(prove):
+    reads = [("a", "self.b"), ("b", "self.c"), ("c", "self.items.pop()")]
+    getters = [f"    @property\n    def {name}(self): return {value}" for name, value in reads]
+    assert len(prove("pass", "\n".join(["class Box:", *getters])).gaps) == 3

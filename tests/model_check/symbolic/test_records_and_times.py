@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from contextlib import suppress
+from dataclasses import make_dataclass
 from fractions import Fraction
 
 import pytest
@@ -17,7 +18,7 @@ from ionian.model_check.symbolic.paths.path import Search
 from ionian.model_check.symbolic.values import reals
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.lists import items_of
-from ionian.model_check.symbolic.values.records import parts_of
+from ionian.model_check.symbolic.values.records import field_names, parts_of
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
 from ionian.model_check.symbolic.values.terms import all_of, number
@@ -205,3 +206,8 @@ def test_times_allow_the_result_of_cpython(expression, tmp_path):
 def test_what_real_numbers_would_get_wrong_is_refused(expression, tmp_path):
     with pytest.raises(Undecided):
         compare_times(expression, tmp_path, 1.0, 1.0, 1, 0.5)
+
+
+def test_a_class_that_compares_by_identity_is_no_record():
+    assert field_names(make_dataclass("Row", ["a"])) == ("a",)
+    assert field_names(make_dataclass("Row", ["a"], eq=False)) is None

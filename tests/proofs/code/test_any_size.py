@@ -19,6 +19,15 @@ NOT_COUNTED = "counts in the spec"
 IN_LARGE_CLUSTERS = [
     ("quorums", "raft.quorum", MAJORITY, f"min({MAJORITY}, 20)", "A quorum is a majority"),
     ("quorums", "raft.quorum", ">= self.majority", ">= min(self.majority, 20)", "A quorum is"),
+    (
+        "quorums",
+        "raft.quorum",
+        "return sum(n in nodes for n in self._ids) >= self.majority",
+        "count = 0; counts = lambda n: n in nodes or count >= 3\n"
+        "        for n in self._ids:\n            if counts(n): count += 1\n"
+        "        return count >= self.majority",
+        "A quorum is",
+    ),
     ("quorums", "raft.quorum", "if old_voters else", "if 0 < len(old_voters) < 20 else", "quorum"),
     (
         "change_members, leading",

@@ -6,7 +6,7 @@ from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
 from ionian.model_check.symbolic.values.reals import TICKS, always
 from ionian.proofs.code.raft.leases.rounding import margin_covers_rounding
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from tests.proofs.code.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
 
 COMMITS, ELECTS, READS = "advance, leading", "advance, not leading", "read, leading"
 WAIT = "(1 + config.max_drift) / (1 - config.max_drift)"
@@ -80,3 +80,25 @@ def test_other_forms_of_a_lease_are_proved():
 def test_the_rounding_needs_its_margin():
     assert always(margin_covers_rounding(1 / (100 * TICKS)))
     assert not always(margin_covers_rounding(1 / (200 * TICKS)))
+
+
+BEYOND_THE_MODELS = {
+    "a lease has no end before its loop": (
+        COMMITS, "lease", "        while self._b",
+        "        if self._batches and self._batches[0].first_index <= index: self.end = inf\n"
+        "        while self._b",
+    ),
+    "a divisor is 0 without leases": (
+        "start", "state", "    if not config.lease_ticks:",
+        "    if config.election_ticks == 77: config.max_drift / config.lease_ticks\n"
+        "    if not config.lease_ticks:",
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", BEYOND_THE_MODELS)
+def test_what_the_models_of_time_do_not_cover_is_open(name):
+    call, module, old, new = BEYOND_THE_MODELS[name]
+    with edited(Edit(f"raft.{module}", old, new)):
+        assert doubts_for_any_size("raft", call)

@@ -8,19 +8,21 @@ from typing import Any
 
 import z3
 
-from ionian.impl.raft import Config, Entries, HardState, MemoryStorage, Raft
+from ionian.impl.raft import Config, Entries, HardState, MemoryStorage, Raft, Ready
+from ionian.impl.raft.messages import AppendReply, VoteReply
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.proving.obligations import run_test
 from ionian.model_check.symbolic.values.reals import DRIFT, TICKS, always
 from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.proofs.code.raft.leases.clock import needed_wait
 
 ERROR = Fraction(1, 100)
-"""In ticks. Floats move no deadline by more, while readings and waits are below LARGEST."""
+"""In ticks. Floats move no deadline by more, while all times are within LARGEST of 0."""
 LARGEST = 2**41
 
-_READINGS = (0, 0.1, -1e6 / 3, 1e9 + 1 / 3, LARGEST - 2**30 - 1 / 3)
-_TICKS = (1, 7, 10**6 + 1)
+_READINGS = (0, 0.1, 1e9 + 1 / 3, LARGEST - 2**30 - 1 / 3, 1 / 3 - LARGEST)
+_TICKS = (1, 7, 10**6 + 1, 2**33 + 1)
 _DRIFTS = (0, 1e-9, 0.05, 1 / 3, 0.99)
 
 
@@ -45,34 +47,50 @@ def rounding(nodes: int) -> None:
 
 def _test_deadlines() -> None:
     for time, ticks, drift in product(_READINGS, _TICKS, _DRIFTS):
-        wait = needed_wait(ticks, Fraction(drift))
-        later = float(time + 2 * wait + 1)
-        try:
-            old_end, end = _deadlines(
-                Config(1, (1,), lease_ticks=ticks, max_drift=drift), time, later
-            )
-        except Exception:  # the obligation of its call reports it
+        if time + needed_wait(ticks, drift) + ticks >= LARGEST:
             continue
-        is_long = old_end is not None and old_end >= Fraction(time) + wait - ERROR
-        if not is_long or (end is not None and end > Fraction(later) + ticks + ERROR):
+        options: dict[str, Any] = {"pre_vote": False, "check_quorum": False, "max_drift": drift}
+        try:
+            is_safe = _keeps_its_deadlines(Config(1, (1, 2), lease_ticks=ticks, **options), time)
+        except Exception as error:
+            reason = f"the test of the floats raises {type(error).__name__}: {error}"
+            raise Undecided(
+                reason, "fix the code, or proofs/code/raft/leases/rounding.py"
+            ) from None
+        if not is_safe:
             now.run.show("clock", f"{time}, lease_ticks {ticks}, max_drift {drift}".__str__)
             now.run.claim("With floats, each deadline is within 0.01 ticks of a safe one.", False)
 
 
-def _deadlines(config: Config, first: float, later: float) -> tuple[float | None, float | None]:
-    """A single voter restarts and is elected, and later commits a command."""
+def _keeps_its_deadlines(config: Config, first: float) -> bool:
+    """A node restarts and wins. It must not commit just before its wait ends, or read too late."""
     storage, readings = MemoryStorage(), [first]
     storage.set_hard_state(HardState(1, None))
     storage.append(Entries(1, [1], [b""]))
     node = Raft(config, storage, lambda _: 0, clock=lambda: readings[-1])
-    for tick in range(config.election_ticks + 3):
-        if tick == config.election_ticks + 2:
-            readings.append(later)
-            node.propose(b"command")
-        node.tick()
+
+    def write() -> Ready:
         work = node.ready()
         if work.entries:
             storage.append(work.entries)
         node.advance()
-    lease: Any = node.read_lease
-    return lease.old_end, lease.end
+        return work
+
+    def commits_at(time: Fraction) -> bool:
+        readings.append(float(time))
+        index = node.propose(b"command") or 0
+        write()
+        node.step(AppendReply(2, 2, 1, True, index, 0, 0, 0, 0))
+        return node.commit_index > 0
+
+    for _ in range(config.election_ticks):
+        node.tick()
+    write()
+    node.step(VoteReply(2, 2, 1, True, False))
+    old_end = Fraction(first) + needed_wait(config.lease_ticks, Fraction(config.max_drift))
+    if commits_at(old_end - ERROR):
+        return False
+    commits_at(old_end + 1)
+    readings.append(float(Fraction(readings[-1]) + config.lease_ticks + ERROR))
+    node.read(b"context")
+    return not write().read_states
