@@ -165,6 +165,21 @@ def test_ordinary_edits_keep_the_proof(tmp_path):
     assert ended.returncode == 0, ended.stderr
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("files", [("state", "core"), ("state",)], ids=["whole", "forgotten use"])
+def test_a_renamed_private_field_is_followed_unless_its_old_name_is_used(files, tmp_path):
+    _copy_with(
+        tmp_path,
+        *[(f"impl/raft/{file}.py", "_writing", "_in_flight") for file in files],
+        ("impl/raft/lease.py", "_batches", "_uncommitted"),
+    )
+    script = """if True:
+        from tests.proofs.code.editing import prove_calls
+        print(prove_calls("raft", "start", "advance, leading", nodes=1).verdict)"""
+    ended = _python(tmp_path, "-c", script)
+    assert ended.stdout.strip() == ("proved" if "core" in files else "inconclusive"), ended.stderr
+
+
 @pytest.mark.slow
 def test_a_true_assert_is_open_until_it_has_the_offered_clause(monkeypatch):
     counts = "        self.election_elapsed += 1\n"
