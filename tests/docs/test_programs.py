@@ -52,7 +52,7 @@ ELSEWHERE = {
     *(f"-m benchmarks.{name}" for name in ("serve rates", "serve stress")),
     "-m benchmarks.runtime rate latency waiters",
     "-m benchmarks.runtime failover growth snapshot dicts link",
-    *(f"-m ionian.generate.second_solver{option}" for option in ("", " --deployed")),
+    *(f"-m ionian.generate.second_solver{option}" for option in ("", " --deployed", " --durable")),
 }
 """tests/benchmarks and tests/ionian/generate run these."""
 NO_TLC = f"set {JAR} to the path of tla2tools.jar to run TLC"
