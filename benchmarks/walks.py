@@ -15,27 +15,27 @@ from pathlib import Path
 from benchmarks.against_release import Ratio, Release, median
 from benchmarks.page import ROOT, Row, print_targets, target
 
-_MOST_SECONDS, _MOST_COST = 120, 1.1
+_MAX_SECONDS, _MAX_COST = 120, 1.1
 
 
 def _deep_violation(ours: Release, _: Release) -> list[Row]:
-    words = f"benchmarks/deep_violation.py --max-time {2 * _MOST_SECONDS}"
+    words = f"benchmarks/deep_violation.py --max-time {2 * _MAX_SECONDS}"
     cache = tempfile.mkdtemp(dir=ours.folder)
     seconds = ours.command(words, status=1, IONIAN_CACHE_DIR=cache).seconds
-    aim = f"a deep violation with five nodes: at most {_MOST_SECONDS} s"
-    return target(aim, [("", f"{seconds:.0f} s", seconds <= _MOST_SECONDS)])
+    aim = f"a deep violation with five nodes: at most {_MAX_SECONDS} s"
+    return target(aim, [("", f"{seconds:.0f} s", seconds <= _MAX_SECONDS)])
 
 
 def _raft(ours: Release, _: Release) -> list[Row]:
     words = "raft --nodes 5 --no-certify"
     runs = ours.cold(words), ours.cold(f"{words} --no-walks")
-    return [Ratio("Raft 5/2/2, beside --no-walks", runs[0], "", runs[1], _MOST_COST).target]
+    return [Ratio("Raft 5/2/2, beside --no-walks", runs[0], "", runs[1], _MAX_COST).target]
 
 
 def _paxos(ours: Release, theirs: Release) -> list[Row]:
     words = "paxos --acceptors 5 --ballots 4"
     new, old = zip(*((ours.cold(words), theirs.cold(words)) for _ in range(3)), strict=True)
-    return [Ratio("Paxos 5/4/2, beside e79ec7dc", median(new), "", median(old), _MOST_COST).target]
+    return [Ratio("Paxos 5/4/2, beside e79ec7dc", median(new), "", median(old), _MAX_COST).target]
 
 
 ROWS = {"deep": _deep_violation, "raft": _raft, "paxos": _paxos}

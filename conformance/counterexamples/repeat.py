@@ -26,7 +26,7 @@ from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.replay import Play
 
-MOST_TICKS = 25
+MAX_TICKS = 25
 """A timer that has not expired after this many ticks is not running."""
 _ROUNDS = 16
 """Enough for a leader to probe a follower several times."""
@@ -133,7 +133,7 @@ class Repetition:
                 self._begin(step)
                 effect = self._timers[timer]
                 before = effect(n)
-                c.tick_until(n, lambda: effect(n) != before, MOST_TICKS)
+                c.tick_until(n, lambda: effect(n) != before, MAX_TICKS)
             case (name, *arguments):
                 if name in _OFFERS:
                     self._write(arguments[0], lambda: False)

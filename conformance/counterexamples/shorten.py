@@ -35,7 +35,7 @@ from ionian.conformance.scenarios.runs import Runs
 
 _PATIENCE = 100
 """Variations stop after this many events without a gain, times the best length squared."""
-_MOST_EVENTS = 400_000
+_MAX_EVENTS = 400_000
 """Variations stop after this many events in all, or somewhat later if the descent was long.
 After three times as many, the whole search stops.
 """
@@ -114,11 +114,11 @@ class _Search:
         given, other = _recorded(self.found[0]), None
         self._failing(given)
         if self._events > _LONG * self._cost and self._kind is not Stuck:
-            end = min(_MOST_EVENTS // 2, _PATIENCE * self._events)
+            end = min(_MAX_EVENTS // 2, _PATIENCE * self._events)
             while other is None and self._events < end:
                 other = self._new_run()
         run = self._descend(other or given)
-        end = min(2 * _MOST_EVENTS, max(_MOST_EVENTS, self._events + _MOST_EVENTS // 2))
+        end = min(2 * _MAX_EVENTS, max(_MAX_EVENTS, self._events + _MAX_EVENTS // 2))
         while self._events < min(
             end, self._gained_at + _PATIENCE * (shortest := len(self.found[-1].moves)) ** 2
         ):
@@ -165,7 +165,7 @@ class _Search:
 
     @limits_restored()
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
-        if self._events > 3 * _MOST_EVENTS:
+        if self._events > 3 * _MAX_EVENTS:
             raise _TooLong
         fails = False
         try:

@@ -48,7 +48,7 @@ from ionian.spec.paxos_family.multi_paxos import Accept, LeaseGrant, MultiPaxos
 
 SLOTS = 8
 """The number of slots in the spec at the start of a run."""
-MOST_SLOTS = 1 << 17
+MAX_SLOTS = 1 << 17
 """A run is checked up to this slot."""
 _GRANT = "vote_for_lease"
 """Steps of one ballot are taken in the order of their names, so this one follows the phases."""
@@ -218,9 +218,9 @@ class Checker(PaxosChecker):
         needed += self._has_leases
         if needed <= self.slots:
             return
-        if needed > MOST_SLOTS:
+        if needed > MAX_SLOTS:
             raise WrongEvent(
-                f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MOST_SLOTS:,}"
+                f"n{event.host} uses slot {needed:,}; a run is checked up to slot {MAX_SLOTS:,}"
             )
         while self.slots < needed:
             self.slots *= 2

@@ -17,7 +17,7 @@ _ROOM = 1_000
 """Steady writes need this many open slots. They fill them while a leader waits for its lease."""
 
 
-MOST_TICKS = 100
+MAX_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""
 
 
@@ -110,7 +110,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
 
     def lead(self, n: int, follower: int) -> None:
         """A node starts elections until it leads, with the promise of one follower."""
-        for _ in range(MOST_TICKS):
+        for _ in range(MAX_TICKS):
             if self.role(n) in ("", "leader"):
                 return
             self.tick(n)
@@ -119,7 +119,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
         rule = "A candidate chooses a ballot above all that it knows of."
         self.demand(
             False,
-            f"n{n} campaigned for {MOST_TICKS} ticks and n{follower} answered each time, "
+            f"n{n} campaigned for {MAX_TICKS} ticks and n{follower} answered each time, "
             f"but n{n} does not lead",
             rule,
         )

@@ -9,7 +9,7 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
-from ionian.conformance.multi_paxos.cluster import MOST_TICKS, MultiPaxosCluster
+from ionian.conformance.multi_paxos.cluster import MAX_TICKS, MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
@@ -127,7 +127,7 @@ def catching_up(c: MultiPaxosCluster) -> None:
 
 def late_request(c: MultiPaxosCluster) -> None:
     """A Prepare arrives again at a follower that has voted in its ballot and restarted."""
-    c.tick_until(1, lambda: c.role(1) != "follower", MOST_TICKS)
+    c.tick_until(1, lambda: c.role(1) != "follower", MAX_TICKS)
     c.work(1)
     c.deliver(1, 2, again=True)
     c.tell(2, 1)

@@ -17,7 +17,7 @@ from ionian.impl.simulation.latency import SECOND
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.spec.language.errors import shown_place
 
-_MOST_NAMED = 4
+_MAX_NAMED = 4
 _ADDRESS = ("sender", "receiver")
 _MINOR = ("prev_log_index", "prev_log_term", "hint_index", "hint_term", "context")
 """A short description leaves these fields out, and those without a value."""
@@ -126,7 +126,7 @@ def _effect(fault: faults.Fault) -> str:
 def node_names(hosts: Iterable[int]) -> str:
     """A list of node names. A long one ends with the number of the others."""
     names = [f"n{host}" for host in dict.fromkeys(hosts)]
-    return listed(abridged(names, _MOST_NAMED))
+    return listed(abridged(names, _MAX_NAMED))
 
 
 def comment_on_event(event: events.Event) -> str:
@@ -172,7 +172,7 @@ def _value(value: object) -> str:
         case Vote():
             return f"slot {value.slot}: {value.command!r} in {describe_ballot(value.ballot)}"
         case list():
-            return f"[{', '.join(abridged([*map(_value, value)], _MOST_NAMED))}]"
+            return f"[{', '.join(abridged([*map(_value, value)], _MAX_NAMED))}]"
         case _:
             return repr(value)
 

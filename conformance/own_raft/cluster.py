@@ -37,7 +37,7 @@ _BUSY, _FULL = 40, 300
 """A link with this many messages loses repetitions; then it loses all, or its connection breaks.
 Otherwise nodes that answer each reply could flood a run.
 """
-_MOST_EVENTS = 30_000
+_MAX_EVENTS = 30_000
 """After this many events, it stays undecided whether the cluster is stuck."""
 _ELECTION_TICKS = 20
 """The manual asks for election timeouts of at most about this many ticks."""
@@ -155,7 +155,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
 
     def subject(self) -> OwnRaftAdapter:
         """The adapter for the liveness oracle."""
-        return OwnRaftAdapter(self, self._patience(), _MOST_EVENTS)
+        return OwnRaftAdapter(self, self._patience(), _MAX_EVENTS)
 
     def calm(self, rounds: int = 1) -> None:
         """Nothing fails for some rounds. In each, every message arrives."""
@@ -193,7 +193,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         start, patience = self.calls, self._patience()
         for _ in range(patience):
             late = {n: index for n, host in up.items() if (index := self._unapplied(host))}
-            if not late or self.calls - start > _MOST_EVENTS:
+            if not late or self.calls - start > _MAX_EVENTS:
                 return not late
             for n in up:
                 self.tick(n)
@@ -233,7 +233,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
                 for n, host in late.items()
                 if not any(command.startswith(new) for command in host.committed)
             }
-            if not late or self.calls - start > _MOST_EVENTS:
+            if not late or self.calls - start > _MAX_EVENTS:
                 return not late
         wait = (
             f"for {patience} ticks {node_names(up)} {'was' if len(up) == 1 else 'were'} up and "

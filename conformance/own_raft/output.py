@@ -12,7 +12,7 @@ from threading import local
 from typing import TextIO
 from unittest.mock import patch
 
-_MOST_LINES = 1_000
+_MAX_LINES = 1_000
 _LONGEST_LINE = 2_000
 
 
@@ -37,7 +37,7 @@ class Transcript(deque[str]):
     """The last lines of a run, each with the name of its node."""
 
     def __init__(self) -> None:
-        super().__init__(maxlen=_MOST_LINES)
+        super().__init__(maxlen=_MAX_LINES)
 
 
 class NodeOutput:

@@ -25,7 +25,7 @@ from ionian.spec.raft_family.any_raft import AnyRaft
 _AMBIGUOUS = "runs with an ambiguous order"
 _LONGEST_TIMEOUT = 150
 """With longer election timeouts, in ticks, a correct cluster would seem stuck."""
-_MOST_TICKS = 10_000
+_MAX_TICKS = 10_000
 
 
 class _OwnRuns(Runs):
@@ -93,7 +93,7 @@ def _refuse_slow_timers(make_node: str) -> None:
     ticks = 0
     with suppress(Exception), hurried():  # the runs report all else
         cluster = OwnRaftCluster(3, make_node=make_node)
-        cluster.tick_until(1, lambda: cluster.sent, _MOST_TICKS)
+        cluster.tick_until(1, lambda: cluster.sent, _MAX_TICKS)
         ticks = cluster.calls if cluster.sent else 0
     if ticks > _LONGEST_TIMEOUT:
         found = f"{make_node} waits {ticks} ticks before it starts an election"

@@ -22,7 +22,7 @@ from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
 from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
 from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
-from ionian.conformance.scenarios.cluster import MOST_TICKS
+from ionian.conformance.scenarios.cluster import MAX_TICKS
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
@@ -65,7 +65,7 @@ def old_snapshot(c: RaftCluster) -> None:
     c.cut(1, 3, keep=1)
     c.propose(1)
     held = c.hosts[3].disk.storage.last_index()
-    for _ in range(MOST_TICKS):
+    for _ in range(MAX_TICKS):
         if c.hosts[3].disk.storage.last_index() >= held + 2:
             break
         c.tick(1)

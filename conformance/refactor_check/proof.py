@@ -26,7 +26,7 @@ from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import short_path
 
-_MOST_JOBS = 3
+_MAX_JOBS = 3
 _NICENESS = 5
 """The runs find most bugs sooner, so they go first if cores are scarce."""
 
@@ -161,7 +161,7 @@ def _prove(name: str, nodes: int, pipe: Connection) -> None:
             if sys.platform != "win32":
                 signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
                 os.nice(_NICENESS)
-            settings = Settings(jobs=min(default_workers(SOLVER_BYTES), _MOST_JOBS))
+            settings = Settings(jobs=min(default_workers(SOLVER_BYTES), _MAX_JOBS))
             pipe.send(summary_of(prove_code(name, nodes, settings, progress)))
         except Exception as error:
             pipe.send(error if isinstance(error, IonianError) else as_internal_error(error))

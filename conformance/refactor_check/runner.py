@@ -34,7 +34,7 @@ from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.runs import SCRIPTED, Planned
 
 _ALL: Marks = -1
-_MOST_VERSIONS = 16
+_MAX_VERSIONS = 16
 
 
 class Origin(StrEnum):
@@ -174,9 +174,9 @@ class Runner:
         self._behaviour.is_paired = bool(entered & of_old)
         if not self._replays_alike(recorded, changed):
             return RunResult(Origin.REACHES_CHANGE)
-        recorded.same_states = [*dict.fromkeys([self._new, *recorded.same_states])][:_MOST_VERSIONS]
+        recorded.same_states = [*dict.fromkeys([self._new, *recorded.same_states])][:_MAX_VERSIONS]
         recorded.same_outputs = [*dict.fromkeys([self._old, *recorded.same_outputs])][
-            :_MOST_VERSIONS
+            :_MAX_VERSIONS
         ]
         self.cache.keep(name_of(run), recorded)
         return RunResult(Origin.REPLAYED, recorded.outcome, recorded.extent)

@@ -30,7 +30,7 @@ from ionian.impl.raft import TraceLines
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.model_check.traces.reasons import Reason
 
-MOST_TICKS = 40
+MAX_TICKS = 40
 """In a group with a majority, an election ends within this time."""
 _is_hurrying = ContextVar("is_hurrying", default=False)
 
@@ -228,7 +228,7 @@ class ScriptedCluster(AdaptableCluster):
                 self.tick(n)
             self.talk(group)
 
-    def tick_until(self, n: int, is_done: Callable[[], object], most: int = MOST_TICKS) -> None:
+    def tick_until(self, n: int, is_done: Callable[[], object], most: int = MAX_TICKS) -> None:
         """Only one node's clock ticks, until a condition holds or `most` ticks have passed."""
         for _ in range(most):
             if is_done():
@@ -240,7 +240,7 @@ class ScriptedCluster(AdaptableCluster):
 
         `first` has a faster clock, so that it wins if possible.
         """
-        for number in range(MOST_TICKS):
+        for number in range(MAX_TICKS):
             leader = next((n for n in group if self.role(n) == "leader"), None)
             if leader is not None:
                 return leader

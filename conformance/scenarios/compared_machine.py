@@ -18,7 +18,7 @@ from types import ModuleType
 from ionian.impl.host.host import CommandLog, StateMachine
 from ionian.impl.runtime.testing.comparing import Seen, View, difference, state_of
 
-_MOST_RESTORED = 20
+_MAX_RESTORED = 20
 """`check_restores` tries this many positions. Its cost grows with their square."""
 _WITHOUT_STATE = ("_thread", "threading", "asyncio", "logging")
 _SQLITE = b"SQLite format 3\0"
@@ -58,7 +58,7 @@ class Reference:
 
         A follower restores into a used one, but a run has only a few such restores.
         """
-        for position in range(1, min(len(self._commands) + 1, _MOST_RESTORED) + 1):
+        for position in range(1, min(len(self._commands) + 1, _MAX_RESTORED) + 1):
             for behind in sorted({0, position // 2, position - 1}):
                 name = f"a state machine at command {behind}" if behind else "a new state machine"
                 machine = ComparedMachine(self, name)

@@ -22,7 +22,7 @@ ROUND_TRIPS = 10
 """An election timeout is at least this many round trips, as etcd's documentation recommends."""
 _USUAL = 1000 * MICROSECONDS
 """etcd's default."""
-_MOST_TIMEOUTS = 100
+_MAX_TIMEOUTS = 100
 """If a cluster answers nobody for this many election timeouts, it never will."""
 _ANSWERS = 10
 """After this many answers, the cluster works normally."""
@@ -82,7 +82,7 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
 
 
 def _run_until(run: Simulation, time: int, timeout: int) -> None:
-    if run.now > _MOST_TIMEOUTS * timeout:
+    if run.now > _MAX_TIMEOUTS * timeout:
         raise LatencyError(
             f"no leader is stable with {timeout / MICROSECONDS:g} ms as election timeout; "
             "choose a longer --election-timeout or a shorter --fsync"

@@ -18,7 +18,7 @@ from ionian.impl.latency.errors import LatencyError
 
 MICROSECONDS = 1000
 """Microseconds per millisecond. All times are whole microseconds, so that sums are exact."""
-FEWEST_NODES, MOST_NODES = 3, 99
+FEWEST_NODES, MAX_NODES = 3, 99
 _LONGEST_MS = 3_600_000
 _NOISE = 100
 """Two measurements of any round trip may differ by this many microseconds."""
@@ -58,14 +58,14 @@ class Topology:
         Raises:
             LatencyError: There are too few nodes, or too many.
         """
-        if not FEWEST_NODES <= nodes <= MOST_NODES:
+        if not FEWEST_NODES <= nodes <= MAX_NODES:
             reason = (
                 "a smaller cluster survives no crash"
                 if nodes < FEWEST_NODES
                 else "larger clusters are not supported"
             )
             raise LatencyError(
-                f"{self.name}: --nodes {nodes}: choose {FEWEST_NODES} to {MOST_NODES}; {reason}"
+                f"{self.name}: --nodes {nodes}: choose {FEWEST_NODES} to {MAX_NODES}; {reason}"
             )
         given = self.placements.get(nodes)
         if given is None:
@@ -211,9 +211,9 @@ def _placements(value: Any, regions: Sequence[str]) -> Iterator[tuple[int, tuple
         raise LatencyError('placement: must be a table such as 3 = ["a", "a", "b"]')
     for size, places in value.items():
         key = f"placement.{size}"
-        if not size.isascii() or not size.isdigit() or not FEWEST_NODES <= int(size) <= MOST_NODES:
+        if not size.isascii() or not size.isdigit() or not FEWEST_NODES <= int(size) <= MAX_NODES:
             raise LatencyError(
-                f"{key}: `{size}` is not a number of nodes from {FEWEST_NODES} to {MOST_NODES}"
+                f"{key}: `{size}` is not a number of nodes from {FEWEST_NODES} to {MAX_NODES}"
             )
         if not isinstance(places, list) or len(places) != int(size):
             raise LatencyError(f"{key}: must be a list of {int(size)} regions, one for each node")

@@ -13,7 +13,7 @@ from urllib.parse import urlencode
 
 from ionian.spec.language import IonianError, Protocol, Scope
 
-MOST_STEPS = 2000
+MAX_STEPS = 2000
 """The longest path that an address may have."""
 _LARGEST = 9
 """The largest size that an address may give to a sort,
@@ -165,6 +165,6 @@ def _read_path(text: str) -> tuple[Move, ...]:
         (_LETTERS.index(letters), int(choice))
         for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text)
     )
-    if len(found) > MOST_STEPS:
-        raise IonianError(f"`path` has {len(found):,} steps; the limit is {MOST_STEPS:,}")
+    if len(found) > MAX_STEPS:
+        raise IonianError(f"`path` has {len(found):,} steps; the limit is {MAX_STEPS:,}")
     return found

@@ -9,7 +9,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import lru_cache, partial
 
-from ionian.explorer.address import MOST_STEPS, Address, Move, protocol_at
+from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at
 from ionian.model_check.shared.explaining.columns import Diagram, diagram
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -24,7 +24,7 @@ class Behaviours:
     def __init__(self, usual: Protocol) -> None:
         self.usual = usual
         self._protocol = lru_cache(_KEPT)(partial(protocol_at, usual))
-        self._step = lru_cache(2 * MOST_STEPS)(self._take)
+        self._step = lru_cache(2 * MAX_STEPS)(self._take)
         self._whole = lru_cache(_KEPT)(self._replay)
         self.diagram = lru_cache(_KEPT)(self._diagram)
         """The columns for the address of a path's end."""

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import Any, TypeAlias
 
 from ionian.cli.shared.protocols import read_quorums
-from ionian.explorer.address import MOST_STEPS, Address, read_address
+from ionian.explorer.address import MAX_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
 from ionian.explorer.view import broken_by_loop, truths_at
@@ -42,7 +42,7 @@ TOO_LARGE = (
     "ionian trace validate FILE --html run.html"
 )
 _SECONDS_FOR_A_HISTORY = 60
-_MOST_SLOTS = 1 << 16
+_MAX_SLOTS = 1 << 16
 _RECORDED = {
     spec_reference(spec): spec for spec in (AnyRaft, DeployedRaft, EtcdRaft, Paxos, MultiPaxos)
 }
@@ -119,10 +119,10 @@ def _recording(document: itf.Document, about: Any) -> Recording:
         )
     spec = _RECORDED[origin.spec]
     if max(sizes.get("node", 0), sizes.get("acceptor", 0)) > LISTED or (
-        spec is MultiPaxos and sizes.get("slot", 0) > _MOST_SLOTS
+        spec is MultiPaxos and sizes.get("slot", 0) > _MAX_SLOTS
     ):
         raise IonianError(
-            f"the run is too large; a page shows up to {LISTED} nodes and {_MOST_SLOTS:,} slots"
+            f"the run is too large; a page shows up to {LISTED} nodes and {_MAX_SLOTS:,} slots"
         )
     protocol = spec(
         origin.scope,
@@ -153,9 +153,9 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
             "the run has other quorums than this server; start another one: "
             f"ionian explore {' '.join(origin.arguments())}"
         )
-    if len(document.states) > MOST_STEPS + 1:
+    if len(document.states) > MAX_STEPS + 1:
         raise IonianError(
-            f"the run has more than {MOST_STEPS:,} steps; see it with: "
+            f"the run has more than {MAX_STEPS:,} steps; see it with: "
             "ionian replay FILE --html run.html"
         )
     trace = itf.read(document, behaviours.protocol(root))

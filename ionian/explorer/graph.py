@@ -24,7 +24,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.counterexamples.columns import readable
 from ionian.spec.language import Protocol, State, Step
 
-MOST_STATES, _PART = 200, 60
+MAX_STATES, _PART = 200, 60
 """A graph up to the first size is drawn whole.
 Of a larger one, the first columns are drawn, up to the second size.
 """
@@ -119,7 +119,7 @@ def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:
     states, numbers = [start], {start: 0}
     for number, state in enumerate(states):
         for step, after in successors(protocol, state):
-            if after not in numbers and len(states) < MOST_STATES:
+            if after not in numbers and len(states) < MAX_STATES:
                 numbers[after] = len(states)
                 graph.add_node(
                     len(states),

@@ -27,7 +27,7 @@ from ionian.report.implementations.histories import print_violation
 
 _BEFORE, _AFTER = 30, 10
 """A page shows this many operations before the chosen one, and from it on."""
-_LETTER, _TICK, _LONGEST, _MOST_FAULTS = 7.3, 12, 36, 8
+_LETTER, _TICK, _LONGEST, _MAX_FAULTS = 7.3, 12, 36, 8
 
 
 @dataclass(frozen=True)
@@ -138,10 +138,10 @@ def _drawing(result: Result, operations: Sequence[Operation]) -> dict[str, Any]:
     )
     return {
         "timelines": [
-            *(("fault", [_fault(fault, times, x)]) for fault in faults[-_MOST_FAULTS:]),
+            *(("fault", [_fault(fault, times, x)]) for fault in faults[-_MAX_FAULTS:]),
             *timelines.items(),
         ],
-        "more_faults": len(faults[:-_MOST_FAULTS]),
+        "more_faults": len(faults[:-_MAX_FAULTS]),
         "width": x[math.inf] + _TICK,
     }
 

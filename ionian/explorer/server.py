@@ -37,7 +37,7 @@ from ionian.report.shared.size_labels import size_label
 from ionian.shipped_proofs.rules.card import ASSUMED, place_of
 from ionian.spec.language import IonianError, Protocol
 
-_MOST_FILES = 8
+_MAX_FILES = 8
 _LONGEST_REQUEST = 1 << 16
 """The maximum size in bytes of a request's address and headers."""
 
@@ -304,7 +304,7 @@ class Site:
         found = open_file(self.behaviours, name, data)
         if isinstance(found, Address):
             return f"{self.home}?{found.query()}"
-        self.opened = dict([*self.opened.items(), (_digest(data), (name, found))][-_MOST_FILES:])
+        self.opened = dict([*self.opened.items(), (_digest(data), (name, found))][-_MAX_FILES:])
         return f"/file/{_digest(data)}"
 
     async def upload(self, request: Request) -> Response:

@@ -15,7 +15,7 @@ from itertools import combinations
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.spec.language import Map, Protocol, State, Step, ir
 
-_WANTED, _MOST_TRIED, _MOST_STEPS = 2, 6000, 20
+_WANTED, _MAX_TRIED, _MAX_STEPS = 2, 6000, 20
 """The search ends with this many witnesses, or when it has tried this many steps.
 A longer path is not drawn.
 """
@@ -45,7 +45,7 @@ def _search(protocol: Protocol, start: State, width: int) -> tuple[WitnessPath, 
     seen, tried = _together(start, width), 0
     queue: list[tuple[State, Steps]] = [(start, ())]
     for state, path in queue:
-        if not left or len(found) >= _WANTED or tried >= _MOST_TRIED or len(path) >= _MOST_STEPS:
+        if not left or len(found) >= _WANTED or tried >= _MAX_TRIED or len(path) >= _MAX_STEPS:
             break
         for step, after in successors(protocol, state):
             tried += 1

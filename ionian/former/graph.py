@@ -25,7 +25,7 @@ from ionian.spec.language import IonianError, Protocol
 if TYPE_CHECKING:
     from ionian.model_check.checking.state_graph import Graph
 
-_MOST_DRAWN, _MOST_WRITTEN = 400, 200_000
+_MAX_DRAWN, _MAX_WRITTEN = 400, 200_000
 
 
 @click.command(cls=SpecCommand, hidden=True)
@@ -35,7 +35,7 @@ def graph(protocol: Protocol, output: Path) -> None:
     writers = {".svg": _svg, ".dot": _dot, ".graphml": _graphml, ".json": _json}
     if output.suffix not in writers:
         raise click.UsageError(f"{output}: the file name must end in one of {', '.join(writers)}")
-    limit = _MOST_DRAWN if output.suffix in (".svg", ".dot") else _MOST_WRITTEN
+    limit = _MAX_DRAWN if output.suffix in (".svg", ".dot") else _MAX_WRITTEN
     with live_line(console(stderr=True), "exploring") as show:
         states = state_graph(protocol, limit, lambda count: show(f"{count:,} states so far"))
     write_file(output, writers[output.suffix](states))

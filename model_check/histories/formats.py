@@ -36,7 +36,7 @@ from ionian.model_check.shared.inputs.log_lines import Fields, Records
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, listed
 
-MOST_OPERATIONS = 1_000_000
+MAX_OPERATIONS = 1_000_000
 _LINES_SEARCHED, _FIELDS_SHOWN = 100, 10
 
 Lines = Iterable[tuple[int, str]]
@@ -66,10 +66,10 @@ def read_history(
             if fault:
                 raise BadLine(operation.line, fault)
             operations.append(operation)
-            if len(operations) > MOST_OPERATIONS:
+            if len(operations) > MAX_OPERATIONS:
                 raise BadLine(
                     operation.line,
-                    f"more than {MOST_OPERATIONS:,} operations; split the history by key",
+                    f"more than {MAX_OPERATIONS:,} operations; split the history by key",
                 )
         file.check_complete()
         if not operations:

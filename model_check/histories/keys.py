@@ -52,7 +52,7 @@ _A_NODE = re.compile(r"'\[?(?:[ns]|node|server|host|replica|peer)[-_ ]?\d+\]?'",
 _SERIAL = 8
 """A field without a repeated value in this many operations is a counter or a timestamp."""
 _WORD_BREAK = re.compile(r"(?<=[a-z])(?=[A-Z])")
-_MOST_FIELDS, _SHOWN = 256, 3
+_MAX_FIELDS, _SHOWN = 256, 3
 
 
 @dataclass
@@ -122,7 +122,7 @@ class KeyField:
         for name, value in others.items():
             if value is None:
                 continue
-            if name not in self._others and len(self._others) < _MOST_FIELDS:
+            if name not in self._others and len(self._others) < _MAX_FIELDS:
                 self._others[name] = _Field(line)
             if (seen := self._others.get(name)) is not None:
                 seen.add(value, answered)

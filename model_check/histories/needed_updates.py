@@ -27,7 +27,7 @@ from collections.abc import Sequence
 from ionian.model_check.histories.history import Operation, Value
 from ionian.model_check.histories.models import Model, Source, Update
 
-_MOST_TEXT = 20_000_000
+_MAX_TEXT = 20_000_000
 """The total length of all values in characters. Above this limit, nothing is pruned."""
 _NONE = -1
 
@@ -150,7 +150,7 @@ def _all_sources(
         if value in found:
             continue
         text += len(value) + 1 if isinstance(value, str) else 1
-        if text > _MOST_TEXT:
+        if text > _MAX_TEXT:
             return {}
         found[value] = sources_of(value)
         waiting.extend(source.predecessor for source in found[value] if not source.of_any)

@@ -20,7 +20,7 @@ from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import EnumType, RecordType, SortType, closure
 
 _WIDTH = 79
-_MOST_CONCLUSIONS = 3
+_MAX_CONCLUSIONS = 3
 _modules = itertools.count()
 
 
@@ -142,8 +142,8 @@ def draft_of(spec: type[Protocol], clauses: Sequence[Clause]) -> Draft:
     taken = _names_in(spec)
     lemmas = []
     for loops, exprs in groups.items():
-        for start in range(0, len(exprs), _MOST_CONCLUSIONS):
-            joint = exprs[start : start + _MOST_CONCLUSIONS]
+        for start in range(0, len(exprs), _MAX_CONCLUSIONS):
+            joint = exprs[start : start + _MAX_CONCLUSIONS]
             parts = [_written(writer, expr) for expr in joint]
             conjuncts = dict.fromkeys(text for part in parts for text in part.conjuncts)
             claim = " and ".join(conjuncts) if len(parts) > 1 else parts[0].claim

@@ -38,9 +38,9 @@ class GraphExplorer(Explorer):
     program_class = _GraphProgram
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness) -> None:
-        if len(fairness.conditions) > kernel.MOST_SUCCESSORS:
+        if len(fairness.conditions) > kernel.MAX_SUCCESSORS:
             raise NotCompilable(
-                f"there are more than {kernel.MOST_SUCCESSORS:,} fairness conditions, "
+                f"there are more than {kernel.MAX_SUCCESSORS:,} fairness conditions, "
                 "the limit of the native engine"
             )
         super().__init__(protocol, options, fairness)

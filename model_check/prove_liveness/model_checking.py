@@ -47,7 +47,7 @@ from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.spec.language import Protocol, State, Step
 from ionian.spec.language.errors import HistoryOverflow
 
-MOST_STATES = 10_000
+MAX_STATES = 10_000
 _SAMPLED_RUNS = 200
 
 
@@ -128,7 +128,7 @@ class Checked(BaseResult):
 def check_theorems(
     protocol: Protocol,
     names: Sequence[str] = (),
-    max_states: int = MOST_STATES,
+    max_states: int = MAX_STATES,
     show: Callable[[str], None] = lambda _: None,
 ) -> Checked:
     """Test the named theorems of a protocol, or all, at its scope."""

@@ -21,9 +21,9 @@ _SHORTEST_TIMEOUT = 3
 """In round trips. With a shorter election timeout, no cluster is stable."""
 _FOLLOWING = 2
 """After this many round trips, all members follow a new leader."""
-_MOST_OPEN, _FEW_OPEN = 24, 3
+_MAX_OPEN, _FEW_OPEN = 24, 3
 """The commands that may be open at once: with roomy limits in the Config, and with small ones."""
-_MOST_MISSED = 8
+_MAX_MISSED = 8
 """Each time that a storage lacks its snapshot excuses a round trip, but not forever."""
 _CLIENTS = 3
 """The most members that submit a kind of request in one tick, on average."""
@@ -96,7 +96,7 @@ class SteadyLoad:
         count, is_forwarded = self._random.choice([1, 1, 1, 2]), c.role(n) != "leader"
         waiting = sum(len(r.commands) for r in self._open if isinstance(r, Command))
         has_joiners = any(isinstance(r, Change) and self._joiners_lag(r) for r in self._open)
-        if waiting + count > (self._queue or _MOST_OPEN) or (self._queue and has_joiners):
+        if waiting + count > (self._queue or _MAX_OPEN) or (self._queue and has_joiners):
             return
         if is_forwarded and not adapter.promise.forwards:
             return
@@ -167,7 +167,7 @@ class SteadyLoad:
 
     def _bound(self, request: Request) -> int:
         """In round trips."""
-        missed = min(self._adapter.missed_snapshots(), _MOST_MISSED)
+        missed = min(self._adapter.missed_snapshots(), _MAX_MISSED)
         backlog = request.log_length if isinstance(request, Change) and self._queue else 0
         return request.round_trips + self._queue + missed + backlog
 

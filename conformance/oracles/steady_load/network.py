@@ -11,7 +11,7 @@ from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.impl.liveness_oracle.guarantee import Link
 
-_MOST_WRITES = 200
+_MAX_WRITES = 200
 """In one tick of a node. The checker reports a node that has empty Readys forever."""
 _SLOW_WRITE = 2
 """A slow disk takes a tick for the write under way, and one for the next."""
@@ -61,7 +61,7 @@ class TimedNetwork:
     def _write(self, n: int) -> None:
         c = self._cluster
         c.finish(n)
-        for _ in range(_MOST_WRITES):
+        for _ in range(_MAX_WRITES):
             c.begin(n)
             if n not in c.writing or (n == self._slow_disk and c.hosts[n].must_sync()):
                 return

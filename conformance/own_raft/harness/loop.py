@@ -19,7 +19,7 @@ _Function: TypeAlias = Callable[..., object]
 _START = 1_000.0
 _SHORTEST_SLEEP = 1e-6
 """A task may sleep for the rest until a deadline. Rounding must not keep it there forever."""
-_MOST_AT_ONCE = 100_000
+_MAX_AT_ONCE = 100_000
 _CANCELLATIONS = 3
 """A task may catch its cancellation, or start another task while it ends."""
 _PROGRAMMING_ERRORS = (
@@ -71,7 +71,7 @@ class NodeLoop:
 
     def run_until_idle(self) -> None:
         """Run until all tasks wait. Raises the first error that no task has retrieved."""
-        for _ in range(_MOST_AT_ONCE):
+        for _ in range(_MAX_AT_ONCE):
             if not self._ready:
                 break
             handle = self._ready.popleft()

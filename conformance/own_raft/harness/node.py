@@ -25,7 +25,7 @@ _ELECTION_TICKS = 12
 _CALL_TICKS = 40
 """A call fails after this many ticks without a reply."""
 _TRIALS = 10
-_MOST_TIMERS = 50_000
+_MAX_TIMERS = 50_000
 _HOOKS = ("start", "handle", "submit")
 
 
@@ -328,7 +328,7 @@ class AsyncNode:
             self._spawn(self.start)
             loop.run_until_idle()
             self._outbox.clear()
-            for _ in range(_MOST_TIMERS):
+            for _ in range(_MAX_TIMERS):
                 if self._outbox or loop.next_timer() is None:
                     break
                 loop.fire()

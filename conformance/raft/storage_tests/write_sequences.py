@@ -30,7 +30,7 @@ Open: TypeAlias = Callable[[Path], AbstractContextManager[WritableStorage]]
 
 _START: Write = "set_hard_state", (HardState(1000),)
 """It comes before each sequence. So each write can have a new term, without another write."""
-_MOST_STEPS = 60
+_MAX_STEPS = 60
 _SIZES = (0, 1, 4, 40, 5000)
 """Sizes of commands and snapshots, in bytes. A new leader's first command is empty."""
 _FAR = 1 << 40
@@ -164,7 +164,7 @@ def try_long_ones(open_storage: Open, folder: Path, examples: int) -> None:
     # Hypothesis prefers short lists. A list of lists is long, and can still shrink to one step.
     @hypothesis.given(st.lists(st.lists(steps, min_size=1), min_size=1), st.booleans())
     def holds_what_was_written(parts: list[list[Step]], stays_open: bool) -> None:
-        *first, last = [step for part in parts for step in part][:_MOST_STEPS]
+        *first, last = [step for part in parts for step in part][:_MAX_STEPS]
         if stays_open:  # by chance alone, a storage would rarely live for ten writes
             first = [s if s.then is Then.GATHER else replace(s, then=Then.GO_ON) for s in first]
         play(open_storage, folder, [*first, replace(last, then=Then.KILL)])

@@ -27,7 +27,7 @@ T = TypeVar("T")
 
 _SELF = "\0the probes"
 """A placeholder for the probes until the code is compiled, so that a module needs no global."""
-_MOST_OPERANDS = 64
+_MAX_OPERANDS = 64
 """A chain of comparisons may end early, and then leaves its operands behind."""
 
 
@@ -76,7 +76,7 @@ class Probes:
         self._entered = {t.node for t in targets if t.outcome is None}
         self._bounds = {self._numbers[t.bound]: t.bound for t in targets if t.bound}
         # Each is a stack, because an operand may call the same function again.
-        self._operands = {number: deque[object](maxlen=_MOST_OPERANDS) for number in self._bounds}
+        self._operands = {number: deque[object](maxlen=_MAX_OPERANDS) for number in self._bounds}
         self.hits = ProbeHits(set(), set())
         self._seen = self.hits.plain
         self._trees: dict[tuple[str, Small], ast.Module] = {}

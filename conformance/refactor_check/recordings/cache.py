@@ -13,7 +13,7 @@ from ionian.model_check.shared.process.cache_folder import cache_root
 
 T = TypeVar("T")
 
-MOST_BYTES = 256_000_000
+MAX_BYTES = 256_000_000
 _BLOCK = 4096
 _FOLDER = "tapes"  # as in earlier releases, so that their files are trimmed too
 
@@ -47,5 +47,5 @@ class Cache:
             total = 0
             for file in sorted(files, key=lambda file: -files[file].st_mtime):
                 total += files[file].st_size + _BLOCK
-                if total > MOST_BYTES:
+                if total > MAX_BYTES:
                     file.unlink(missing_ok=True)

@@ -13,7 +13,7 @@ from random import Random
 from typing import NamedTuple
 
 from ionian.conformance.oracles.liveness import leader_of
-from ionian.conformance.scenarios.cluster import MOST_TICKS, ScriptedCluster
+from ionian.conformance.scenarios.cluster import MAX_TICKS, ScriptedCluster
 from ionian.conformance.scenarios.random_runs.leader_changes import LeaderChanges, reach_next_stage
 from ionian.conformance.scenarios.random_runs.old_exchanges import (
     draw_exchange,
@@ -100,7 +100,7 @@ class Player:
         c, n = self.c, self.node
         if not c.role(n):  # Single-Decree Paxos: a ballot begins with a proposal
             c.propose(n)
-        for number in range(MOST_TICKS // 2):
+        for number in range(MAX_TICKS // 2):
             if c.role(n) == "leader" or (number and not c.role(n)):
                 return
             c.tick(n)

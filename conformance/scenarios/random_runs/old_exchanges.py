@@ -12,7 +12,7 @@ from itertools import dropwhile, takewhile
 from random import Random
 from typing import Any, TypeAlias
 
-from ionian.conformance.scenarios.cluster import MOST_TICKS, ScriptedCluster
+from ionian.conformance.scenarios.cluster import MAX_TICKS, ScriptedCluster
 from ionian.conformance.scenarios.random_runs.stale_messages import kind_of
 
 Exchange: TypeAlias = list[list[Any]]
@@ -105,5 +105,5 @@ def _begin_exchange(c: ScriptedCluster, n: int, random: Random) -> None:
         requests = ["read", "read", "propose", *c.optional_events()]
         c.call([(random.choice(requests), n), ("work", n)])
     if start == len(c.sent):
-        c.tick_until(n, c.hosts[n].has_work, MOST_TICKS // 2)
+        c.tick_until(n, c.hosts[n].has_work, MAX_TICKS // 2)
         c.work(n)

@@ -34,7 +34,7 @@ _DEFAULT_RECORDS = 32
 """Only so much of a value is compared with a default. Records may form a large graph."""
 _EMPTY_SEQUENCE = encode(["sequence", 0, []])
 _LEAST_RECORD = len(encode(["record", "A", [], []]))
-_MOST_CLASSES = 1024
+_MAX_CLASSES = 1024
 
 
 class _TooLarge(Exception):
@@ -94,7 +94,7 @@ class NamedForms(Forms):
         return {name: data for name, data in own.items() if name not in self.baseline}
 
     def _meet(self, kind: type) -> None:
-        if kind not in self._met and len(self._met) < _MOST_CLASSES:
+        if kind not in self._met and len(self._met) < _MAX_CLASSES:
             self._met.add(kind)
             own = self._own_baseline(kind)
             self.undeclared = own | self.undeclared
@@ -183,7 +183,7 @@ class NamedForms(Forms):
             is_open = key not in self.baseline and present[name] != first
             alternative = present[name] if is_open else b""
             fields.append(_Field(name, self.baseline.get(key, first), alternative))
-        if len(self._fields) < _MOST_CLASSES:
+        if len(self._fields) < _MAX_CLASSES:
             self._fields[kind] = fields
         return fields
 

@@ -29,7 +29,7 @@ class Owner:
 
 Home: TypeAlias = Replica[Objects] | Client
 _BLOCKING = "for a blocking one, make and use the object within its method `run`"
-_MOST_OWNERS = 4096
+_MAX_OWNERS = 4096
 _owners = WeakKeyDictionary[Home, dict[tuple[str, int], Owner]]()
 """The owners of the latest locks that each home has acquired, by name and token."""
 _background: set[asyncio.Task[Any]] = set()
@@ -82,7 +82,7 @@ class Access:
         """Remember a lock's owner for all handles at this home."""
         owners = _owners.setdefault(self._home, {})
         owners[name, owner.token] = owner
-        if len(owners) > _MOST_OWNERS:
+        if len(owners) > _MAX_OWNERS:
             del owners[next(iter(owners))]
 
     def owner_of(self, name: str, token: int) -> Owner | None:

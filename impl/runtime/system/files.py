@@ -23,7 +23,7 @@ else:
 
 NO_FOLDERS = "this Python has no `fcntl` to lock and sync a replica's folder; use Linux or WSL"
 
-_MOST_AT_ONCE = 1 << 30
+_MAX_AT_ONCE = 1 << 30
 """Systems read and write less than 2 GiB in one call."""
 _UNSUPPORTED = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL, errno.ENOTTY)
 
@@ -102,7 +102,7 @@ class Files:
     def read(self, descriptor: int, size: int, offset: int) -> bytes:
         """Read this many bytes, or fewer at the end of the file."""
         parts = []
-        while size and (part := os.pread(descriptor, min(size, _MOST_AT_ONCE), offset)):
+        while size and (part := os.pread(descriptor, min(size, _MAX_AT_ONCE), offset)):
             parts.append(part)
             size -= len(part)
             offset += len(part)
@@ -110,8 +110,8 @@ class Files:
 
     def write(self, descriptor: int, data: bytes, offset: int) -> None:
         """Write all of the data."""
-        for start in range(0, len(data), _MOST_AT_ONCE):
-            part = data[start : start + _MOST_AT_ONCE]
+        for start in range(0, len(data), _MAX_AT_ONCE):
+            part = data[start : start + _MAX_AT_ONCE]
             written = os.pwrite(descriptor, part, offset + start)
             if written != len(part):
                 short = f"wrote {written} of {len(part)} bytes; is the disk full?"

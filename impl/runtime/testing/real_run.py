@@ -23,7 +23,7 @@ from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.workload import READS, Requests, Workload
 
 KINDS = ("crash", "outage", "pause", "partition", "members")
-MOST_NODES = 15
+MAX_NODES = 15
 """The most nodes that a trace can name. No node is replaced beyond that."""
 _THINK = 0.05
 """The mean time between a client's operations, in seconds."""
@@ -136,7 +136,7 @@ class _Scenario:
             for kind in self._random.sample(plan.faults, len(plan.faults)) or [""]:
                 if turn and monotonic() >= end and self.outcome.kills >= plan.kills:
                     return
-                is_full = kind == "members" and len(self._nodes.addresses) >= MOST_NODES
+                is_full = kind == "members" and len(self._nodes.addresses) >= MAX_NODES
                 yield kind if kind and not is_full else None
 
     async def _served(self) -> None:

@@ -49,7 +49,7 @@ from ionian.report.implementations.refinement_tests import (
 )
 from ionian.report.shared.printing import console
 
-_MOST_WORKERS = 256
+_MAX_WORKERS = 256
 
 
 class _Name(click.Choice[str]):
@@ -105,7 +105,7 @@ class _Command(GroupedCommand):
 )
 @click.option(
     "--workers",
-    type=click.IntRange(1, _MOST_WORKERS),
+    type=click.IntRange(1, _MAX_WORKERS),
     metavar="N",
     help="Parallel workers (default: one per core). Default for your own Raft: 1.",
 )

@@ -262,8 +262,8 @@ def _virtual_plan(protocol: str, seed: int, model: str) -> virtual_run.Plan:
             raise click.UsageError(
                 f"{_flag(name)} cannot be combined with --virtual; leave one out", context
             )
-    if asked["nodes"] > virtual_run.MOST_NODES:
-        raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MOST_NODES}", context)
+    if asked["nodes"] > virtual_run.MAX_NODES:
+        raise click.UsageError(f"--nodes: --virtual runs at most {virtual_run.MAX_NODES}", context)
     return virtual_run.Plan(seed, asked["nodes"], asked["faults"], model, asked["clients"])
 
 
@@ -273,8 +273,8 @@ def _check_real_options(protocol: str, plan: real_run.Plan, simulated: dict[str,
         raise click.UsageError(f"--real: {protocol} has no runtime; only raft does", context)
     for option in filter(simulated.get, simulated):
         raise click.UsageError(f"{option} is for simulated runs; leave it or --real out", context)
-    if plan.nodes >= real_run.MOST_NODES:
-        raise click.UsageError(f"--nodes: --real runs at most {real_run.MOST_NODES - 1}", context)
+    if plan.nodes >= real_run.MAX_NODES:
+        raise click.UsageError(f"--nodes: --real runs at most {real_run.MAX_NODES - 1}", context)
     if plan.kills and not {"crash", "outage"} & set(plan.faults):
         raise click.UsageError("--kills needs crash or outage among --faults", context)
     if not HAS_FOLDERS:

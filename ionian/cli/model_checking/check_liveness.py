@@ -81,7 +81,7 @@ def _check_liveness(
     from ionian.report.proofs.theorems import print_checked  # noqa: PLC0415  # plain `check` must start fast
 
     with live_line(console(stderr=True), "exploring the scope") as show:
-        most = max_states or model_checking.MOST_STATES
+        most = max_states or model_checking.MAX_STATES
         result = model_checking.check_theorems(protocol, properties, most, show)
     write_json(json_file, result.to_json())
     print_checked(console(), result, full)

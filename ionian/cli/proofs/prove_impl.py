@@ -25,7 +25,7 @@ from ionian.report.shared.printing import console
 
 _USUAL_JOBS = 3
 """The default uses at most this many processes, because each takes about 300 MB."""
-_MOST_JOBS = 64
+_MAX_JOBS = 64
 
 
 class _Name(click.Choice[str]):
@@ -60,7 +60,7 @@ class _Name(click.Choice[str]):
     "--jobs",
     "jobs",
     cls=NewerOption,
-    type=click.IntRange(1, _MOST_JOBS),
+    type=click.IntRange(1, _MAX_JOBS),
     metavar="N",
     help=f"Parallel workers (default: one per core). By default at most {_USUAL_JOBS}.",
 )

@@ -10,7 +10,7 @@ import click
 _SCOPE = "Cluster size"
 _COMMON = "Common options"
 UNGROUPED = "Other options"
-MOST_WITHOUT_GROUPS = 6
+MAX_WITHOUT_GROUPS = 6
 _LOWER_BOUND = r"x>=?[01]\b"
 
 COMMON = {
@@ -99,7 +99,7 @@ class GroupedCommand(click.Command):
         yield _SCOPE, scope
         left = {option.opts[0].lstrip("-"): option for option in options if option not in scope}
         common = COMMON.get(self.name or "", "")
-        if len(left) <= MOST_WITHOUT_GROUPS:
+        if len(left) <= MAX_WITHOUT_GROUPS:
             first = [left.pop(name) for name in common.split() if name in left]
             yield "Options", [*first, *left.values()]
             return

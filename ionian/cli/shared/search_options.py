@@ -20,7 +20,7 @@ from ionian.model_check.shared.running.trace import (
 from ionian.spec.language import IonianError, Protocol
 
 # Each worker has its own buffers, some 100 MB.
-_MOST_WORKERS = 256
+_MAX_WORKERS = 256
 
 
 def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> int | None:
@@ -39,12 +39,12 @@ def byte_size(ctx: click.Context, param: click.Parameter, value: str | None) -> 
 
 def _workers(ctx: click.Context, _: click.Parameter, given: int | None) -> int:
     # click handles the given options first, so --max-memory is known if a default is needed.
-    return given or min(default_workers(max_memory=ctx.params.get("max_memory")), _MOST_WORKERS)
+    return given or min(default_workers(max_memory=ctx.params.get("max_memory")), _MAX_WORKERS)
 
 
 workers_option = click.option(
     "--workers",
-    type=click.IntRange(1, _MOST_WORKERS),
+    type=click.IntRange(1, _MAX_WORKERS),
     callback=_workers,
     help="Parallel workers (default: one per core).",
 )

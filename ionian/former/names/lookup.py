@@ -75,6 +75,8 @@ def _former_value(
         home, _, attribute = renamed[name].partition(":")
         owner = import_module(home) if home else module
         return _as_released(attrgetter(attribute)(owner), attribute) if attribute else owner
+    if name.startswith("MOST_"):
+        return getattr(module, name.replace("MOST_", "MAX_", 1))
     if name == "__all__" and "__exported__" in vars(module):
         return star_names(module.__exported__, sys._getframe(1).f_globals)
     parts = (vars(import_module(part)) for part in homes)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ionian.former.names.dissolved import DISSOLVED
 from ionian.former.names.moved import MOVES
-from ionian.former.names.renamed import LOST_NAMES
+from ionian.former.names.renamed import LOST_NAMES, WITH_MAXIMA
 
 
 def _present_names(words: str) -> dict[str, str]:
@@ -40,6 +40,9 @@ RENAMED = {
     for module, homes in LOST_NAMES.items()
 }
 """The former names in a present module. Each is now `module:name`, or `:name` in the same one."""
+
+for _module in WITH_MAXIMA:
+    RENAMED.setdefault(f"ionian.{_module}", {})
 
 # The table cannot name a module, or a name of `ionian` itself.
 RENAMED["ionian.impl.latency"]["study"] = "ionian.impl.latency.study"

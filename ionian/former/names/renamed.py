@@ -109,7 +109,8 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "conformance.scenarios.random_runs.situations": {
         "conformance.scenarios.cluster": (
-            "MOST_TICKS answer=ScriptedCluster.answer elect_among=ScriptedCluster.elect_among "
+            "MOST_TICKS=MAX_TICKS "
+            "answer=ScriptedCluster.answer elect_among=ScriptedCluster.elect_among "
             "pass_time=ScriptedCluster.pass_time propose_many=ScriptedCluster.propose_many "
             "reboot=ScriptedCluster.reboot rest=ScriptedCluster.others "
             "round_trip=ScriptedCluster.round_trip settle=ScriptedCluster.stabilize "
@@ -374,7 +375,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.symbolic.code.rewriting": {"model_check.symbolic.code.syntax": "HOOKS"},
     "model_check.symbolic.paths.path": {
-        "model_check.symbolic.paths.decisions": "Decision MOST_DECISIONS"
+        "model_check.symbolic.paths.decisions": "Decision MOST_DECISIONS=MAX_DECISIONS"
     },
     "model_check.symbolic.proving.obligations": {"": "Subject=ProofTarget"},
     "model_check.symbolic.shapes": {
@@ -503,3 +504,42 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "NEXT_VOTERS_STAND=NEXT_VOTERS_CAMPAIGN STAND_UNTIL_COMMITTED=CAMPAIGN_UNTIL_COMMITTED"
     },
 }
+
+WITH_MAXIMA = (
+    "cli.shared.option_groups",
+    "conformance.counterexamples.repeat",
+    "conformance.multi_paxos.checker",
+    "conformance.multi_paxos.cluster",
+    "conformance.refactor_check.recordings.cache",
+    "conformance.scenarios.cluster",
+    "explorer.address",
+    "explorer.graph",
+    "impl.latency.topology",
+    "impl.runtime.testing.real_run",
+    "impl.runtime.testing.virtual.run",
+    "model_check.explore.common.contract",
+    "model_check.explore.native.compiling.kernel",
+    "model_check.explore.native.generating.refinement",
+    "model_check.explore.prepare.reduction.abstract_values",
+    "model_check.explore.prepare.reduction.dead_messages",
+    "model_check.explore.search.boxes.applicability",
+    "model_check.explore.search.covering.export",
+    "model_check.explore.search.covering.message_masks",
+    "model_check.explore.search.covering.search",
+    "model_check.explore.search.decision_diagrams.handover",
+    "model_check.histories.formats",
+    "model_check.infer_lemmas.scopes.instance",
+    "model_check.prove.proof_obligations.refinement",
+    "model_check.prove_liveness.model_checking",
+    "model_check.symbolic.paths.decisions",
+    "model_check.symbolic.proving.prover",
+    "model_check.traces.etcd.checker",
+    "model_check.traces.etcd.lines",
+    "model_check.traces.ionian.initial_disks",
+    "model_check.traces.ionian.lines",
+    "model_check.traces.ionian.restarts",
+    "spec.language.execution.action_arguments",
+    "spec.language.parsing.expressions.elements",
+    "spec.language.scope_bounds.headroom",
+)
+"""The modules whose constants `MAX_...` were called `MOST_...`."""

@@ -9,7 +9,7 @@ from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.words.wording import abridged, summary_of
 from ionian.report.shared.printing import put
 
-_MOST_ASIDE = 2
+_MAX_ASIDE = 2
 
 
 def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
@@ -21,7 +21,7 @@ def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
     chain = found.chain()
     for step, names in found.by_step().items():
         leading = [name for name in names if name in chain] if chain[1:] else names
-        aside = ", ".join(abridged([name for name in names if name not in leading], _MOST_ASIDE))
+        aside = ", ".join(abridged([name for name in names if name not in leading], _MAX_ASIDE))
         text = "; ".join(filter(None, (", ".join(leading), aside and f"also {aside}")))
         put(out, f"step {step:>2}  {text}", 9, first=2)
     if not found.is_whole:

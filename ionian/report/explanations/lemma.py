@@ -30,8 +30,8 @@ from ionian.spec.language.errors import shown_place
 from ionian.spec.language.values import show
 from ionian.spec.language.values.context import activate
 
-_MOST_OPEN = 4
-_MOST_NEIGHBOURS = 5
+_MAX_OPEN = 4
+_MAX_NEIGHBOURS = 5
 
 
 def print_why(
@@ -74,7 +74,7 @@ def print_why_briefly(out: Console, found: Why, records: Sequence[Property]) -> 
     }
     for relation, names in neighbours.items():
         if distinct := [name for name in dict.fromkeys(names) if name != DEFINED]:
-            put(out, f"{relation}: {', '.join(abridged(distinct, _MOST_NEIGHBOURS))}", 0)
+            put(out, f"{relation}: {', '.join(abridged(distinct, _MAX_NEIGHBOURS))}", 0)
     put(out, "--full adds the whole lists, and what fails without this lemma", 0, style="dim")
 
 
@@ -129,7 +129,7 @@ def print_place_in_proof(out: Console, found: Why) -> None:
 
 def _print_open(out: Console, found: Why) -> None:
     if found.open:
-        names = ", ".join(abridged([f"{o.action}/{o.lemma}" for o in found.open], _MOST_OPEN))
+        names = ", ".join(abridged([f"{o.action}/{o.lemma}" for o in found.open], _MAX_OPEN))
         put(out, f"not proved, so these lists may lack lemmas: {names}", 0, style="yellow")
         put(out, "`ionian prove` shows which steps are open", 0, style="dim")
 

@@ -16,8 +16,8 @@ from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
 from ionian.report.shared.printing import print_next, put, verdict_line
 
 _BAR = 20
-_MOST_DOUBTS = 3
-_MOST_ALIKE = 2
+_MAX_DOUBTS = 3
+_MAX_ALIKE = 2
 """A counterexample shows at most this many lines with the same label."""
 _LABEL = 9
 _FEW_IDS = 4
@@ -148,9 +148,9 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
     seen = Counter[str]()
     for label, text in example.lines:
         seen[label] += 1
-        if full or label == "call" or seen[label] <= _MOST_ALIKE:
+        if full or label == "call" or seen[label] <= _MAX_ALIKE:
             _print_labelled(out, label, text)
-        elif seen[label] == _MOST_ALIKE + 1:
+        elif seen[label] == _MAX_ALIKE + 1:
             _print_labelled(out, label, "... (--full shows all)")
     claim = example.claim
     put(out, f"This claim fails: {claim.sentence}", 0, style="bold")
@@ -175,7 +175,7 @@ def _print_labelled(out: Console, label: str, text: str) -> None:
 
 def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
     doubts = list(proof.doubts.items())
-    shown = doubts if full else doubts[:_MOST_DOUBTS]
+    shown = doubts if full else doubts[:_MAX_DOUBTS]
     for doubt, outcomes in shown:
         put(out, ": ".join(filter(None, [doubt.place, doubt.reason])), 0, style="bold")
         calls = list(dict.fromkeys(f"`{outcome.name}`" for outcome in outcomes))
@@ -183,10 +183,10 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
             put(out, f"in {', '.join(calls if full else abridged(calls, 2))}", 2)
         if calls or doubt == shown[-1][0]:  # all unreached lines have the same advice
             put(out, f"to do: {doubt.advice}", 2)
-    if not full and len(doubts) > _MOST_DOUBTS:
+    if not full and len(doubts) > _MAX_DOUBTS:
         put(
             out,
-            f"{counted(len(doubts) - _MOST_DOUBTS, 'more problem')}: {_command(proof)} --full",
+            f"{counted(len(doubts) - _MAX_DOUBTS, 'more problem')}: {_command(proof)} --full",
             0,
         )
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))

@@ -36,7 +36,7 @@ SCREEN = 23
 """Lines of a small terminal, without the next prompt."""
 _FRAME = 9
 """Lines for headings, the reason, the verdict and the next command."""
-_FEWEST_EVENTS, _MOST_EVENTS = 3, 8
+_FEWEST_EVENTS, _MAX_EVENTS = 3, 8
 """The number of lines for the last events. Earlier events are only counted."""
 _DIFFERENCES = 2
 _FRAMES = 3
@@ -113,7 +113,7 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
 
 
 def print_failure(
-    out: Console, failure: Failure, *, full: bool = False, most_events: int = _MOST_EVENTS
+    out: Console, failure: Failure, *, full: bool = False, most_events: int = _MAX_EVENTS
 ) -> None:
     """Print a failing run: its last events, the error after them, and the reason.
 

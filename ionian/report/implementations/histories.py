@@ -21,9 +21,9 @@ from ionian.report.shared.printing import print_verdict_on_file, put
 
 _LAST = 5
 """The number of operations that are shown from an order."""
-_MOST_LISTED = 3
+_MAX_LISTED = 3
 """Values and pending operations that are listed."""
-_MOST_REFUSED = 10
+_MAX_REFUSED = 10
 
 
 def print_result(out: Console, result: Result, *, with_coverage: bool = False) -> None:
@@ -119,7 +119,7 @@ def _print_causes(out: Console, causes: Causes) -> None:
         these = "These updates" if causes.refused[1:] else "This update"
         out.print()
         put(out, f"{these} should have had no effect, but could explain the response:", 0)
-        for line in abridged([_placed(update) for update in causes.refused], _MOST_REFUSED):
+        for line in abridged([_placed(update) for update in causes.refused], _MAX_REFUSED):
             put(out, line, 2)
     if any(update.outcome == "fail" for update in causes.refused):
         put(out, f"Check the harness, because {TIMEOUT_IS_NO_FAILURE}.", 0)
@@ -151,7 +151,7 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     if others:
         put(
             out,
-            f"Other orders lead to the value {' or '.join(abridged(others, _MOST_LISTED))}. "
+            f"Other orders lead to the value {' or '.join(abridged(others, _MAX_LISTED))}. "
             "The response does not fit there either.",
             0,
         )
@@ -159,7 +159,7 @@ def _print_alternatives(out: Console, result: Result, violation: NonLinearizable
     if pending:
         put(
             out,
-            f"No pending operation explains it: {', '.join(abridged(pending, _MOST_LISTED))}.",
+            f"No pending operation explains it: {', '.join(abridged(pending, _MAX_LISTED))}.",
             0,
         )
 

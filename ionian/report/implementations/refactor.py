@@ -27,8 +27,8 @@ from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 
 _LABEL = 11
-_MOST_EVENTS = 8
-_MOST_GAPS = 4
+_MAX_EVENTS = 8
+_MAX_GAPS = 4
 _NEVER = {None: "never runs", True: "is never true", False: "is never false"}
 
 
@@ -76,7 +76,7 @@ def print_refactor(out: Console, refactor: Refactor, context: Context, *, full: 
         out.print(verdict_line(refactor.verdict, f"{same} ({duration(refactor.seconds)})"))
         return
     # Lists are shortened, so that the verdict and all four answers stay on the screen.
-    room = _MOST_EVENTS
+    room = _MAX_EVENTS
     report = _Report(refactor, context, None if full else room)
     while not full and room > 1 and (excess := _height(report.print_all, out.width) - SCREEN) > 0:
         room = max(1, room - excess)
@@ -128,7 +128,7 @@ class _Report:
         """If the screen is short of room, long text is cut."""
         parts = [f"  {text}"]
         if self._room is not None:
-            most = {1: 1, _MOST_EVENTS: 4}.get(self._room, 2)
+            most = {1: 1, _MAX_EVENTS: 4}.get(self._room, 2)
             parts = textwrap.wrap(
                 parts[0], out.width, subsequent_indent=" " * 6, max_lines=most, placeholder=" ..."
             )
@@ -236,7 +236,7 @@ class _Report:
             return
         if gaps:
             yield f"no run or proof reached {counted(len(gaps), 'changed line')}:"
-            shown = gaps[: self._room and min(self._room, _MOST_GAPS)]
+            shown = gaps[: self._room and min(self._room, _MAX_GAPS)]
             yield from map(_gap, shown)
             if gaps[len(shown) :]:
                 yield f"also {self._places(gaps[len(shown) :])}"
@@ -313,7 +313,7 @@ class _Report:
         if refactor.proof.status in (Status.REFUTED, Status.OPEN):
             option = "" if refactor.proof.any_size else f" --nodes {refactor.proof.nodes}"
             return f"ionian prove impl {self._campaign.system.name}{option} (shows the details)"
-        if self._room < _MOST_EVENTS or refactor.behaviour.examples:
+        if self._room < _MAX_EVENTS or refactor.behaviour.examples:
             return "add --full to see all, and each run as Python"
         if refactor.counted_gaps and not self._campaign.stopped:
             return "test these lines yourself, or try more --seeds"

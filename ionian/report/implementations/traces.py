@@ -37,7 +37,7 @@ from ionian.spec.raft import Raft
 
 _LONGEST_SHOWN = 360
 """The greatest length of a shown line, in characters: five lines of a terminal."""
-_MOST_ENTRIES, _LINES_SHOWN, _NUMBERS_SHOWN = 5, 4, 8
+_MAX_ENTRIES, _LINES_SHOWN, _NUMBERS_SHOWN = 5, 4, 8
 
 
 def print_trace_result(out: Console, result: Result) -> None:
@@ -276,6 +276,6 @@ def _shown(found: dict[str, Any]) -> str:
 
 def _shortened(line: dict[str, Any]) -> dict[str, Any]:
     entries = line.get("entries") or []
-    if len(entries) > _MOST_ENTRIES:
+    if len(entries) > _MAX_ENTRIES:
         line = line | {"entries": [*entries[:2], f"... {len(entries) - 3} more ...", entries[-1]]}
     return line | {"message": _shortened(line["message"])} if "message" in line else line

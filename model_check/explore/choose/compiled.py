@@ -21,7 +21,7 @@ from ionian.model_check.explore.prepare.reduction.covering import obstacle
 from ionian.model_check.explore.prepare.stage import Prepared, advice_at
 from ionian.model_check.explore.search import compiled_searches as searches
 from ionian.model_check.explore.search.boxes import applicability, journal
-from ionian.model_check.explore.search.decision_diagrams.handover import MOST_TURNS, Handover
+from ionian.model_check.explore.search.decision_diagrams.handover import MAX_TURNS, Handover
 from ionian.model_check.explore.search.walks.beside_search import WalksBesideSearch
 from ionian.spec.language.errors import is_shipped
 
@@ -66,7 +66,7 @@ def _with_diagrams(prepared: Prepared, options: Options) -> list[Entry]:
     handover = Handover()
     states = entry_of(prepared, "breadth-first", handover.until_large, options)
     diagrams = replace(states, name="diagrams", search=handover.diagrams)
-    return [states, *[diagrams, states] * MOST_TURNS]
+    return [states, *[diagrams, states] * MAX_TURNS]
 
 
 def _with_boxes(prepared: Prepared, options: Options) -> list[Entry]:

@@ -39,7 +39,7 @@ from ionian.spec.language.errors import short_path
 
 ENGINES = ("native", "interpreter")
 BACKENDS = ("ray",)
-MOST_PERMUTATIONS = 50_000
+MAX_PERMUTATIONS = 50_000
 """The limit of symmetry reduction in compiled code."""
 BY_STUTTER = "on a stutter: "
 """The start of a violation's name if an action property forbids a step that changes nothing.

@@ -20,7 +20,7 @@ DISK_BYTES = 16
 _FEWEST_LEVELS = 10
 _SHARES = (0.3, 0.4, 0.5, 0.6, 0.75)
 """The fractions of the ratios to which lines are fitted."""
-_MOST_SPREAD, _MARGIN = 5, 2
+_MAX_SPREAD, _MARGIN = 5, 2
 _LARGEST = 1e18
 
 
@@ -35,7 +35,7 @@ def estimate(levels: Sequence[int], max_depth: int | None = None) -> tuple[int, 
     totals = [
         _total(levels, growth, max(4, int(len(growth) * share)), max_depth) for share in _SHARES
     ]
-    if max(totals) > min(_LARGEST, _MOST_SPREAD * min(totals)):
+    if max(totals) > min(_LARGEST, _MAX_SPREAD * min(totals)):
         return None
     return max(sum(levels), int(min(totals) / _MARGIN)), int(max(totals) * _MARGIN)
 

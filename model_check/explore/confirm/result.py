@@ -26,7 +26,7 @@ from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.errors import shown_place
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
-_MOST_NAMED = 10
+_MAX_NAMED = 10
 _LIVENESS_NEEDS = "liveness needs a search without --max-depth, --constraint and --from"
 
 
@@ -382,7 +382,7 @@ def _untested_rules(scope_list: ScopeList, result: Result) -> str:
     rules = "rule" if len(result.untested_rules) == 1 else "rules"
     names = scope_list.written(result.untested_rules)
     count = len(result.untested_rules)
-    which = f"the {rules} {names}" if count <= _MOST_NAMED else f"{count} of the spec's rules"
+    which = f"the {rules} {names}" if count <= _MAX_NAMED else f"{count} of the spec's rules"
     return f"this scope {'cannot' if is_listed else 'might not'} test {which}"
 
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
 
-from ionian.model_check.explore.common.contract import MOST_PERMUTATIONS, NotCompilable
+from ionian.model_check.explore.common.contract import MAX_PERMUTATIONS, NotCompilable
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.reduction.covering import obstacle
@@ -32,7 +32,7 @@ def unused_reductions(prepared: Prepared) -> tuple[str, ...]:
 
 def _is_symmetric(protocol: Protocol) -> bool:
     sizes = {s.cls: protocol.context.sizes[s.cls] for s in protocol.ir.sorts if not s.ordered}
-    if not 1 < math.prod(map(math.factorial, sizes.values())) <= MOST_PERMUTATIONS:
+    if not 1 < math.prod(map(math.factorial, sizes.values())) <= MAX_PERMUTATIONS:
         return False
     return all(symmetric(protocol.context.quorums[sort], size) for sort, size in sizes.items())
 

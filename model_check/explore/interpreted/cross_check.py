@@ -40,7 +40,7 @@ _WALK = 200
 """The maximum number of steps of a walk."""
 _WIDEST = 1_000
 """If an action has more tuples of arguments than this, a sample of them is tried."""
-_MOST_FIRST = 5_000
+_MAX_FIRST = 5_000
 """The limit on choices of maps and records for `init`, in each small scope after the first."""
 _SIZES = ((2, 2), (3, 3), (1, 1), (1, 3), (4, 2), (5, 5))
 """The small scopes of a proof: the size of unordered sorts, and that of ordered ones."""
@@ -149,7 +149,7 @@ def small_scopes(spec: type[Protocol], without: Collection[str] = ()) -> list[Pr
     for sizes in scopes:
         try:
             protocol = spec(Scope(**sizes), without=tuple(without))
-            initial_choices(protocol.ir.init, protocol.context, _MOST_FIRST if found else None)
+            initial_choices(protocol.ir.init, protocol.context, _MAX_FIRST if found else None)
         except ScopeError:
             continue  # the scope lacks an element that the spec names, or is not small
         if not unmet(protocol) and all(protocol.scope != other.scope for other in found):

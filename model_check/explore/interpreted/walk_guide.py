@@ -28,14 +28,14 @@ Guide = MutableSequence[int]
 
 _SPREAD = 2
 """The shares of actions in a mix differ by this many powers of 2, or twice as many."""
-_MOST_VARIABLES = 48
-_MOST_SITUATIONS = 512
+_MAX_VARIABLES = 48
+_MAX_SITUATIONS = 512
 """The situations that are kept of one aspect."""
 _SLOTS = 1021
 """The size of an aspect's hash table."""
 _LONGEST = 77
 """The maximum length of a stored path."""
-_MOST_TRIES = 8
+_MAX_TRIES = 8
 _CANDIDATES = 32
 """A walk returns to the rarest of up to this many random situations."""
 
@@ -46,7 +46,7 @@ _DRAWN, _SHARE, _ACTION_SIZE = range(3)
 _KNOWN, _TABLE = range(2)
 _MARK, _VISITS, _LENGTH, _PATH = range(4)
 _SITUATION_SIZE = _PATH + _LONGEST
-_ASPECT_SIZE = _TABLE + _SLOTS + _MOST_SITUATIONS * _SITUATION_SIZE
+_ASPECT_SIZE = _TABLE + _SLOTS + _MAX_SITUATIONS * _SITUATION_SIZE
 
 _PRIME, _ROOT = 2**31 - 1, 48271
 """The guide's own random numbers are the powers of this root."""
@@ -55,7 +55,7 @@ _PRIME, _ROOT = 2**31 - 1, 48271
 def watched(protocol: ir.ProtocolIR) -> list[str]:
     """The variables that are aspects. Sets are not: nearly every set of messages is rare."""
     names = [v.name for v in protocol.variables if not isinstance(v.type, SetType)]
-    return names[:_MOST_VARIABLES]
+    return names[:_MAX_VARIABLES]
 
 
 def new_guide(protocol: ir.ProtocolIR, seed: int) -> Guide:
@@ -97,7 +97,7 @@ def plan_walk(guide: Numbers) -> None:
             if goal == 0 or guide[candidate + _VISITS] < guide[goal + _VISITS]:
                 goal = candidate
     guide[_GOAL] = goal
-    guide[_TRIES] = 1 + _below(guide, _MOST_TRIES)
+    guide[_TRIES] = 1 + _below(guide, _MAX_TRIES)
 
 
 def tries(guide: Numbers) -> int:
@@ -152,7 +152,7 @@ def note_value(guide: Numbers, number: int, mark: int, path: Numbers, length: in
     slot = _slot(guide, aspect, mark)
     situation = guide[slot]
     if situation == 0:
-        if length > _LONGEST or guide[aspect + _KNOWN] == _MOST_SITUATIONS:
+        if length > _LONGEST or guide[aspect + _KNOWN] == _MAX_SITUATIONS:
             return
         situation = _situation(aspect, guide[aspect + _KNOWN])
         guide[aspect + _KNOWN] += 1

@@ -25,7 +25,7 @@ from ionian.spec.language.types import (
 )
 
 _LITERALS = 3
-_MOST_CLAUSES = 2_000
+_MAX_CLAUSES = 2_000
 
 
 @dataclass(frozen=True)
@@ -211,7 +211,7 @@ def _clauses(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterator
                 for c in itertools.combinations(literals, size)
                 if any(f in about for _, f, _ in c) and _says_something(c)
             ]
-            if len(chosen) > _MOST_CLAUSES:
+            if len(chosen) > _MAX_CLAUSES:
                 break
             for clause in chosen:
                 facts = [fact if positive else _negated(fact) for _, fact, positive in clause]

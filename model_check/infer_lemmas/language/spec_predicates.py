@@ -21,7 +21,7 @@ from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, SetType, SortType, closure
 
-_MOST_PARAMETERS = 4
+_MAX_PARAMETERS = 4
 
 
 def predicates_of_text(protocol: ir.ProtocolIR) -> list[Predicate]:
@@ -96,7 +96,7 @@ def _abstracted(subformula: ir.Expr) -> Predicate | None:
 
     body = rewritten(subformula, abstract)
     known = bound | {name.name for name in parameters.values()}
-    if not known.issuperset(names_in(body)) or len(parameters) > _MOST_PARAMETERS:
+    if not known.issuperset(names_in(body)) or len(parameters) > _MAX_PARAMETERS:
         return None
     sorts = tuple(p.type for p in parameters.values() if isinstance(p.type, SortType))
     ranges = closure(node.type for node in ir.walk(body) if isinstance(node, ir.Binder))

@@ -32,7 +32,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.types import SortType
 
-MOST_MEMBERS = 1024
+MAX_MEMBERS = 1024
 """A set may have this many possible members. Each is one bit of a state."""
 
 Numbers = NDArray[np.intp]
@@ -50,7 +50,7 @@ class _RecordingEncoder(Encoder):
     """Keeps the choices of a step, so that random walks can make them."""
 
     def __init__(self, protocol: Protocol) -> None:
-        super().__init__(protocol, MOST_MEMBERS)
+        super().__init__(protocol, MAX_MEMBERS)
         self.options: list[Options] = []
 
     def choice(self, evaluator: Evaluator, parameter: ir.Binder, valid: list[Literal]) -> Choice:

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from ionian.model_check.bounded.values import Domains
-from ionian.model_check.infer_lemmas.scopes.instance import MOST_MEMBERS
+from ionian.model_check.infer_lemmas.scopes.instance import MAX_MEMBERS
 from ionian.spec.language import Protocol, Scope, ir
 from ionian.spec.language.types import SetType, closure
 from ionian.spec.language.values.context import QuorumSystem
@@ -26,7 +26,7 @@ def first_scopes(spec: type[Protocol]) -> list[Protocol]:
     """
     switched, spec = _other_settings(spec), _whole(spec)
     base = _base(spec)
-    if _members(spec, base) > MOST_MEMBERS:
+    if _members(spec, base) > MAX_MEMBERS:
         return []
     grown = [base | {name: size + 1} for name, size in base.items()]
     tiny = [dict.fromkeys(base, 2), dict.fromkeys(base, 1)]
@@ -106,5 +106,5 @@ def _fitting(
     spec: type[Protocol], wanted: list[Sizes], quorums: Systems | None = None
 ) -> Iterator[Protocol]:
     for number, sizes in enumerate(wanted):
-        if sizes not in wanted[:number] and _members(spec, sizes) <= MOST_MEMBERS:
+        if sizes not in wanted[:number] and _members(spec, sizes) <= MAX_MEMBERS:
             yield _at(spec, sizes, quorums)

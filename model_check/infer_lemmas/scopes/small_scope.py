@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.scopes.samples import blocks_of
 from ionian.model_check.infer_lemmas.scopes.walks import Walker
 from ionian.spec.language import Protocol
 
-_WALKS, _ROUNDS, _MOST_STATES = 4096, 32, 60_000
+_WALKS, _ROUNDS, _MAX_STATES = 4096, 32, 60_000
 
 
 class SmallScope:
@@ -23,7 +23,7 @@ class SmallScope:
         self.walker = Walker(self.instance, seed)
         states = self.instance.initial_states()
         if len(states):
-            states = self.walker.walk(states, _WALKS, _ROUNDS)[:_MOST_STATES]
+            states = self.walker.walk(states, _WALKS, _ROUNDS)[:_MAX_STATES]
         self.states = len(states)
         self.blocks = list(blocks_of(self.instance, states))
         self.is_violated = any(block.violates_an_invariant for block in self.blocks)

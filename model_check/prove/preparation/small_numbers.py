@@ -16,7 +16,7 @@ from ionian.model_check.prove.encoding.min_max import ring_step
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.expressions.elements import (
-    MOST_STEPS,
+    MAX_STEPS,
     as_element,
     moved,
     without_counting,
@@ -127,9 +127,9 @@ def _number_of(element: ir.Expr) -> ir.Expr:
 def _simplified(node: Any) -> Any:
     """A node whose parts are rewritten already."""
     match node:
-        case ir.Const(type=SortType(), value=int(number)) if 0 < number <= MOST_STEPS:
+        case ir.Const(type=SortType(), value=int(number)) if 0 < number <= MAX_STEPS:
             return moved(replace(node, value=0), number)
-        case ir.Shift(by=ir.Const(value=int(steps))) if 0 <= steps <= MOST_STEPS:
+        case ir.Shift(by=ir.Const(value=int(steps))) if 0 <= steps <= MAX_STEPS:
             return moved(node.of, steps if node.operator == "+" else -steps)
         case ir.Shift(of=ir.Const(value=0), operator="+"):
             return without_counting(node.by, node.type) or node

@@ -25,7 +25,7 @@ Regions: TypeAlias = frozenset[int]
 Names: TypeAlias = Mapping[str, Any]
 """For each name: a term of Z3, `Regions`, or the `Regions` of each field of a configuration."""
 
-_MOST_SETS = 10
+_MAX_SETS = 10
 _OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "==": operator.eq,
     "!=": operator.ne,
@@ -90,11 +90,11 @@ class _Diagram:
     def __init__(self, fact: ir.Helper, without: frozenset[str]) -> None:
         self.fact, self.without = fact, without
         sets = [part for _, type_ in fact.parameters for part in _sets_in(type_)]
-        if len(set(sets)) != 1 or not is_plain_set(sets[0]) or len(sets) > _MOST_SETS:
+        if len(set(sets)) != 1 or not is_plain_set(sets[0]) or len(sets) > _MAX_SETS:
             raise fact.place.error(
                 f"`{fact.name}` cannot be proved by counting; "
                 "its parameters must be configurations "
-                f"and sets of one sort, with 1 to {_MOST_SETS} sets in all"
+                f"and sets of one sort, with 1 to {_MAX_SETS} sets in all"
             )
         self.set_type = sets[0]
         self.sizes = [z3.Int(f"region!{region}") for region in range(1 << len(sets))]

@@ -45,7 +45,7 @@ from ionian.model_check.prove.proof_obligations.definedness import WatchedSteps
 from ionian.spec.language import ir
 from ionian.spec.language.types import MapType, SeqType
 
-MOST_CASES = 8
+MAX_CASES = 8
 """A step's query is split into at most this many cases."""
 
 
@@ -311,7 +311,7 @@ def split(conjuncts: Sequence[z3.BoolRef]) -> list[z3.BoolRef]:
     found: list[list[z3.BoolRef]] = [[]]
     for part in conjuncts:
         options = alternatives(part)
-        if len(found) * len(options) > MOST_CASES:
+        if len(found) * len(options) > MAX_CASES:
             options = [part]
         found = [[*case, option] for case in found for option in options]
     return [fold_and(case) for case in found]

@@ -17,7 +17,7 @@ from ionian.spec.language import Map, Protocol, State, Step
 from ionian.spec.language.values import show, sort_key
 from ionian.spec.language.values.sorts import Undefined
 
-_MOST = 2
+_MAX_DIFFERENCES = 2
 """The maximum number of differences in a note."""
 
 
@@ -48,7 +48,11 @@ def _note(whole: Protocol, before: State, step: Step, after: State, allowed: Sta
     if allowed == before:
         return f"no effect{since}"
     differences = list(dict.fromkeys(_instead(after, allowed)))
-    return ", ".join(differences[:_MOST]) + (", ..." if len(differences) > _MOST else "") + since
+    return (
+        ", ".join(differences[:_MAX_DIFFERENCES])
+        + (", ..." if len(differences) > _MAX_DIFFERENCES else "")
+        + since
+    )
 
 
 def _since(step: Step, reason: Refusal) -> str:

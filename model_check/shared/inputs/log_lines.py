@@ -22,7 +22,7 @@ NO_OBJECT = "the line is not a JSON object; write one complete object in each li
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')
 """The start of an object, or of a quoted value in `key="value"`."""
 _LENIENT = json.JSONDecoder()
-_MOST_FAILURES, _MOST_RECENT = 20, 2048
+_MAX_FAILURES, _MAX_RECENT = 20, 2048
 
 
 class Enclosed(dict[str, Any]):
@@ -82,7 +82,7 @@ class Records:
             elif (record := self.of_line(number, text, file.skipped_fields)) is None:
                 file.skip(number)
             else:
-                if len(recent) == _MOST_RECENT:
+                if len(recent) == _MAX_RECENT:
                     recent.clear()
                 found = recent[text] = decode(number, record)
                 yield number, found
@@ -150,7 +150,7 @@ class Records:
 def _values(text: str) -> Iterator[tuple[int, int, object]]:
     """The objects and quoted values in a string, each with its beginning and its end."""
     end = failures = 0
-    while failures < _MOST_FAILURES and (found := _BEGINNING.search(text, end)):
+    while failures < _MAX_FAILURES and (found := _BEGINNING.search(text, end)):
         try:
             value, end = _LENIENT.raw_decode(text, found.start())
         except json.JSONDecodeError:

@@ -12,7 +12,7 @@ from typing import NamedTuple, TypeAlias
 
 from ionian.model_check.symbolic.values.signals import Undecided
 
-MOST_DECISIONS = 400
+MAX_DECISIONS = 400
 """The limit on the decisions of one path."""
 
 
@@ -54,8 +54,8 @@ class Script:
     def decision(self, forced: Callable[[], bool | None]) -> Decision:
         """The next decision. For a new one, `forced` gives the only possible value, or None."""
         if self.has_ended:
-            if sum(step is not ALONE for step in self.steps) >= MOST_DECISIONS:
-                reason = f"a path has more than {MOST_DECISIONS} decisions"
+            if sum(step is not ALONE for step in self.steps) >= MAX_DECISIONS:
+                reason = f"a path has more than {MAX_DECISIONS} decisions"
                 raise Undecided(reason, "give the loop or the recursion here a bound")
             value = forced()
             self.fork([[_YES], [_NO]] if value is None else [[Decision(value, True)]])

@@ -34,7 +34,7 @@ from ionian.model_check.symbolic.values.writes import fields_of
 
 _LONG_TABLE = 100
 """In characters."""
-_MOST_LINES = 1_000_000
+_MAX_LINES = 1_000_000
 """Wrong code may loop forever in a state that the prover has made up."""
 
 
@@ -105,7 +105,7 @@ def _with_few_lines(owns: Callable[[str], bool]) -> Iterator[None]:
     lines = itertools.count()
 
     def count(frame: FrameType, event: str, argument: object) -> Any:
-        if next(lines) > _MOST_LINES:
+        if next(lines) > _MAX_LINES:
             raise PathEnd
         return count
 

@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.values.lists import Earlier
 from ionian.model_check.symbolic.values.writes import fields_of, former_names
 
 _ABOUT_A_PLAIN_CLASS = re.compile(r"\b(tuple|list|deque|dict|set|int|bool|bytes)\b|to unpack")
-_MOST_ITEMS = 4
+_MAX_ITEMS = 4
 
 
 @dataclass(frozen=True)
@@ -73,7 +73,7 @@ def _has_its_items(value: Any, cls: object, parts: tuple[Any, ...]) -> bool:
     if cls is dict and parts:
         return all(_is_a(key, parts[0]) and _is_a(item, parts[1]) for key, item in value.items())
     if cls in (list, deque, set, frozenset, tuple) and parts:
-        return all(_is_a(item, parts[0]) for item in list(value)[:_MOST_ITEMS])
+        return all(_is_a(item, parts[0]) for item in list(value)[:_MAX_ITEMS])
     return True
 
 

@@ -34,7 +34,7 @@ from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import Step
 from ionian.spec.raft_family.etcd_raft.records import ConfigAt, Node
 
-MOST_RETRIES = 5_000
+MAX_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""
 
 Outcome = frozenset[tuple[int, str, str]]
@@ -199,7 +199,7 @@ class TraceChecker:
                 blamed = [c for c in self._choices if c.position in choice.blamed]
                 if not blamed or self.farthest == invalid:
                     return self._refusal()
-                if self.retries == MOST_RETRIES:
+                if self.retries == MAX_RETRIES:
                     return "undecided", self.farthest, self.invalid_line
                 choice = self._go_back(blamed, outcome)
             replay.position += 1

@@ -16,7 +16,7 @@ from typing import Any
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.etcd.lines import (
     ACTIONS,
-    MOST_NODES,
+    MAX_NODES,
     NOBODY,
     Event,
     WireMessage,
@@ -364,5 +364,5 @@ class TracedCluster:
             return []
         found = [*found, *sorted({event.node for event in ends}.difference(found))]
         named = named_nodes(self.events)
-        others = min(max(event.log for event in ends) - len(found), MOST_NODES - len(named))
+        others = min(max(event.log for event in ends) - len(found), MAX_NODES - len(named))
         return [*found, *range(max(named) + 1, max(named) + 1 + others)]

@@ -52,7 +52,7 @@ NOBODY = 0
 _USUAL = {str(node): node for node in range(256)}
 LONGEST_LOG = 1 << 24
 """In entries, without those that `log_shortening.py` leaves out."""
-MOST_NODES = 128
+MAX_NODES = 128
 """The check stores the progress of each node for each possible leader,
 so memory grows with the square.
 """
@@ -139,15 +139,15 @@ def read_etcd_events(
         file, lambda line, found: decode(line, found, file.skipped_fields)[0], quickly
     ):
         events.append(event if event.line == line else replace(event, line=line))
-    if len(named_nodes(events)) > MOST_NODES:
+    if len(named_nodes(events)) > MAX_NODES:
         nodes: set[int] = set()
         for event in events:
             nodes |= event.nodes
-            if len(nodes) > MOST_NODES:
+            if len(nodes) > MAX_NODES:
                 raise BadLine(
                     event.line,
                     "event",
-                    f"names one node too many: a trace can have at most {MOST_NODES} nodes",
+                    f"names one node too many: a trace can have at most {MAX_NODES} nodes",
                 )
     return events
 

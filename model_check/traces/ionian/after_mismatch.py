@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ionian.model_check.traces.ionian.initial_disks import MOST_ENTRIES
+from ionian.model_check.traces.ionian.initial_disks import MAX_ENTRIES
 from ionian.model_check.traces.ionian.lines import Line, Message, Shown
 from ionian.model_check.traces.ionian.messages import MAKERS
 from ionian.model_check.traces.ionian.steps import Steps
@@ -104,7 +104,7 @@ def _made_up(steps: Steps, log: Sequence[Entry], last: int, term: int) -> Sequen
     """
     return (
         log
-        if last > len(log) + MOST_ENTRIES
+        if last > len(log) + MAX_ENTRIES
         else [*log, *[steps.entry((term, ""))] * (last - len(log))]
     )
 

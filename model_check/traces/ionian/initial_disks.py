@@ -17,7 +17,7 @@ from typing import NamedTuple
 from ionian.model_check.traces.ionian.initial_logs import Clues, FirstLog
 from ionian.model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry
 
-MOST_ENTRIES = 100_000
+MAX_ENTRIES = 100_000
 """The most entries that are made up for an invalid line."""
 
 

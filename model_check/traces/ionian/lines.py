@@ -16,9 +16,9 @@ from ionian.model_check.traces.typed_fields import field, json_object, number, o
 from ionian.spec.language.errors import did_you_mean
 
 NAME, VERSION = "ionian", 1
-MOST_NODES = 15
+MAX_NODES = 15
 """The spec enumerates majorities, and their number doubles with each node."""
-MOST_JOINT_VOTERS = 9
+MAX_JOINT_VOTERS = 9
 """The limit for a joint configuration, whose quorums combine a majority of each side.
 """
 LONGEST_NAME = 300
@@ -153,12 +153,12 @@ def decode_header(line: int, found: Mapping[str, Any]) -> Header:
     if (
         not all(map(_is_name, nodes))
         or len(set(nodes)) != len(nodes)
-        or not 1 <= len(nodes) <= MOST_NODES
+        or not 1 <= len(nodes) <= MAX_NODES
     ):
         what = (
             f"A name is a number below 2⁶⁴, or a string of 1 to {LONGEST_NAME} printable characters"
         )
-        raise BadLine(line, "nodes", f"must be a list of 1 to {MOST_NODES} different names. {what}")
+        raise BadLine(line, "nodes", f"must be a list of 1 to {MAX_NODES} different names. {what}")
     writes = "writes" in found and one_of(line, found, "writes", ("logged", "at once")) == "logged"
     voters = _voters(line, found, "voters", "", nodes) if "voters" in found else ()
     quorum = number(line, found, "commit_quorum") if "commit_quorum" in found else None
@@ -293,11 +293,11 @@ class Decoder:
                         "changes the members, which needs majorities; "
                         'remove "commit_quorum" from the header',
                     )
-                if command.old_voters and len(max(command, key=len)) > MOST_JOINT_VOTERS:
+                if command.old_voters and len(max(command, key=len)) > MAX_JOINT_VOTERS:
                     raise BadLine(
                         line,
                         f"{where}entries",
-                        f"has a joint configuration with more than {MOST_JOINT_VOTERS} "
+                        f"has a joint configuration with more than {MAX_JOINT_VOTERS} "
                         "voters on a side",
                     )
                 for name, group in command._asdict().items():

@@ -33,7 +33,7 @@ from ionian.model_check.traces.ionian.lines import (
 _OF_EVENTS = frozenset[str]().union(*lines.FIELDS.values())
 _OF_MESSAGES = frozenset[str]().union(*lines.MESSAGE_FIELDS.values())
 _OPTIONS = ("logged", "at once", "later", "partial", "whole", lines.NAME)
-_MOST_CONTEXT = 4
+_MAX_CONTEXT = 4
 """A logger may add this many fields of a node's state to any line."""
 
 
@@ -50,10 +50,10 @@ def _is_record(found: Fields) -> bool:
     message = lower.get("message")
     if (
         isinstance(message, dict)
-        and len(_OF_MESSAGES.intersection(map(str.lower, message))) > _MOST_CONTEXT
+        and len(_OF_MESSAGES.intersection(map(str.lower, message))) > _MAX_CONTEXT
     ):
         return True
-    if len(lower.keys() & STATE_FIELDS) > _MOST_CONTEXT or _is_header(found):
+    if len(lower.keys() & STATE_FIELDS) > _MAX_CONTEXT or _is_header(found):
         return True
     events = [value for name, value in lower.items() if near_miss(name, ["event"])]
     return "node" in lower and any(near_miss(str(event), EVENTS, 0.8) for event in events)
@@ -149,7 +149,7 @@ class LoggedTrace:
         lower = {name.lower(): value for name, value in found.items()}
         event = as_word(lower.get("event"), EVENTS)
         known = lines.FIELDS[event] if event in EVENTS else _OF_EVENTS
-        if len(lower.keys() & STATE_FIELDS) > _MOST_CONTEXT or "entries" in lower:
+        if len(lower.keys() & STATE_FIELDS) > _MAX_CONTEXT or "entries" in lower:
             known |= lines.FIELDS["step"]
         if isinstance(lower.get("message"), dict):
             known |= {"message"}

@@ -20,7 +20,7 @@ from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.raft import AppendEntries, Node, Role
 
-MOST_TRIES = 3_000
+MAX_TRIES = 3_000
 """The search tries at most this many explanations of one start."""
 
 
@@ -98,9 +98,9 @@ class Restart:
 
     def _leads_there(self, request: AppendEntries | None) -> bool:
         self._tries += 1
-        if self._tries > MOST_TRIES:
+        if self._tries > MAX_TRIES:
             raise LimitReached(
-                f"{MOST_TRIES:,} ways to explain what the crash left on the disk were tried, "
+                f"{MAX_TRIES:,} ways to explain what the crash left on the disk were tried, "
                 "and none fits"
             )
         mark = self.steps.run.mark()

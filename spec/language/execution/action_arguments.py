@@ -32,7 +32,7 @@ from ionian.spec.language.types import (
 from ionian.spec.language.values import Changeable, Map, quorums, sort_key, subsets
 from ionian.spec.language.values.context import Context, activate, active
 
-MOST_INITIAL_CHOICES = 2_000_000
+MAX_INITIAL_CHOICES = 2_000_000
 """CPython holds all initial states at once, and each takes about a kilobyte."""
 
 
@@ -91,7 +91,7 @@ def initial_choices(
 ) -> Iterator[tuple[Any, ...]]:
     """All tuples of arguments of `init`, in order. Raises ScopeError if they are too many."""
     activate(context)
-    sizes, most = context.sizes, most or MOST_INITIAL_CHOICES
+    sizes, most = context.sizes, most or MAX_INITIAL_CHOICES
     wide = [binder for binder in init.parameters if isinstance(binder.domain, ir.TypeDomain)]
     if math.prod(_count(binder.type, sizes) for binder in wide) > most:
         names = ", ".join(f"`{binder.name}: {binder.type}`" for binder in wide)
@@ -104,7 +104,7 @@ def initial_choices(
 
 def _count(type_: Type, sizes: Mapping[type, int]) -> int:
     """The number of values of a type. Beyond the limit, the result is just some larger number."""
-    most = MOST_INITIAL_CHOICES.bit_length()
+    most = MAX_INITIAL_CHOICES.bit_length()
     match type_:
         case OptionType(of=of):
             return 1 + _count(of, sizes)

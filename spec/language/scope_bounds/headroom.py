@@ -23,7 +23,7 @@ from ionian.spec.language.types import (
 )
 from ionian.spec.language.values.context import Context
 
-MOST_ROOM = 4096
+MAX_ROOM = 4096
 """No engine but the interpreter gives a sort more headroom."""
 Reasons = Mapping[SortType, ir.Place]
 
@@ -47,9 +47,9 @@ def sizes_with_room(protocol: ir.ProtocolIR, context: Context) -> dict[type, int
 
 
 def too_much_room(protocol: ir.ProtocolIR, context: Context) -> ir.Place | None:
-    """The place of a value that may need more than `MOST_ROOM`."""
+    """The place of a value that may need more than `MAX_ROOM`."""
     sizes = sizes_with_room(protocol, context)
-    large = {cls for cls in sizes if sizes[cls] - context.sizes[cls] > MOST_ROOM}
+    large = {cls for cls in sizes if sizes[cls] - context.sizes[cls] > MAX_ROOM}
     return next((at for sort, at in roomy_sorts(protocol).items() if sort.cls in large), None)
 
 
@@ -143,13 +143,13 @@ class _Excess:
         return max(parts)
 
     def _count(self, type_: Type, excess: int) -> int:
-        """At least the number of values of a type, or more than `MOST_ROOM`."""
+        """At least the number of values of a type, or more than `MAX_ROOM`."""
 
         def count(part: Type) -> int:
             return self._count(part, excess)
 
         def power(base: int, exponent: int) -> int:
-            return int(base ** min(exponent, MOST_ROOM.bit_length()))
+            return int(base ** min(exponent, MAX_ROOM.bit_length()))
 
         match type_:
             case OptionType(of=of):

@@ -29,7 +29,7 @@ I = TypeVar("I", bound=Position)  # noqa: E741  # I for index, as in Seq[Index, 
 K = TypeVar("K")
 V = TypeVar("V")
 
-_MOST_LISTED = 1 << 16
+_MAX_LISTED = 1 << 16
 
 
 class NoEntry(Undefined, KeyError):
@@ -115,7 +115,7 @@ class Map(Queues, Generic[K, V]):
         The sorts may be huge.
         """
         sizes = active().sizes
-        if math.prod(sizes[sort] for sort in keys) > _MOST_LISTED:
+        if math.prod(sizes[sort] for sort in keys) > _MAX_LISTED:
             return SparseMap({}, value)
         rows = itertools.product(*(elements(sort, sizes[sort]) for sort in keys))
         return Map({row if len(row) > 1 else row[0]: value for row in rows})

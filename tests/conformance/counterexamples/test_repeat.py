@@ -113,7 +113,7 @@ def test_a_run_is_shortened_to_one_node_if_one_shows_the_bug():
 
 
 def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
-    monkeypatch.setattr("ionian.conformance.counterexamples.shorten._MOST_EVENTS", 300)
+    monkeypatch.setattr("ionian.conformance.counterexamples.shorten._MAX_EVENTS", 300)
     with named("committed entries beyond the first batch are never applied").in_place():
         out = Console(file=StringIO())
         print_failure(out, shorten(RUNS.run(0, 3).failure, RUNS))

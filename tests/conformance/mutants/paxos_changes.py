@@ -248,7 +248,7 @@ def proposals_wait_for_the_disk(patch: pytest.MonkeyPatch) -> None:
 
 def small_batches_are_applied(patch: pytest.MonkeyPatch) -> None:
     """A Ready has at most two commands to apply."""
-    patch.setattr(multi_paxos_node, "_MOST_COMMITTED", 2)
+    patch.setattr(multi_paxos_node, "_MAX_COMMITTED", 2)
 
 
 def a_candidate_asks_at_every_tick(patch: pytest.MonkeyPatch) -> None:

@@ -174,7 +174,7 @@ def only_the_first_slots_are_applied(monkeypatch):
         return found
 
     monkeypatch.setattr(Node, "_to_apply", skipping)
-    monkeypatch.setattr(multi_paxos_node, "_MOST_COMMITTED", 2)
+    monkeypatch.setattr(multi_paxos_node, "_MAX_COMMITTED", 2)
 
 
 def lost_promises() -> PaxosCluster:

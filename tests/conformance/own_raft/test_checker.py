@@ -96,7 +96,7 @@ def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
 
 
 def test_too_many_messages_leave_progress_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("ionian.conformance.own_raft.cluster._MOST_EVENTS", 1)
+    monkeypatch.setattr("ionian.conformance.own_raft.cluster._MAX_EVENTS", 1)
     outcome = runs_of(f"{EXAMPLE}:Node").chaos(0, 3, count=10)
     assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 1)
 

@@ -241,7 +241,7 @@ def test_a_damaged_or_stale_file_is_left_out(tmp_path):
 
 
 def test_the_cache_is_bounded_and_keeps_what_was_used_last(tmp_path, monkeypatch):
-    monkeypatch.setattr("ionian.conformance.refactor_check.recordings.cache.MOST_BYTES", 150_000)
+    monkeypatch.setattr("ionian.conformance.refactor_check.recordings.cache.MAX_BYTES", 150_000)
     kept = Cache("checker")
     for name in "abc":
         kept.keep(name, bytes(100_000))

@@ -29,7 +29,7 @@ from ionian.spec.language.execution.states import within_scope
 from tests.spec_files import load
 
 UNDEFINED = "undefined"
-MOST_MEMBERS = 4
+MAX_MEMBERS = 4
 """Slots of a large set in an arbitrary state; `random_state` puts at most three members into
 a set.
 """
@@ -118,7 +118,7 @@ class Solved:
     def __init__(self, protocol: Protocol, state: State, mask_limit: int = MASK_LIMIT) -> None:
         self.encoder = Encoder(protocol, mask_limit)
         self.solver = Solver(self.encoder.circuit)
-        arbitrary = Arbitrary(self.encoder, MOST_MEMBERS)
+        arbitrary = Arbitrary(self.encoder, MAX_MEMBERS)
         self.state = arbitrary.state()
         for condition in (
             *arbitrary.valid,

@@ -206,7 +206,7 @@ def test_a_finished_cas_says_whether_it_swapped(tmp_path: Path) -> None:
 
 
 def test_too_many_operations(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(formats, "MOST_OPERATIONS", 3)
+    monkeypatch.setattr(formats, "MAX_OPERATIONS", 3)
     with pytest.raises(InputError, match=":4: more than 3 operations"):
         read(tmp_path / "h", IONIAN, "ionian", "kv")
 

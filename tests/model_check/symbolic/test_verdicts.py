@@ -327,7 +327,7 @@ def test_a_query_that_takes_too_long_is_inconclusive(prove):
 
 
 def test_too_many_paths_are_inconclusive(prove, monkeypatch):
-    monkeypatch.setattr(prover, "MOST_PATHS", 2)
+    monkeypatch.setattr(prover, "MAX_PATHS", 2)
     proof = prove(add="if item > 1: return\nif item > 0: return")
     assert [doubt.reason for doubt in proof.doubts] == ["a call has more than 2 paths"]
 
@@ -478,6 +478,6 @@ def test_workers_refuse_other_code_than_their_parents(monkeypatch):
     from ionian.conformance.code_proofs import prove_code
     from ionian.impl.paxos import proposer
 
-    monkeypatch.setattr(proposer, "_MOST_DOUBLINGS", 5)
+    monkeypatch.setattr(proposer, "_MAX_DOUBLINGS", 5)
     with pytest.raises(IonianError, match="ionian.impl.paxos or its proof has changed meanwhile"):
         prove_code("paxos", 1, Settings(jobs=1))

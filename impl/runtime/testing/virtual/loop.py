@@ -14,7 +14,7 @@ from typing import Any, TypeAlias, TypeVar, cast
 T = TypeVar("T")
 _Function: TypeAlias = Callable[..., object]
 
-_MOST_AT_ONCE = 200_000
+_MAX_AT_ONCE = 200_000
 """The limit on callbacks at one instant. Real time would hide such a busy loop."""
 
 
@@ -81,7 +81,7 @@ class VirtualLoop:
                 return
             self.now = max(self.now, when)
             ready.append(callback)
-        for _ in range(_MOST_AT_ONCE):
+        for _ in range(_MAX_AT_ONCE):
             callback = ready.popleft()
             gate = callback.context.get(GATE)
             if gate is not None and gate.held is not None:

@@ -31,7 +31,7 @@ from ionian.impl.runtime.testing.virtual.store import AttachedObject, VirtualSto
 
 _ACTIONS = ("hand-over", "members", "snapshot")
 KINDS = (*OF_A_NODE, *OF_ALL, *_ACTIONS, "lasting", *episodes.OF_OBJECTS)
-MOST_NODES = 9
+MAX_NODES = 9
 _EPISODES = 2
 _LONGEST = 1000.0
 
@@ -137,7 +137,7 @@ class _Scenario:
         leader = self._nodes.leader()
         if self._random.random() < 0.4:
             members.sort(key=lambda node: node is not leader)
-        most = min((len(members) - 1) // 2, 1 if kind == "versions" else MOST_NODES)
+        most = min((len(members) - 1) // 2, 1 if kind == "versions" else MAX_NODES)
         return members[: self._random.randint(1, most)] if kind and most else []
 
     async def _episode(self) -> None:

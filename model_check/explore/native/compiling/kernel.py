@@ -51,8 +51,8 @@ BATCH = 2048
 AHEAD = 256
 # The position of a step, its label and a state's number of children have 16 bits, the number of an
 # action 8.
-MOST_SUCCESSORS = 65_535
-MOST_ACTIONS = 256
+MAX_SUCCESSORS = 65_535
+MAX_ACTIONS = 256
 NONE = -1
 STOPPED = -1
 """In `notes[UNDEFINED]`: the time is up. Loops then end, as if an expression was undefined."""

@@ -23,7 +23,7 @@ from ionian.model_check.explore.native.generating.values import Values
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 
-_MOST_VOTERS = 8
+_MAX_VOTERS = 8
 """With more voters, a table of all their subsets takes too long to build."""
 _Loop = Callable[[str], AbstractContextManager[None]]
 """Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its
@@ -61,7 +61,7 @@ class Translator(Values):
     # --- quantifiers
 
     def _Quantifier(self, e: ir.Quantifier) -> str:
-        if (test := as_quorum_test(e)) and self.layout.size(test.sort) <= _MOST_VOTERS:
+        if (test := as_quorum_test(e)) and self.layout.size(test.sort) <= _MAX_VOTERS:
             return self.value(test)
         if e.operator == "all":
             # As "not any not": so there is only one form to translate and to make fast.

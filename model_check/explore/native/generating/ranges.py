@@ -22,7 +22,7 @@ from ionian.spec.language.errors import short_path
 from ionian.spec.language.types import INT, SeqType, SetType, SortType, Type, WindowType
 
 _WORD = 2**63
-_MOST_MEMBERS = 2**32
+_MAX_MEMBERS = 2**32
 """No row holds more members of a set."""
 _OPERATORS = {"+": operator.add, "-": operator.sub, "*": operator.mul, "//": operator.floordiv}
 
@@ -155,10 +155,10 @@ class _Ranges:
         if isinstance(type_, SeqType | WindowType):
             return self.layout.capacity(type_)
         assert isinstance(type_, SetType)
-        return self.layout.values(type_.of) or _MOST_MEMBERS
+        return self.layout.values(type_.of) or _MAX_MEMBERS
 
     def _rounds(self, binder: ir.Binder) -> int:
-        return self.layout.values(binder.type) or _MOST_MEMBERS
+        return self.layout.values(binder.type) or _MAX_MEMBERS
 
     def _parts(self, node: object, names: Names) -> None:
         for part in ir.children(node):

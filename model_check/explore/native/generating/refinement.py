@@ -17,7 +17,7 @@ from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path
 
-MOST_WORDS = 512
+MAX_WORDS = 512
 
 _ALLOWED = """    A = np.empty({row}, np.int64)
     B = np.empty({row}, np.int64)
@@ -60,7 +60,7 @@ def write_refinement(writer: Writer, abstract: Layout, refinement: ir.Refinement
     define(writer, "allowed_by_mapping(S, o, n, C, c, m, notes)")
     fixed, actions = abstract.fixed_words, len(abstract.protocol.ir.actions)
     writer.lines += _ALLOWED.format(
-        row=fixed + MOST_WORDS,
+        row=fixed + MAX_WORDS,
         fixed=fixed,
         tries=2 * actions + 2,
         place=writer.number(refinement.place),
@@ -111,7 +111,7 @@ class _Image(Translator):
             element = self._named(value.element)
             if slot.form == "tail":
                 # The row is full. The interpreter finds a value here, and so takes over.
-                self._undefined_if(f"x >= {MOST_WORDS}", value.place, "return x")
+                self._undefined_if(f"x >= {MAX_WORDS}", value.place, "return x")
                 self.writer.line(
                     f"x, total = tail_insert(A, {self.abstract.fixed_words}, x, "
                     f"{self.tagged(slot, element)}, total)"

@@ -13,7 +13,7 @@ import itertools
 import math
 from contextlib import ExitStack
 
-from ionian.model_check.explore.common.contract import MOST_PERMUTATIONS
+from ionian.model_check.explore.common.contract import MAX_PERMUTATIONS
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
@@ -47,7 +47,7 @@ def symmetric_sorts(layout: Layout) -> list[SortType]:
     """
     found = [s for s in layout.protocol.ir.sorts if not s.ordered and layout.size(s) > 1]
     total = math.prod(math.factorial(layout.size(s)) for s in found)
-    if total > MOST_PERMUTATIONS:
+    if total > MAX_PERMUTATIONS:
         raise ScopeError(
             f"{total} permutations of {', '.join(map(str, found))} are too many; use --no-symmetry"
         )

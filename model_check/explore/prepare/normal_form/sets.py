@@ -13,7 +13,7 @@ from ionian.spec.language.scope_bounds.conditions import negated
 from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 
-_MOST_IN_A_WORD = 60
+_MAX_IN_A_WORD = 60
 TRUE = ir.Const(type=BOOL, value=True)
 Loop = ir.Quantifier | ir.SetComprehension | ir.Total | ir.ExtremumOver
 
@@ -60,7 +60,7 @@ class Sets:
         """Whether a type is that of sets which may not fit into a word."""
         match type_:
             case SetType(of=SortType(cls=cls, ordered=True)):
-                return self.sizes.get(cls, 0) > _MOST_IN_A_WORD
+                return self.sizes.get(cls, 0) > _MAX_IN_A_WORD
         return isinstance(type_, SetType) and isinstance(type_.of, RecordType)
 
     def is_computed(self, e: ir.Expr) -> bool:

@@ -36,7 +36,7 @@ UNKNOWN: Any = _Unknown()
 
 Cell: TypeAlias = tuple[str, tuple[int, ...]]
 """A variable and the numbers of its keys."""
-MOST_VALUES = 32
+MAX_VALUES = 32
 
 
 def elements(protocol: Protocol, type_: Type) -> list[Any]:
@@ -61,11 +61,11 @@ def values(protocol: Protocol, type_: Type) -> list[Any]:
             found = [None, *elements(protocol, of)]
         case SetType(of=SortType() | EnumType() | BoolType() as of):
             each = elements(protocol, of)
-            masks = range(1 << len(each)) if len(each) < MOST_VALUES.bit_length() else ()
+            masks = range(1 << len(each)) if len(each) < MAX_VALUES.bit_length() else ()
             found = [frozenset(m for i, m in enumerate(each) if mask >> i & 1) for mask in masks]
         case _:
             return []
-    return found if len(found) <= MOST_VALUES else []
+    return found if len(found) <= MAX_VALUES else []
 
 
 @dataclass(frozen=True)

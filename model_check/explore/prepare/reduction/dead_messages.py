@@ -33,7 +33,7 @@ from ionian.spec.language import Protocol, Scope, ir
 from ionian.spec.language.introspection.parse_record import until_read_again
 from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
 
-MOST_CONTENTS, MOST_MESSAGES = 1024, 4096
+MAX_CONTENTS, MAX_MESSAGES = 1024, 4096
 """The maximum numbers of cell valuations and of messages. Cells and fields beyond these
 limits are treated as unknown.
 """
@@ -337,14 +337,14 @@ class _Analysis(Tabulation):
         ]
         # Keys first: a cell is followed only if the fields in its keys are.
         self.fields = self._some(
-            sorted(small, key=lambda f: f not in keys), MOST_MESSAGES, lambda f: f.type
+            sorted(small, key=lambda f: f not in keys), MAX_MESSAGES, lambda f: f.type
         )
         named = [
             cell
             for cell in reading.reads
             if all(k in self.parameters or k in self.fields for k in cell[1])
         ]
-        self.cells = self._some(named, MOST_CONTENTS, lambda cell: self._held(cell[0]))
+        self.cells = self._some(named, MAX_CONTENTS, lambda cell: self._held(cell[0]))
         self.later = [v.name for v in protocol.ir.variables]
         self.later = self.later[self.later.index(variable) + 1 :]
 

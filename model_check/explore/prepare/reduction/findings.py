@@ -20,7 +20,7 @@ from ionian.spec.language.scope_bounds.conditions import negated
 from ionian.spec.language.scope_bounds.inlining import with_parts
 from ionian.spec.language.types import BOOL, RecordType, SetType
 
-_MOST_CASES = 64
+_MAX_CASES = 64
 _Loop = ir.Quantifier | ir.SetComprehension | ir.Total
 
 
@@ -310,6 +310,6 @@ def _in_turn(parts: Iterable[list[Case]]) -> list[Case]:
     for cases in parts:
         ended = [case for case in found if case.is_error]
         found = ended + [one.then(other) for one in found if not one.is_error for other in cases]
-        if len(found) > _MOST_CASES:
+        if len(found) > _MAX_CASES:
             raise _TooMany
     return found

@@ -32,7 +32,7 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import (
     values,
 )
 from ionian.model_check.explore.prepare.reduction.dead_messages import (
-    MOST_MESSAGES,
+    MAX_MESSAGES,
     Effects,
     Runs,
     Situations,
@@ -47,7 +47,7 @@ from ionian.spec.language.types import RecordType, SetType, is_ordered
 
 NODE = ("node",)
 """The parameter of a `Watch`."""
-_MOST_CONTENTS, _MOST_BRANCHES = 256, 2000
+_MAX_CONTENTS, _MAX_BRANCHES = 256, 2000
 
 Known = frozenset[tuple[str, object]]
 """Some fields of a message, or some cells of a node, by name. The others may have any value."""
@@ -127,7 +127,7 @@ class _Needs(Tabulation):
         names = [name for name, key in read if key in self.owner]
         names.sort(key=lambda name: not is_ordered(self._held(name)))
         self.cells = tuple(
-            (n, self.parameters) for n in self._some(names, _MOST_CONTENTS, self._held)
+            (n, self.parameters) for n in self._some(names, _MAX_CONTENTS, self._held)
         )
         self.needs = {
             node: set(self._needs([(name, node) for name, _ in self.cells], self._given(node)))
@@ -138,7 +138,7 @@ class _Needs(Tabulation):
         members = protocol.ir.variable(variable).type
         assert isinstance(members, SetType) and isinstance(members.of, RecordType)
         fields = [Free(("message", name), t) for name, t in members.of.fields if name in known]
-        self.fields = self._some(fields, MOST_MESSAGES, lambda field: field.type)
+        self.fields = self._some(fields, MAX_MESSAGES, lambda field: field.type)
 
     def _given(self, node: tuple[int, ...]) -> dict[tuple[Any, ...], int]:
         return {key.key: value for key, value in zip(self.owner, node, strict=True)}
@@ -202,7 +202,7 @@ class _Tests(Possibilities):
         if not all(isinstance(statement, ir.Require) for statement in statements):
             return super()._all(statements, branches)
         for guard in statements:
-            if len(branches) <= _MOST_BRANCHES:
+            if len(branches) <= _MAX_BRANCHES:
                 branches = super()._all((guard,), branches)
         return branches
 

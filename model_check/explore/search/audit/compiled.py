@@ -16,7 +16,7 @@ from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import IonianError, State, Step
 
-_MOST_PERMUTATIONS = 1500
+_MAX_PERMUTATIONS = 1500
 """With more permutations, the audit does not test whether two states are symmetric."""
 
 
@@ -103,7 +103,7 @@ class CompiledAudit:
         """Whether two states are equal, or with symmetry, renamings of each other."""
         if one == other:
             return True
-        if self.reference.budget.spent or len(self._permutations) > _MOST_PERMUTATIONS:
+        if self.reference.budget.spent or len(self._permutations) > _MAX_PERMUTATIONS:
             return True
         for renaming in self._permutations:
             self.reference.budget.spend(2 * weight(one))

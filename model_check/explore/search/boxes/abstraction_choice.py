@@ -18,7 +18,7 @@ from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
 from ionian.spec.language import IonianError, Protocol, Scope
 from ionian.spec.language.declarations.scope_sizes import kind_names
 
-_ENOUGH_BOXES, _MOST_BOXES = 15_000, 200_000
+_ENOUGH_BOXES, _MAX_BOXES = 15_000, 200_000
 """A trial starts no new round after the first number. All trials end at the second."""
 
 
@@ -86,5 +86,5 @@ def choose_relaxations(small_engine: BoxEngine) -> list[str]:
 
 
 def _demand_small(sweep: Sweep, boxes: int, _: int) -> None:
-    if sweep.boxes + boxes > _MOST_BOXES:
+    if sweep.boxes + boxes > _MAX_BOXES:
         raise NotLocal("even the small scope has many boxes")

@@ -13,8 +13,8 @@ from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.search.boxes.kernel.records import MAX_NODES, MAX_WORDS
 from ionian.spec.language import Protocol, ir
 
-MOST_FLAGS = 60
-MOST_ORDERS = 720
+MAX_FLAGS = 60
+MAX_ORDERS = 720
 
 
 def locality_of(protocol: Protocol, options: Options) -> Locality:
@@ -31,11 +31,11 @@ def locality_of(protocol: Protocol, options: Options) -> Locality:
             instead = "give its members fewer fields, or keep them in a map from nodes"
             raise Unsuited(found, slot.variable.place, instead)
     leaving = sum(map(ir.may_leave_scope, spec.actions))
-    if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MOST_FLAGS:
+    if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MAX_FLAGS:
         raise NotLocal("the spec has too many actions and witnesses")
     if layout.fixed_words >= MAX_WORDS or is_costly(protocol):
         raise NotLocal("a single state is too large")
     sorts = symmetric_sorts(layout) if options.symmetry else []
-    if math.prod(math.factorial(layout.size(sort)) for sort in sorts) > MOST_ORDERS:
-        raise NotLocal(f"a state has more than {MOST_ORDERS} renamings")
+    if math.prod(math.factorial(layout.size(sort)) for sort in sorts) > MAX_ORDERS:
+        raise NotLocal(f"a state has more than {MAX_ORDERS} renamings")
     return locality

@@ -23,7 +23,7 @@ from ionian.model_check.explore.search.program.dead_messages import (
 from ionian.spec.language import ir
 from ionian.spec.language.types import BOOL, RecordType
 
-_MOST_KINDS = 62
+_MAX_KINDS = 62
 
 
 def answer_words(layout: Layout, receipt: Receipt) -> list[int]:
@@ -99,9 +99,7 @@ def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:
     """
     define(writer, "kind_of(S, o, n, notes)")
     layout, kinds = writer.layout, list[str]()
-    for name in [v.name for v in layout.protocol.ir.variables if v.name in sent][
-        : _MOST_KINDS // 2
-    ]:
+    for name in [v.name for v in layout.protocol.ir.variables if v.name in sent][: _MAX_KINDS // 2]:
         slot, translator = layout.slots[name], Translator(writer, BEFORE)
         record, number, names = slot.member, str(len(kinds)), [name]
         with translator.over(members_of(slot)):
@@ -112,7 +110,7 @@ def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:
                     names = [f"{name} without {field}", f"{name} with {field}"]
             writer.line(f"return {number}")
         kinds += names
-    writer.line(f"return {_MOST_KINDS}")
+    writer.line(f"return {_MAX_KINDS}")
     return kinds
 
 
@@ -120,4 +118,4 @@ def kinds_of(sets: set[str], kinds: list[str]) -> int:
     """As bits: the kinds of the messages in some sets. Sets beyond the limit share the last."""
     variables = [kind.split()[0] for kind in kinds]
     found = sum(1 << number for number, name in enumerate(variables) if name in sets)
-    return found if sets <= set(variables) else found | 1 << _MOST_KINDS
+    return found if sets <= set(variables) else found | 1 << _MAX_KINDS

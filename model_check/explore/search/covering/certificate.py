@@ -15,7 +15,7 @@ from ionian.model_check.explore.interpreted.permutations import Permutation, per
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.symmetry import symmetric_sorts
-from ionian.model_check.explore.search.covering.export import MOST_MESSAGES, SENT_SLOTS
+from ionian.model_check.explore.search.covering.export import MAX_MESSAGES, SENT_SLOTS
 from ionian.model_check.explore.search.covering.loops import HALF
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.program.dead_messages import answer_code, word_of
@@ -96,8 +96,8 @@ def _with_renamings(
     exchanges: list[Permutation] = [{one: other, other: one} for one, other in neighbours]
     found, waiting = [], list(seen)
     while waiting:
-        if len(seen) > MOST_MESSAGES:
-            raise TooLarge(f"the spec sends more than {MOST_MESSAGES:,} different messages")
+        if len(seen) > MAX_MESSAGES:
+            raise TooLarge(f"the spec sends more than {MAX_MESSAGES:,} different messages")
         message = waiting.pop()
         type_ = layout.slots[message.variable].member
         value = layout.decode(type_, message.code)

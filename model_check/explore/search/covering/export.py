@@ -15,8 +15,8 @@ from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, home,
 from ionian.model_check.explore.native.kernel_types import Array, Word, generated
 from ionian.model_check.explore.search.covering.loops import tail_of
 
-MOST_MESSAGES = 8192
-SENT_SLOTS = 2 * MOST_MESSAGES
+MAX_MESSAGES = 8192
+SENT_SLOTS = 2 * MAX_MESSAGES
 """The word after the slots counts the messages."""
 
 # Placeholders for the generated functions and constants.
@@ -30,7 +30,7 @@ def note_sent(notes: Array[Word], message: Word) -> None:
     slot = home(mix(message), SENT_SLOTS)
     while notes[SENT + slot] != message and notes[SENT + slot] != 0:
         slot = slot + 1 & SENT_SLOTS - 1
-    if notes[SENT + slot] == 0 and notes[SENT + SENT_SLOTS] <= MOST_MESSAGES:
+    if notes[SENT + slot] == 0 and notes[SENT + SENT_SLOTS] <= MAX_MESSAGES:
         notes[SENT + slot] = message
         notes[SENT + SENT_SLOTS] += 1
 

@@ -20,7 +20,7 @@ from ionian.model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
     FULL,
     GENERATED,
-    MOST_SUCCESSORS,
+    MAX_SUCCESSORS,
     NEXT_PARENT,
     NONE,
     POSITION,
@@ -231,7 +231,7 @@ def expand_part(
             successors(kept, at, tail, Hash(0), p, cand, cand_at, marks, meta, notes, counts)
             notes[GENERATED] += notes[POSITION]
             mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen)
-        if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+        if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MAX_SUCCESSORS:
             return
 
 

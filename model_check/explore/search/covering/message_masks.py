@@ -32,7 +32,7 @@ from ionian.spec.language.types import RecordType
 
 Numbers = npt.NDArray[np.int64]
 
-MOST_LOOKUPS, MOST_WORK = 128, 1 << 26
+MAX_LOOKUPS, MAX_WORK = 128, 1 << 26
 """The limits for one receipt: masks to look up for each state, and operations to make them."""
 
 
@@ -135,7 +135,7 @@ class CoverMasks:
         masks = lookups * math.prod(_cell_axes(receipt)) * (1 + len(receipt.answers))
         work = masks * slot.words * self.layout.values(slot.member)
         answers_have_bits = all(variable in self.exact for variable, _ in receipt.answers)
-        return answers_have_bits and lookups <= MOST_LOOKUPS and work <= MOST_WORK
+        return answers_have_bits and lookups <= MAX_LOOKUPS and work <= MAX_WORK
 
     def _combinations(self, slot: Slot, fields: tuple[Free, ...]) -> Numbers:
         """For each message by rank: the number of the combination of some of its fields."""

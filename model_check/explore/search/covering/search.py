@@ -32,7 +32,7 @@ from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
 
-FEWEST_STEPS, MOST_STEPS = 1 << 15, 1 << 18
+FEWEST_STEPS, MAX_STEPS = 1 << 15, 1 << 18
 """A round has about this many steps. Small rounds retire more states before they are expanded."""
 FIRST_PARENTS = 16
 FEW_PARENTS = 64
@@ -100,7 +100,7 @@ class CoveringSearch(Engine):
             self.parents = entries & loops.HALF
             steps = self._expand()
             self._admit((entries >> 32) + 1)
-            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MOST_STEPS)
+            wanted = min(max(FEWEST_STEPS, self.outcome.distinct_states // 8), MAX_STEPS)
             size = min(2 * size, wanted, 1 + wanted * len(chosen) // (1 + steps))
 
     def _report(self) -> None:

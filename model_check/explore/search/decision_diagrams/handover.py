@@ -26,7 +26,7 @@ _LEAST_FOR_AN_ESTIMATE = 10_000
 _LEVELS_AHEAD = 5
 _AGAIN_AT = 16
 """If diagrams were slower, they are retried once the search has grown by this factor."""
-MOST_TURNS = 4
+MAX_TURNS = 4
 """How often diagrams are tried. The last turn comes after billions of states."""
 
 
@@ -54,7 +54,7 @@ class Handover:
             with ending_in_order(so_far):
                 found = DiagramSearch(protocol, options, WORK_PER_STATE * states // 2).run()
         except split.Unsuited as reason:
-            is_worth_a_turn = str(reason) == SLOWER and self._turns < MOST_TURNS
+            is_worth_a_turn = str(reason) == SLOWER and self._turns < MAX_TURNS
             self._explorer.next_pause = _AGAIN_AT * states if is_worth_a_turn else math.inf
             return Unsuited(Cause.METHOD, str(reason))
         if so_far.stopped:

@@ -22,7 +22,7 @@ _UNEVEN, _FEW = 1.1, 256
 """Parts are rebalanced if the largest has more states than the mean, by this factor and this
 number.
 """
-_MOST_LOSSES = 3
+_MAX_LOSSES = 3
 LEAST_TIMEOUT = 60.0
 """The least time in which a worker must answer, in seconds."""
 
@@ -76,7 +76,7 @@ class PartsSearch(Resumable):
                     raise Stopped(
                         f"{lost}; with --save DIR, the others would have continued"
                     ) from None
-                if self.losses == _MOST_LOSSES:
+                if self.losses == _MAX_LOSSES:
                     held = (
                         f"; the largest worker held {in_bytes(self.largest_worker)}"
                         if self.largest_worker

@@ -61,9 +61,9 @@ class Program:
             options.refinement is not None,
         )
         self.layout, self.protocol = layout, layout.protocol
-        if len(self.protocol.ir.actions) > kernel.MOST_ACTIONS:
+        if len(self.protocol.ir.actions) > kernel.MAX_ACTIONS:
             raise NotCompilable(
-                f"{self.protocol.ir.name} has more than {kernel.MOST_ACTIONS} actions, "
+                f"{self.protocol.ir.name} has more than {kernel.MAX_ACTIONS} actions, "
                 "the limit of the native engine"
             )
         self.writer = Writer(layout)

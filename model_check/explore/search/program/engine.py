@@ -167,9 +167,9 @@ class Engine:
 
     def refuse_many_steps(self, notes: Words) -> None:
         """Raise ScopeError if a state has more steps than positions can number."""
-        if notes[kernel.POSITION] > kernel.MOST_SUCCESSORS:
+        if notes[kernel.POSITION] > kernel.MAX_SUCCESSORS:
             raise NotCompilable(
-                f"a state has more than {kernel.MOST_SUCCESSORS:,} enabled steps, "
+                f"a state has more than {kernel.MAX_SUCCESSORS:,} enabled steps, "
                 "the limit of the native engine"
             )
 

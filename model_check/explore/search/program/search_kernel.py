@@ -27,7 +27,7 @@ from ionian.model_check.explore.native.compiling.kernel import (
     FULL,
     GENERATED,
     GRAPH,
-    MOST_SUCCESSORS,
+    MAX_SUCCESSORS,
     MOSTLY_NEW,
     NEXT_PARENT,
     NONE,
@@ -196,7 +196,7 @@ def generate(
                 forget_dead(
                     frontier, start, tail, count_before, cand, cand_at, cand_tail, cand_meta, notes
                 )
-        if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+        if notes[UNDEFINED] != 0 or notes[POSITION] > MAX_SUCCESSORS:
             return parent
         parent += 1
     return parent
@@ -426,7 +426,7 @@ def expand(
             evaluated,
             saved,
         )
-        if notes[UNDEFINED] != 0 or notes[POSITION] > MOST_SUCCESSORS:
+        if notes[UNDEFINED] != 0 or notes[POSITION] > MAX_SUCCESSORS:
             notes[NEXT_PARENT] = parent
             return
         if may_overflow(found, found_at, edges, notes) or (parent == first and notes[FULL] != 0):

@@ -28,7 +28,7 @@ from ionian.spec.language.types import OptionType, SetType, SortType
 
 _SUCCESSOR_WORDS = 1 << 18
 WALKER_BYTES = 8 * (corpus_kernel.MAX_WORDS + _SUCCESSOR_WORDS + corpus_kernel.Corpus.SIZE)
-_MOST_FEATURES = 48
+_MAX_FEATURES = 48
 _FIRST_RESTART = 50_000
 """The corpus is reset after this many walks. Each later corpus lasts a quarter longer."""
 
@@ -69,7 +69,7 @@ class _CorpusProgram(Program):
 
 def _featured(layout: Layout) -> list[Slot]:
     """Large sets are left out: nearly every set of messages is rare."""
-    return [slot for slot in layout.slots.values() if slot.form == "fields"][:_MOST_FEATURES]
+    return [slot for slot in layout.slots.values() if slot.form == "fields"][:_MAX_FEATURES]
 
 
 def _steps_of(protocol: Protocol, action: ir.Action, state: State) -> Iterator[tuple[Step, State]]:

@@ -21,7 +21,7 @@ from ionian.proofs.code.raft.refinement import Refinement
 from ionian.proofs.code.raft.world import term_at
 
 T = TypeVar("T")
-_MOST_CHANGES = 3
+_MAX_CHANGES = 3
 """The limit for one call. The spec refuses a second change of voters anyway."""
 
 
@@ -48,7 +48,7 @@ class MembershipRefinement(Refinement):
 
     def _append(self) -> None:
         w, encoding = self.w, self.pre_state.encoding
-        for _ in range(_MOST_CHANGES):
+        for _ in range(_MAX_CHANGES):
             index = w.mine.log.last + 1
             if self.goal is None or w.tail.last < index:
                 break

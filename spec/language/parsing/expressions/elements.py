@@ -11,7 +11,7 @@ from dataclasses import replace
 from ionian.spec.language import ir
 from ionian.spec.language.types import SeqType, Type
 
-MOST_STEPS = 4
+MAX_STEPS = 4
 
 
 def as_element(number: ir.Expr, sort: Type) -> ir.Expr:
@@ -24,7 +24,7 @@ def as_element(number: ir.Expr, sort: Type) -> ir.Expr:
 def without_counting(number: ir.Expr, sort: Type) -> ir.Expr | None:
     """The element with a number, from the sort's order alone. None if there is no such form."""
     match number:
-        case ir.Const(value=int(value)) if 0 <= value <= MOST_STEPS:
+        case ir.Const(value=int(value)) if 0 <= value <= MAX_STEPS:
             return moved(replace(number, type=sort, value=0), value)
         case ir.Ordinal(of=of) if of.type == sort:
             return of
@@ -33,7 +33,7 @@ def without_counting(number: ir.Expr, sort: Type) -> ir.Expr | None:
         case (
             ir.Arithmetic(operator="+" | "-", left=start, right=ir.Const(value=int(steps)))
             | ir.Arithmetic(operator="+", left=ir.Const(value=int(steps)), right=start)
-        ) if ir.never_negative(start) and 0 <= steps <= MOST_STEPS:
+        ) if ir.never_negative(start) and 0 <= steps <= MAX_STEPS:
             found = without_counting(start, sort)
             return found and moved(found, steps if number.operator == "+" else -steps)
         case ir.Extremum() if ir.never_negative(number):

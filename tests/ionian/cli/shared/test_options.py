@@ -6,7 +6,7 @@ import click
 import pytest
 
 from ionian.cli.main import run
-from ionian.cli.shared.option_groups import MOST_WITHOUT_GROUPS, UNGROUPED
+from ionian.cli.shared.option_groups import MAX_WITHOUT_GROUPS, UNGROUPED
 from ionian.generate.commands import commands, current
 
 COMMANDS = dict(commands())
@@ -27,7 +27,7 @@ def test_help_shows_each_option_once_and_in_a_group(name, capsys, monkeypatch):
     assert sorted(listed) == sorted(["-h", *(option.opts[0] for option in options)])
     assert max(map(len, text.splitlines())) <= 80
     assert UNGROUPED not in titles
-    assert titles[0] == ("Common options" if len(listed) > MOST_WITHOUT_GROUPS else "Options")
+    assert titles[0] == ("Common options" if len(listed) > MAX_WITHOUT_GROUPS else "Options")
     assert "Engine" not in titles[:-1]
 
 

@@ -105,7 +105,7 @@ def test_an_unfinished_check_is_inconclusive(error, election, monkeypatch):
 
 
 def test_beyond_a_limit_of_the_checker_the_verdict_is_not_certified(election, monkeypatch):
-    monkeypatch.setattr(certificate, "MOST_MESSAGES", 2)
+    monkeypatch.setattr(certificate, "MAX_MESSAGES", 2)
     result = check(election, cover=True)
     assert (result.verdict, result.certified) == ("holds", False)
     assert "not certified: the spec sends more than 2" in " ".join(map(str, result.caveats))

@@ -13,7 +13,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ionian.model_check.shared.inputs.input_lines import LONGEST_LINE, InputError, at_its_place
-from ionian.model_check.traces.etcd.lines import MOST_NODES, read_etcd_events
+from ionian.model_check.traces.etcd.lines import MAX_NODES, read_etcd_events
 from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 
@@ -142,7 +142,7 @@ def test_a_line_that_cannot_be_read_is_named(line: str | bytes, fault: str, tmp_
 def test_the_line_with_one_server_too_many_is_named(tmp_path: Path) -> None:
     lines = [
         changed("conf", [[str(n) for n in nodes], []])
-        for nodes in (range(1, MOST_NODES + 1), [MOST_NODES + 1])
+        for nodes in (range(1, MAX_NODES + 1), [MAX_NODES + 1])
     ]
     with pytest.raises(
         InputError,

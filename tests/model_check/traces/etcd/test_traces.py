@@ -239,7 +239,7 @@ def test_without_leave_to_go_back_the_verdict_is_inconclusive(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """What a crash had left is then not tried otherwise, so nothing is said of the line."""
-    monkeypatch.setattr(etcd, "MOST_RETRIES", 0)
+    monkeypatch.setattr(etcd, "MAX_RETRIES", 0)
     result = check_trace(DATA / "bad-snapshot-uncommitted-line1460.ndjson.gz", "etcd")
     assert result.verdict == "undecided"
     assert result.invalid_line is not None

@@ -18,7 +18,7 @@ from ionian.model_check.traces.verdict import Result
 Line = dict[str, Any]
 
 
-MOST_LINES = 200_000
+MAX_LINES = 200_000
 MANY_CRASHES = ("crash", "torn-write", "compact", "unreliable", "outage")
 """Faults that in a short run lead to restarts, denials and snapshots."""
 
@@ -41,7 +41,7 @@ def simulated(
 
     def write(line: str) -> None:
         lines.append(line)
-        if len(lines) > MOST_LINES:
+        if len(lines) > MAX_LINES:
             raise Full
 
     cluster = draw_cluster(seed, "raft", nodes)

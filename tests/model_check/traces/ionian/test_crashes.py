@@ -194,7 +194,7 @@ def test_what_a_crash_makes_undone_must_have_been_possible(tmp_path: Path) -> No
 def test_a_search_that_is_too_long_is_inconclusive(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(ionian_restart, "MOST_TRIES", 1)
+    monkeypatch.setattr(ionian_restart, "MAX_TRIES", 1)
     lines = [LOGGED, *ELECTION[:4], {"event": "write", "node": "a"}, start("a", term=7)]
     result = checked(lines, tmp_path)
     assert (result.verdict, result.valid_events) == ("undecided", 5)

@@ -15,7 +15,7 @@ from ionian.impl.runtime.testing.virtual.process import World
 
 NAME = "work"
 """The name of the workers' lock and of their queue."""
-_MOST_COMMANDS = 4
+_MAX_COMMANDS = 4
 """The commands per item: put it, join the wait queue, take it, and end the claim."""
 
 
@@ -43,7 +43,7 @@ class ClaimOracle:
 
     def count(self, commands: int, items: int, waiters: int) -> None:
         """Check how many commands were needed for these items."""
-        if commands > _MOST_COMMANDS * items:
+        if commands > _MAX_COMMANDS * items:
             self._world.find(f"{items} items cost {commands} commands, with {waiters} waiters")
 
     async def close(self, home: Home, patience: float) -> None:

@@ -25,7 +25,7 @@ from ionian.model_check.explore.search.boxes.worker import EXACT
 from ionian.model_check.shared.verdicts.verdict import confirm
 from tests.spec_files import load
 
-MOST_STATES = 200
+MAX_STATES = 200
 STEPS, OF_A_TEXT = 6, 10
 """To save compiling, a string has six actions. Ten protocols take different choices of them."""
 HEAD = """
@@ -212,7 +212,7 @@ class Author(random.Random):
 class Truth:
     """What a search without any reduction finds under CPython."""
 
-    def __init__(self, protocol, most=MOST_STATES):
+    def __init__(self, protocol, most=MAX_STATES):
         checks = Checks(protocol, tuple(p.name for p in protocol.ir.safety_properties), ())
         self.states = list(protocol.initial_states())
         self.is_violated, self.taken = False, set()

@@ -48,7 +48,7 @@ def test_random_protocols_reach_what_cpython_reaches(seeds, load_spec, monkeypat
     for seed in seeds:
         # Messages are in one word, in several or in the tail; masks or single lookups; full keys.
         monkeypatch.setattr(layout, "BITSET_LIMIT", (504, 504, 12, 7, 504)[seed % 5])
-        monkeypatch.setattr(message_masks, "MOST_LOOKUPS", (128, 128, 128, 128, 3)[seed % 5])
+        monkeypatch.setattr(message_masks, "MAX_LOOKUPS", (128, 128, 128, 128, 3)[seed % 5])
         monkeypatch.setattr(loops, "MAX_PER_KEY", 64 if seed % 7 else 1)
         scope = Scope(node=2 + (seed % 3 == 0), clock=8 if seed % 11 == 10 else 2)
         try:

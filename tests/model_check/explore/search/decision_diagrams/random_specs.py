@@ -33,13 +33,13 @@ from ionian.spec.language import IonianError, SpecError
 from tests.model_check.explore.search.boxes.random_clusters import Author
 from tests.spec_files import load
 
-MOST_STATES = 300
+MAX_STATES = 300
 FREE_WORK = 100_000_000
 
 
 class Capped(interpreter._Search):
     def tell(self, depth):
-        if self.outcome.distinct_states > MOST_STATES:
+        if self.outcome.distinct_states > MAX_STATES:
             raise Stopped("too large")
 
 
