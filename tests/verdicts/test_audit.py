@@ -131,8 +131,8 @@ def test_a_local_name_after_skipped_stores(engine, monkeypatch, rejected, change
     let = Possibilities._let
 
     def stale(self, s, rest, branch):
-        fits = any(not _exceeds(value) for value, _ in self.value(s.value, branch))
-        return let(self, s, rest, branch) if fits else []
+        fitting = (after for value, after in self.value(s.value, branch) if not _exceeds(value))
+        return [found for after in fitting for found in let(self, s, rest, after)]
 
     monkeypatch.setattr(Possibilities, "_let", stale)
     path = changed("eager_stale_cell.py")

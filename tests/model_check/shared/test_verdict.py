@@ -36,7 +36,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
             " property explanation trace coverage witnesses warnings search cover objection "
             "not_checked untested_rules unjudged hidden audited_states boxes loose no_boxes "
             "diagrams no_diagrams depths_are_bounds "
-            "certified not_certified certify_seconds fallbacks found_by_walk",
+            "certified certified_properties not_certified certify_seconds fallbacks found_by_walk",
             id="check",
         ),
         pytest.param(
