@@ -14,6 +14,7 @@ from ionian.impl.raft import (
     Entries,
     HardState,
     MemoryStorage,
+    MessageError,
     Raft,
     Role,
     Snapshot,
@@ -349,3 +350,19 @@ def test_requirement_12_no_lease_works_without_the_present_time():
         c.hosts[1].read(b"r")
     with pytest.raises(ValueError, match="monotonic"):
         c.hosts[1].handle(Tick(1, now=-1))
+
+
+def test_requirement_13_a_message_with_a_subclass_or_too_large_an_id_is_refused():
+    class Later(VoteReply):
+        pass
+
+    node, _ = node_with_log([1])
+    for message, field in (
+        (Later(5, 2, 1, True, False), "type"),
+        (VoteReply(True, 2, 1, True, False), "term"),
+        (VoteReply(5, 2**63, 1, True, False), "sender"),
+    ):
+        with pytest.raises(MessageError) as refused:
+            node.step(message)
+        assert refused.value.field == field
+    assert node.current_term == 1
