@@ -12,6 +12,7 @@ import click
 import msgspec
 
 from ionian.cli.shared.files import json_option, write_json
+from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.former.options import NewerOption
 from ionian.impl.runtime.errors import REPLACE_IT, ReplicaError
 from ionian.impl.runtime.network.certificates import TLS
@@ -32,7 +33,7 @@ _OF_SERVE = "raft"
 """Where `ionian serve` keeps its replica within its data folder."""
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.argument("target", metavar="FOLDER|ADDRESS")
 @click.option(
     "--cert-file",
@@ -67,7 +68,7 @@ _OF_SERVE = "raft"
     "--max-time",
     type=click.FloatRange(min=0, min_open=True),
     metavar="SECONDS",
-    help=f"With --compare: how long to wait for the members (default: {_COMPARING_SECONDS:g}).",
+    help=f"Stop after this time. Only with --compare; default: {_COMPARING_SECONDS:g}.",
 )
 @json_option
 def inspect(

@@ -28,6 +28,7 @@ COMMON = {
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",
+    "inspect": "compare may-pause",
     "serve": "local name data-dir listen-client-urls",
 }
 """The options that most users of a command need. `impl` is `prove impl` and `refine impl`."""
