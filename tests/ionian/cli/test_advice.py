@@ -17,9 +17,13 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.conformance.code_proofs import prove_code
+from ionian.impl.simulation.simulation import Simulation
 from ionian.model_check.histories import checker
 from ionian.model_check.histories.explain import explain
 from ionian.model_check.histories.search import Timeout
+from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.refactor_check.repositories import Repository
 from tests.docs.test_check_a_refactor import WRONG_PAXOS
 from tests.tiers import long_except
@@ -296,6 +300,62 @@ def test_a_random_lasso_leads_to_a_short_one(ionian):
 
 
 @pytest.mark.long
+def test_interrupted_runs_continue_with_the_rest(ionian, monkeypatch):
+    simulate, seeds = Simulation.run, []
+
+    def interrupted_once(self, until):
+        seeds.append(self.seed)
+        if seeds.count(2) == 1 and self.seed == 2:
+            raise KeyboardInterrupt
+        simulate(self, until)
+
+    monkeypatch.setattr(Simulation, "run", interrupted_once)
+    follow(Advice("run paxos --duration 1 --runs 4", shows="LINEARIZABLE  2 runs"), ionian)
+    assert set(seeds) == {0, 1, 2, 3}
+
+
+@pytest.mark.long
+def test_an_interrupted_proof_continues(ionian):
+    def interrupt(proof):
+        if proof.outcomes:
+            raise KeyboardInterrupt
+
+    report = str(CodeProofResult(prove_code("paxos", 2, Settings(seed=7), interrupt)))
+    status, followed = ionian(re.search(NEXT, report, re.MULTILINE)[1])
+    assert (status, "\nPROVED" in f"\n{followed}") == (0, True)
+
+
+def in_a_clone(folder, edit):
+    """Runs commands on a copy of `impl` with an uncommitted change."""
+    repository = Repository(folder / "clone")
+    repository.edit(*edit)
+    repository.environment["COLUMNS"] = "1000"
+
+    def ionian(command):
+        printed = repository.ionian(command)
+        return printed.status, printed.screen
+
+    return ionian
+
+
+@pytest.mark.long
+def test_a_refuted_refactor_leads_to_the_call(tmp_path):
+    promise = "self.state = AcceptorState(m.ballot, vote)"
+    rare = f"if m.ballot.round == 5_000_000:\n            vote = None\n        {promise}"
+    command = "refine impl paxos --against HEAD --seeds 1 --nodes 2"
+    advice = Advice(command, shows="next: ionian refine impl paxos", status=1)
+    follow(advice, in_a_clone(tmp_path, ("impl/paxos/acceptor.py", promise, rare)))
+
+
+@pytest.mark.long
+def test_a_difference_leads_to_its_run(tmp_path):
+    edit = "impl/multi_paxos/node.py", "raise NotLeader(self.leader)", "raise NotLeader(None)"
+    command = "refine impl multi-paxos --against HEAD --seed 2 --nodes 2"
+    advice = adding(command, rf"next: add {FULL}", shows="import MultiPaxosCluster")
+    follow(advice, in_a_clone(tmp_path, edit))
+
+
+@pytest.mark.long
 @pytest.mark.parametrize(
     "advice",
     [
@@ -307,12 +367,4 @@ def test_a_random_lasso_leads_to_a_short_one(ionian):
     ids=lambda advice: advice.command,
 )
 def test_the_advice_after_a_bug_in_the_code(advice, tmp_path):
-    repository = Repository(tmp_path / "clone")
-    repository.edit(*WRONG_PAXOS)
-    repository.environment["COLUMNS"] = "1000"
-
-    def ionian(command):
-        printed = repository.ionian(command)
-        return printed.status, printed.screen
-
-    follow(advice, ionian)
+    follow(advice, in_a_clone(tmp_path, WRONG_PAXOS))
