@@ -66,7 +66,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
     @action
     def handle_request_vote(self, n: Node, m: RequestVote) -> None:
         """Only a granted request is a vote, whatever `voted_for` says."""
-        earlier = self.votes
+        earlier = self.votes.copy()
         super().handle_request_vote(n, m)
         if not self.grants_vote(n, m):
             self.votes = earlier

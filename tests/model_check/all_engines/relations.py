@@ -13,6 +13,7 @@ from __future__ import annotations
 import ast
 import io
 import random
+import re
 import sys
 import tempfile
 from collections import Counter
@@ -162,7 +163,7 @@ def _answer(command, spec, depth, names) -> tuple:
     # A class and a method may have got the same name.
     former = {new: old for old, new in names.items() if not old[0].isupper()}
     caveats = [
-        (caveat.kind, caveat.effect, [former.get(name, name) for name in caveat.names])
+        (caveat.kind, caveat.effect, [_in_plain_spec(name, former) for name in caveat.names])
         for caveat in result.caveats
         if caveat.kind != "switched_off"
     ]
@@ -172,6 +173,11 @@ def _answer(command, spec, depth, names) -> tuple:
         trace and len(trace.steps),
         caveats,
     )
+
+
+def _in_plain_spec(name, former):
+    """A rewriting is another file, with other lines."""
+    return "a line" if re.search(r"\.py:\d+$", name) else former.get(name, name)
 
 
 def compare(seed: int, folder: Path, command: str = "", ways=REWRITINGS) -> Comparison:
