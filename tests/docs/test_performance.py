@@ -9,6 +9,7 @@ from tests.docs.pages import section
 
 TEMPLATES = [
     "__main__:_PAGE",
+    "against_tlc:_PAGE",
     "code_proofs:_PAGE",
     "commands:_CHECKS",
     "commands:_PROOFS",
