@@ -13,7 +13,7 @@ from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.recovery_mutants import LAX
 from tests.conformance.mutants.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
 from tests.conformance.mutants.rule_mutants import BREAKING_RULES
-from tests.proofs.code.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
 
 
 def refuted(call):
@@ -258,7 +258,6 @@ CAUGHT_BY = {
         "all voters change in one entry",
         "a joint configuration is followed by another one",
         "a new leader leaves a joint configuration before it is committed",
-        "a second learner is promoted before the first promotion is committed",
     ],
     "AppendEntries, leading": ["a deleted configuration stays in use"],
 }
@@ -272,3 +271,13 @@ CAUGHT_BY = {
 def test_an_injected_bug_is_refuted(call, name):
     with INJECTED[name].in_place():
         assert refuted(call)
+
+
+@pytest.mark.long
+@pytest.mark.mutants
+def test_a_bug_that_slices_the_members_keeps_the_proof_open():
+    """Only a proof for a given size can follow a slice, and the default has no size."""
+    bug = INJECTED["a second learner is promoted before the first promotion is committed"]
+    with bug.in_place():
+        doubts = doubts_for_any_size("raft", "ready, leading")
+    assert any("not modelled for any number of nodes" in doubt.reason for doubt in doubts)
