@@ -28,7 +28,7 @@ _PAGE = """\
 
 `python -m benchmarks.against_tlc`, with `TLA2TOOLS_JAR` set to TLC's jar. {machine}
 
-TLC checks the module that `ionian export tla` writes, with the same properties. Neither tool uses a
+TLC checks the module that `export tla` writes, with the same properties. Neither tool uses a
 reduction or decision diagrams, and both must count the same states. Each runs once with two
 workers, from start to exit. So Ionian's time includes compiling with an empty cache, and TLC's
 includes starting Java. Memory is the peak resident size, with Java's default heap, which grows with
