@@ -231,7 +231,8 @@ MOVES: dict[str, dict[str, str]] = {
         "model_check.explore.search.boxes.kernel": "shadows=message_masks"
     },
     "model_check.explore.native.compiling": {
-        "model_check.explore.search.program": "search_kernel walk_kernel wide_kernel"
+        "model_check.explore.native.compiling": "definitions=expressions",
+        "model_check.explore.search.program": "search_kernel walk_kernel wide_kernel",
     },
     "model_check.explore.native.covering": {
         "model_check.explore.search.covering": "waiting=frontier shadows=message_masks"

@@ -16,6 +16,10 @@ A field holds a number or the address of a record. With `inline`, it holds the r
 `Step(H, address)` and `step.address` convert between records and numbers. mypy checks all else, so
 only allocators and hash tables should need them. Records are equal if their addresses are. Address
 0 is `NULL`, and only that is false: an empty list is true. No index is checked.
+
+A record may have methods. In their annotations, `Self` and `T` mean the class of the record that
+they are called on, and its parameter. The compiler chooses a method by the declared class, so no
+subclass may override one.
 """
 
 from __future__ import annotations
@@ -23,7 +27,8 @@ from __future__ import annotations
 import functools
 import sys
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar, overload
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, overload
 
 import numpy as np
 
@@ -51,7 +56,7 @@ def kind_of(annotation: object) -> Any:
         return annotation.__bound__ or T
     if isinstance(annotation, type) and issubclass(annotation, Record):
         return annotation
-    return T if annotation is Any else None
+    return T if annotation in (Any, Self) else None
 
 
 def _stored_kind(annotation: object) -> Any:
@@ -61,14 +66,15 @@ def _stored_kind(annotation: object) -> Any:
     return kind_of(annotation)
 
 
+@dataclass
 class Field:
     """A field of a class of records."""
 
-    def __init__(
-        self, owner: type[Record], module: str, annotation: str, offset: int, is_inline: bool
-    ) -> None:
-        self.owner, self.module, self.annotation = owner, module, annotation
-        self.offset, self.is_inline = offset, is_inline
+    owner: type[Record]
+    module: str
+    annotation: str
+    is_inline: bool
+    offset: int = 0
 
     @functools.cached_property
     def kind(self) -> Any:
@@ -77,8 +83,7 @@ class Field:
         return _stored_kind(value)
 
     def __get__(self, record: Record, _: object) -> Any:
-        address = record.address + self.offset
-        return record._read(address, self.kind, self.is_inline)
+        return record._read(record.address + self.offset, self.kind, self.is_inline)
 
     def __set__(self, record: Record, value: Any) -> None:
         if self.is_inline:
@@ -106,12 +111,12 @@ class Record:
 
     def __init_subclass__(cls) -> None:
         cls.GENERIC = vars(cls).get("GENERIC", cls)
-        cls.LAYOUT = {
-            name: Field(cls, old.module, old.annotation, old.offset, old.is_inline)
-            for name, old in cls.LAYOUT.items()
-        }
+        for name in vars(cls):
+            if name[0].islower() and hasattr(cls.__base__, name):
+                raise TypeError(f"`{cls.__name__}` cannot override `{name}`")
+        cls.LAYOUT = {name: replace(field, owner=cls) for name, field in cls.LAYOUT.items()}
         for name, annotation in vars(cls).get("__annotations__", {}).items():
-            field = cls.LAYOUT[name] = Field(cls, cls.__module__, annotation, 0, name in vars(cls))
+            field = cls.LAYOUT[name] = Field(cls, cls.__module__, annotation, name in vars(cls))
             before = field.kind.HEADER if field.is_inline else 0
             after = field.kind.SIZE + vars(cls)[name] if field.is_inline else 1
             if hasattr(cls, "__iter__"):  # its elements begin at its address
@@ -149,11 +154,20 @@ class Record:
         return word if kind is None or kind is T else kind(self, word)
 
 
-class Heap(Record):
-    """The record at address 0. A function can use only one heap."""
+class Container(Record, Generic[T]):
+    """An allocator or a hash table for records of class T."""
 
-    def __init__(self, words: Array[Word]) -> None:
-        self._words, self.address = words, 0
+    def element_at(self, address: Word) -> T:
+        """The record at an address."""
+        element: T = self.ELEMENT(self, address)
+        return element
+
+
+class Heap(Record):
+    """The record at address 0 of an array, or of another record's heap. A function has one heap."""
+
+    def __init__(self, words: Array[Word] | Record) -> None:
+        self._words, self.address = words._words if isinstance(words, Record) else words, 0
 
 
 class Items(Record, Generic[T]):

@@ -2,7 +2,6 @@
 
 - `lowering.py`: translates that subset to LLVM IR. It handles statements, and uses
   `expressions.py`, `addresses.py` and `instructions.py`. `signatures.py` checks the annotations.
-  `definitions.py` is the interface between statements and expressions.
 - `compiler.py`: emits machine code, and calls it. `identity.py` computes its cache key.
 - `background.py`: the thread that runs LLVM.
 - `runtime.py`, `orders.py`: hashing, tails of rows, and permutations.

@@ -3,16 +3,16 @@
 from __future__ import annotations
 
 import ast
-import functools
-from collections.abc import Callable, Iterator, Sequence
-from typing import Any, TypeVar
+import builtins
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from typing import Any, Protocol, TypeVar
 
 import numpy as np
 
 from ionian.model_check.explore.native import records
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.compiling.addresses import INLINE, Addresses, is_kind, passed
-from ionian.model_check.explore.native.compiling.definitions import Definitions
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
@@ -20,7 +20,7 @@ from ionian.model_check.explore.native.compiling.instructions import (
     operands_of,
     result_type,
 )
-from ionian.model_check.explore.native.compiling.signatures import Signature
+from ionian.model_check.explore.native.compiling.signatures import Annotations, Signature
 
 _CASTS: dict[object, str] = {int: "int64", np.int64: "int64", np.uint64: "uint64"}
 INTRINSICS = (
@@ -31,12 +31,27 @@ INTRINSICS = (
 )
 
 
+class Definitions(Protocol):
+    """Defines the functions and arrays that an expression names. `lowering.Module` does that."""
+
+    lines: list[str]
+    annotations: Annotations
+
+    def function(
+        self, function: Callable[..., Any], signature: Signature
+    ) -> tuple[str, tuple[str, ...]]:
+        """The name of a function for arguments of some types, and the types of its results."""
+
+    def table(self, array: Any) -> Value:
+        """A constant array."""
+
+
 class Expressions(Addresses):
     """Translates expressions."""
 
     def __init__(self, module: Definitions, function: Callable[..., Any]) -> None:
         super().__init__(function)
-        self.module, self.globals = module, function.__globals__
+        self.module, self.globals = module, vars(builtins) | function.__globals__
         self._variables = frozenset(function.__code__.co_varnames)
         self.locals: dict[str, Value] = {}
         """Arrays, and the addresses of numbers."""
@@ -45,17 +60,17 @@ class Expressions(Addresses):
 
     def known(self, e: ast.expr) -> Any:
         """The value of an expression that has only constants of the module."""
-        names = [e] if isinstance(e, ast.Name) else ast.walk(e)
-        if any(isinstance(name, ast.Name) and name.id in self._variables for name in names):
-            self.refuse(f"`{ast.unparse(e)}` is not a constant of the module")
-        try:
-            return (
-                self.globals[e.id]
-                if isinstance(e, ast.Name) and e.id in self.globals
-                else eval(compile(ast.Expression(e), "", "eval"), self.globals)
-            )
-        except NameError:
-            self.refuse(f"`{ast.unparse(e)}` is not a constant of the module")
+        if isinstance(e, ast.Name) and e.id in self.globals and e.id not in self._variables:
+            return self.globals[e.id]
+        if isinstance(e, ast.Attribute):
+            return getattr(self.known(e.value), e.attr)
+        if not self._has_variables(e):
+            with suppress(NameError):
+                return eval(compile(ast.Expression(e), "", "eval"), self.globals)
+        self.refuse(f"`{ast.unparse(e)}` is not a constant of the module")
+
+    def _has_variables(self, e: ast.expr) -> bool:
+        return any(isinstance(n, ast.Name) and n.id in self._variables for n in ast.walk(e))
 
     def value(self, e: ast.expr) -> Value:
         """A number, a record or an array."""
@@ -63,8 +78,8 @@ class Expressions(Addresses):
             case ast.Constant(value=constant):
                 return self._constant(constant)
             case ast.Name(id=name):
-                found = self.locals.get(name)
-                return self._constant(self.known(e)) if found is None else self.read(found)
+                local = self.locals.get(name)
+                return self._constant(self.known(e)) if local is None else self.read(local)
             case ast.BinOp(left=left, op=operator, right=right):
                 return self.operate(operator, self.value(left), self.value(right))
             case ast.Subscript():
@@ -73,17 +88,14 @@ class Expressions(Addresses):
                 return Value(self.emit(f"zext i1 {self._bit(e)} to i64"))
             case ast.UnaryOp(op=ast.USub() | ast.Invert() as sign, operand=operand):
                 number = self.value(operand)
-                return self.operate(
-                    ast.Sub(),
-                    Value("0" if isinstance(sign, ast.USub) else "-1", number.type),
-                    number,
-                )
+                minuend = Value("0" if isinstance(sign, ast.USub) else "-1", number.type)
+                return self.operate(ast.Sub(), minuend, number)
             case ast.BoolOp():
                 return self._junction(e)
             case ast.IfExp():
                 return self._conditional(e)
-            case ast.Attribute(value=ast.Name(id=name) as holder) if name not in self.locals:
-                return self._constant(getattr(self.known(holder), e.attr))
+            case ast.Attribute(value=ast.Name(id=name)) if name not in self.locals:
+                return self._constant(self.known(e))
             case ast.Attribute(value=holder, attr=name):
                 return self._attribute(self.value(holder), name)
             case ast.Call() if len(results := self.values(e)) == 1:
@@ -95,11 +107,21 @@ class Expressions(Addresses):
         match e:
             case ast.Tuple(elts=parts):
                 return [self.value(part) for part in parts]
-            case ast.Call(func=function, args=arguments, keywords=[]):
-                return self._call(self.known(function), arguments)
             case ast.Call():
-                self.refuse("arguments must be positional")
+                function, receiver = self.callee(e)
+                if function in (np.empty, np.zeros):
+                    return [self._new_array(function, *map(self.known, e.args[:2]))]
+                return self.call(function, [*receiver, *map(self.value, e.args)])
         return [self.value(e)]
+
+    def callee(self, e: ast.Call) -> tuple[Any, list[Value]]:
+        """The function of a call. If it is a method, the list has the record that gets the call."""
+        if e.keywords:
+            self.refuse("arguments must be positional")
+        if isinstance(e.func, ast.Attribute) and self._has_variables(e.func):
+            record, name = self.value(e.func.value), e.func.attr
+            return getattr(record.kind, name, None) or self.refuse(f"no method `{name}`"), [record]
+        return self.known(e.func), []
 
     def element(self, e: ast.Subscript | ast.Attribute) -> Value:
         """The place that a subscript or a field names."""
@@ -134,11 +156,8 @@ class Expressions(Addresses):
             case ast.BoolOp(op=operator, values=[*operands, last]):
                 for operand in operands:
                     rest = self.name()
-                    self.branch(
-                        operand,
-                        *((rest, no) if isinstance(operator, ast.And) else (yes, rest)),
-                        rest,
-                    )
+                    targets = (rest, no) if isinstance(operator, ast.And) else (yes, rest)
+                    self.branch(operand, *targets, rest)
                 self.branch(last, yes, no, following)
             case _:
                 self.end_block(f"br i1 {self._bit(e)}, label {yes}, label {no}", following)
@@ -158,77 +177,56 @@ class Expressions(Addresses):
             return self.module.table(constant)
         if not isinstance(constant, (int, np.integer)) or not -(2**63) <= int(constant) < 2**64:
             self.refuse(f"{constant!r} is not an integer of 64 bits")
-        return Value(
-            str(int(constant)),
-            "uint64" if isinstance(constant, np.uint64) or int(constant) >= 2**63 else "int64",
-        )
+        is_unsigned = isinstance(constant, np.uint64) or int(constant) >= 2**63
+        return Value(str(int(constant)), "uint64" if is_unsigned else "int64")
 
     def _junction(self, e: ast.BoolOp) -> Value:
-        result, end, found = Value(self.slot()), self.name(), ZERO
+        result, end = Value(self.slot()), self.name()
+        decides = ast.Eq() if isinstance(e.op, ast.And) else ast.NotEq()
         for operand in e.values:
-            found, rest = self.value(operand), self.name()
-            self.common(result, found)
-            self.store(result, found)
-            decided = self.compare(
-                ast.Eq() if isinstance(e.op, ast.And) else ast.NotEq(), found, ZERO
-            )
-            self.end_block(f"br i1 {decided}, label {end}, label {rest}", rest)
+            value, rest = self.value(operand), self.name()
+            self.common(result, value)
+            self.store(result, value)
+            is_decided = self.compare(decides, value, ZERO)
+            self.end_block(f"br i1 {is_decided}, label {end}, label {rest}", rest)
         self.end_block(f"br label {end}", end)
         return self.load(result)
 
     def _conditional(self, e: ast.IfExp) -> Value:
         result, yes, no, end = self.slot(), self.name(), self.name(), self.name()
         self.branch(e.test, yes, no, yes)
-        found = []
+        sides = []
         for side, following in ((e.body, no), (e.orelse, end)):
-            found.append(self.value(side))
-            self.store(Value(result), found[-1])
+            sides.append(self.value(side))
+            self.store(Value(result), sides[-1])
             self.end_block(f"br label {end}", following)
-        kind = found[0].kind or found[1].kind
-        return self.load(
-            Value(result, self.common(*(self.expect(kind, v) for v in found)), kind=kind)
-        )
+        kind = sides[0].kind or sides[1].kind
+        type_ = self.common(*(self.expect(kind, side) for side in sides))
+        return self.load(Value(result, type_, kind=kind))
 
-    def _intrinsic(
-        self, function: Callable[..., Any], arguments: Sequence[ast.expr]
-    ) -> list[Value]:
+    def _built_in(self, function: object, first: Value, *rest: Value) -> list[Value]:
         """A function of `runtime.py` or `records.py` for which the processor has an instruction."""
-        given: list[Value] = []
-
-        def evaluated() -> Iterator[Value]:
-            for argument in arguments:
-                given.append(self.value(argument))
-                yield given[-1]
-
-        results = self._instruction(function, evaluated())
-        self.module.annotations.check_arguments(function, _signature(given))
-        self.module.annotations.check_results(function, _signature(results))
-        return results
-
-    def _instruction(self, function: object, given: Iterator[Value]) -> list[Value]:
-        first = next(given)
         if function is runtime.lowest_bit:
             return [Value(self.emit(f"call i64 @llvm.cttz.i64(i64 {first.code}, i1 false)"))]
         if function is runtime.count_bits:
             return [Value(self.emit(f"call i64 @llvm.ctpop.i64(i64 {first.code})"))]
         if function is runtime.call_at:
-            operands = operands_of(list(given))
             callee = self.emit(f"inttoptr i64 {first.code} to ptr")
-            return [Value(self.emit(f"call i64 {callee}({operands})"))]
+            return [Value(self.emit(f"call i64 {callee}({operands_of(rest)})"))]
         if function is records.array_of:
-            return [self._first_word(first)._replace(size=next(given).code)]
+            return [self._first_word(first)._replace(size=rest[0].code)]
         if function is records.copy_items:
-            return self._copy(self._first_word(first), self._first_word(next(given)), next(given))
-        element = self.address(first, next(given))
+            return self._copy(self._first_word(first), self._first_word(rest[0]), rest[1])
+        element = self.address(first, rest[0])
         if function is runtime.part_of:
-            return [element._replace(size=next(given).code)]
+            return [element._replace(size=rest[1].code)]
         target = element.code
         if function is runtime.volatile_read:
             return [Value(self.emit(f"load volatile i64, ptr {target}"))]
         if function is runtime.prefetch:
             self.lines.append(f"call void @llvm.prefetch.p0(ptr {target}, i32 0, i32 3, i32 1)")
             return []
-        return self._copy(element, self.address(next(given), next(given)), next(given))
+        return self._copy(element, self.address(rest[1], rest[2]), rest[3])
 
     def _first_word(self, items: Value) -> Value:
         return self.place(self.item_address(items, ZERO), None)
@@ -239,54 +237,51 @@ class Expressions(Addresses):
         self.lines.append(f"call void @llvm.memcpy.p0.p0.i64({operands})")
         return []
 
-    def _record(self, kind: Any, given: Sequence[Value]) -> Value:
-        """The heap in an array, or the record at an address."""
-        if not is_kind(kind, records.Heap):
-            heap, address = given
-            self.expect(records.Heap, heap)
-            return self.expect(None, address)._replace(kind=kind)
-        (array,) = given
-        if self.heap or self.at not in self.tree.body or not array.size or array.type != "int64":
-            self.refuse("a function has one heap, an array of words, outside any branch or loop")
-        self.heap = array.code
-        return Value("0", kind=kind)
+    def _new_array(self, function: object, size: int, element: Any) -> Value:
+        type_ = np.dtype(element)
+        address = self.slot(f"[{size} x {ELEMENTS[type_.name]}]")
+        if function is np.zeros:
+            operands = f"ptr {address}, i8 0, i64 {size * type_.itemsize}, i1 false"
+            self.lines.append(f"call void @llvm.memset.p0.i64({operands})")
+        return Value(address, type_.name, str(size))
 
-    def _call(self, function: Any, arguments: Sequence[ast.expr]) -> list[Value]:
+    def _record(self, kind: Any, source: Value, address: Value = ZERO) -> Value:
+        """The record at an address of another record's heap, or the heap in an array."""
+        if not is_kind(source.kind, records.Record):
+            is_first = is_kind(kind, records.Heap) and not self.heap and self.at in self.tree.body
+            if not is_first or not source.size or source.type != "int64":
+                self.refuse(
+                    "a function has one heap, an array of words, outside any branch or loop"
+                )
+            self.heap = source.code
+        return self.expect(None, address)._replace(kind=kind)
+
+    def call(self, function: Any, given: list[Value]) -> list[Value]:
+        """The results of a call."""
+        on_bits = runtime.lowest_bit, runtime.count_bits
+        on_arrays = runtime.prefetch, runtime.volatile_read, runtime.copy_words, runtime.part_of
         if function in (
-            runtime.lowest_bit,
-            runtime.count_bits,
-            runtime.prefetch,
-            runtime.volatile_read,
-            runtime.copy_words,
-            runtime.part_of,
+            *on_bits,
+            *on_arrays,
             runtime.call_at,
             records.array_of,
             records.copy_items,
         ):
-            return self._intrinsic(function, arguments)
-        if function in (np.empty, np.zeros):
-            size, type_ = self.known(arguments[0]), np.dtype(self.known(arguments[1]))
-            address = self.slot(f"[{size} x {ELEMENTS[type_.name]}]")
-            if function is np.zeros:
-                self.lines.append(
-                    f"call void @llvm.memset.p0.i64(ptr {address}, i8 0, "
-                    f"i64 {size * type_.itemsize}, i1 false)"
-                )
-            return [Value(address, type_.name, str(size))]
-        given = [self.value(a) for a in arguments]
+            self.module.annotations.check_arguments(function, signature_of(given))
+            results = self._built_in(function, *given)
+            self.module.annotations.check_results(function, signature_of(results))
+            return results
         if is_kind(function, records.Record):
-            return [self._record(function, given)]
+            return [self._record(function, *given)]
+        if function is records.Container.element_at:
+            return [self._record(given[0].kind.ELEMENT, *given)]
         if function in _CASTS:
             return [Value(self.expect(None, given[0]).code, _CASTS[function])]
         if function in (min, max):
-            return [
-                functools.reduce(
-                    lambda a, b: self.select(
-                        self.compare(ast.Lt() if function is min else ast.Gt(), a, b), a, b
-                    ),
-                    given,
-                )
-            ]
+            best, order = given[0], ast.Lt() if function is min else ast.Gt()
+            for other in given[1:]:
+                best = self.select(self.compare(order, best, other), best, other)
+            return [best]
         return self._call_compiled(function, given)
 
     def _call_compiled(self, function: Callable[..., Any], given: list[Value]) -> list[Value]:
@@ -294,21 +289,21 @@ class Expressions(Addresses):
             self.refuse(
                 "only functions written in Python can be called, with numbers and flat arrays"
             )
-        name, types = self.module.function(function, _signature(given))
+        name, types = self.module.function(function, signature_of(given))
         self.callees.append(name)
-        annotations, kinds = self.module.annotations, [None] * len(types)
-        heap = ""
-        if function.__annotations__:
-            kinds = annotations.kinds(function, "return")
+        annotations, heap = self.module.annotations, ""
+        variables: dict[str, Any] = {}  # the kind of each type variable in this call
         for i, parameter in enumerate(function.__code__.co_varnames[: len(given)]):
-            declared = annotations.declared(function, parameter)
-            if isinstance(declared, TypeVar) and declared is annotations.declared(
-                function, "return"
-            ):
-                kinds = [given[i].kind]
+            declared, kind = annotations.declared(function, parameter), given[i].kind
+            if parameter == "self":
+                variables = {"Self": kind, "T": kind.ELEMENT}
+            elif isinstance(declared, TypeVar):
+                variables.setdefault(declared.__name__, kind)
             given[i] = self.expect(records.kind_of(declared), given[i])
             if isinstance(given[i].kind, type):
                 heap = self.heap or self.refuse("this function has no heap")
+        kinds = annotations.kinds(function, "return", **variables)
+        kinds += [None] * len(types)  # a generated function has no annotations
         call = f"call {result_type(len(types))} {name}({operands_of(passed(given), heap)})"
         if not types:
             self.lines.append(call)
@@ -318,9 +313,10 @@ class Expressions(Addresses):
             return [Value(result, types[0], kind=kinds[0])]
         return [
             Value(self.emit(f"extractvalue {result_type(len(types))} {result}, {i}"), t, kind=kind)
-            for i, (t, kind) in enumerate(zip(types, kinds, strict=True))
+            for i, (t, kind) in enumerate(zip(types, kinds, strict=False))
         ]
 
 
-def _signature(values: Sequence[Value]) -> Signature:
+def signature_of(values: Sequence[Value]) -> Signature:
+    """The types of some arguments or results."""
     return tuple((value.type, bool(value.size)) for value in values)

@@ -66,15 +66,14 @@ def _described(
 def _layout(
     kind: type[records.Record], seen: dict[int, int], declared: signatures.Annotations
 ) -> Iterator[str]:
-    """The bases, constants and fields of a class of records."""
+    """The bases, constants, methods and fields of a class of records."""
     for base in kind.__mro__[:-1]:
         yield base.__name__
         for name, value in vars(base).items():
-            if isinstance(value, int | np.integer | np.ndarray):
+            is_method = isinstance(value, FunctionType) and base.__module__ != records.__name__
+            if is_method or isinstance(value, int | np.integer | np.ndarray):
                 yield name
                 yield from _described(value, (), seen, declared)
-            elif isinstance(value, classmethod) and isinstance(value.__func__, FunctionType):
-                yield _text_of(value.__func__)
     yield from _described(kind.ELEMENT, (), seen, declared)
     for name, field in kind.LAYOUT.items():
         yield f"{name} {field.offset} {field.is_inline}"

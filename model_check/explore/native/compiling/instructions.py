@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import functools
+import itertools
 import linecache
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, NoReturn
@@ -41,6 +42,7 @@ _OPERATORS = {
     ast.BitOr: "or",
     ast.BitXor: "xor",
 }
+_EQUALITIES = {ast.Eq: "eq", ast.NotEq: "ne"}
 _ORDERS = {ast.Lt: "lt", ast.LtE: "le", ast.Gt: "gt", ast.GtE: "ge"}
 
 
@@ -52,7 +54,12 @@ def text_of(file: str) -> str:
 
 @functools.lru_cache(maxsize=16)
 def _definitions(text: str) -> dict[str, ast.FunctionDef]:
-    return {node.name: node for node in ast.parse(text).body if isinstance(node, ast.FunctionDef)}
+    """The functions and methods of a file, by their qualified names."""
+    module = ast.parse(text).body
+    scopes = [("", module), *((f"{c.name}.", c.body) for c in module if type(c) is ast.ClassDef)]
+    return {
+        prefix + f.name: f for prefix, body in scopes for f in body if type(f) is ast.FunctionDef
+    }
 
 
 def result_type(count: int) -> str:
@@ -67,11 +74,11 @@ class Instructions:
     """
 
     def __init__(self, function: Callable[..., Any]) -> None:
-        self.tree = _definitions(text_of(function.__code__.co_filename))[function.__name__]
+        self.tree = _definitions(text_of(function.__code__.co_filename))[function.__qualname__]
         self.at: ast.stmt = self.tree
         self.slots: list[str] = []
         self.lines: list[str] = []
-        self._count = 0
+        self.numbers = itertools.count(1)
 
     def refuse(self, reason: str) -> NoReturn:
         """Reject the current statement, which is outside the compiled subset of Python."""
@@ -82,8 +89,7 @@ class Instructions:
 
     def name(self) -> str:
         """A new name for a value or a block."""
-        self._count += 1
-        return f"%v{self._count}"
+        return f"%v{next(self.numbers)}"
 
     def emit(self, instruction: str) -> str:
         """Write an instruction; returns the name of its result."""
@@ -115,14 +121,11 @@ class Instructions:
     def load(self, place: Value) -> Value:
         """The number at an address. Numbers of fewer than 64 bits become signed ones."""
         element = ELEMENTS[place.type]
-        found = self.emit(f"load {element}, ptr {place.code}")
+        loaded = self.emit(f"load {element}, ptr {place.code}")
         if element == "i64":
-            return Value(found, place.type, kind=place.kind)
-        return Value(
-            self.emit(
-                f"{'sext' if place.type.startswith('int') else 'zext'} {element} {found} to i64"
-            )
-        )
+            return Value(loaded, place.type, kind=place.kind)
+        extension = "sext" if place.type.startswith("int") else "zext"
+        return Value(self.emit(f"{extension} {element} {loaded} to i64"))
 
     def store(self, place: Value, value: Value) -> None:
         """Write a number to an address."""
@@ -143,17 +146,11 @@ class Instructions:
     def compare(self, operator: ast.cmpop, left: Value, right: Value) -> str:
         """A comparison, as one bit."""
         sign = "u" if self.common(left, right) == "uint64" else "s"
-        if not isinstance(operator, (ast.Eq, ast.NotEq, *_ORDERS)):
+        if not isinstance(operator, (*_EQUALITIES, *_ORDERS)):
             self.refuse("unknown comparison")
         if type(operator) in _ORDERS and any(isinstance(v.kind, type) for v in (left, right)):
             self.refuse("records have no order; compare their addresses")
-        test = (
-            "eq"
-            if isinstance(operator, ast.Eq)
-            else "ne"
-            if isinstance(operator, ast.NotEq)
-            else sign + _ORDERS[type(operator)]
-        )
+        test = _EQUALITIES.get(type(operator)) or sign + _ORDERS[type(operator)]
         return self.emit(f"icmp {test} i64 {left.code}, {right.code}")
 
     def select(self, bit: str, then: Value, otherwise: Value) -> Value:
@@ -172,18 +169,12 @@ class Instructions:
             case ast.FloorDiv() | ast.Mod():
                 return self._divide(left, right, isinstance(operator, ast.Mod))
             case ast.LShift() | ast.RShift():
-                instruction = (
-                    "shl"
-                    if isinstance(operator, ast.LShift)
-                    else "lshr"
-                    if type_ == "uint64"
-                    else "ashr"
-                )
-                operand = (
-                    str(int(operand) & 63)
-                    if right.constant
-                    else self.emit(f"and i64 {operand}, 63")
-                )
+                right_shift = "lshr" if type_ == "uint64" else "ashr"
+                instruction = "shl" if isinstance(operator, ast.LShift) else right_shift
+                if right.constant:
+                    operand = str(int(operand) & 63)
+                else:
+                    operand = self.emit(f"and i64 {operand}, 63")
             case _:
                 instruction = _OPERATORS.get(type(operator)) or self.refuse("unknown operator")
         return Value(self.emit(f"{instruction} i64 {left.code}, {operand}"), type_)
@@ -200,26 +191,20 @@ class Instructions:
         def mirrored(value: Value) -> Value:
             return self.select(negative, self.operate(ast.Sub(), ZERO, value), value)
 
-        found = self._divide_by_positive(
-            mirrored(left), self.select(zero, ONE, mirrored(right)), remainder
-        )
-        return self.select(zero, ZERO, mirrored(found) if remainder else found)
+        divisor = self.select(zero, ONE, mirrored(right))
+        result = self._divide_by_positive(mirrored(left), divisor, remainder)
+        return self.select(zero, ZERO, mirrored(result) if remainder else result)
 
     def _divide_by_positive(self, left: Value, right: Value, remainder: bool) -> Value:
         type_ = self.common(left, right)
         # For a negative x, x // d == ~(~x // d).
-        sign = (
-            Value("0", type_)
-            if type_ == "uint64"
-            else self.operate(ast.RShift(), left, Value("63"))
-        )
+        is_signed = type_ == "int64"
+        sign = self.operate(ast.RShift(), left, Value("63")) if is_signed else Value("0", type_)
         plain = self.emit(f"udiv i64 {self.operate(ast.BitXor(), left, sign).code}, {right.code}")
         quotient = self.operate(ast.BitXor(), Value(plain, type_), sign)
-        return (
-            self.operate(ast.Sub(), left, self.operate(ast.Mult(), quotient, right))
-            if remainder
-            else quotient
-        )
+        if remainder:
+            return self.operate(ast.Sub(), left, self.operate(ast.Mult(), quotient, right))
+        return quotient
 
 
 def operands_of(values: Sequence[Value], heap: str = "") -> str:

@@ -10,8 +10,8 @@ A compiled function may use:
 - names: Locals keep the type of their first value. Numbers and arrays of the module are constants;
   such an array may have rows. So are those of its classes, such as `Box.SIZE`.
 - statements: assignments, `if`, `while`, `break`, `continue`, `return`, and `for` over a `range`,
-  a list or a slice.
-- calls: `min`, `max`, `int`, `Word`, `Hash`, and other such functions, which may return
+  a list, a slice or the call of a generator. A generator has no `return`.
+- calls: `min`, `max`, `int`, `Word`, `Hash`, and other such functions or methods, which may return
   several numbers. A recursive function returns one signed number.
 - annotations: those of `kernel_types.py`. They are checked.
 
@@ -23,11 +23,16 @@ numbers, so an edit of a spec changes only the text that it concerns.
 from __future__ import annotations
 
 import ast
+import inspect
 from collections.abc import Callable, Sequence
 from typing import Any
 
 from ionian.model_check.explore.native.compiling.addresses import INLINE, is_kind, passed
-from ionian.model_check.explore.native.compiling.expressions import INTRINSICS, Expressions
+from ionian.model_check.explore.native.compiling.expressions import (
+    INTRINSICS,
+    Expressions,
+    signature_of,
+)
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
@@ -104,15 +109,16 @@ class Module:
 class _Function(Expressions):
     """Translates statements."""
 
+    module: Module
+
     def __init__(self, module: Module, function: Callable[..., Any]) -> None:
         super().__init__(module, function)
         self.function = function
-        self.inlined_sizes = module.inlined_sizes
+        self.on_yield: Callable[[Value], None] | None = None
+        """For a generator: writes the body of the loop that calls it."""
         self.results: tuple[str, ...] | None = None
         self.loops: list[tuple[str, str]] = []
-        """The blocks that `continue` and `break` go to, for each loop around the
-        current statement.
-        """
+        """The blocks that `continue` and `break` go to, for each enclosing loop."""
 
     def define(self, name: str, signature: Signature, linkage: str) -> tuple[str, ...]:
         """Add the function to the module; returns the types of its results."""
@@ -149,7 +155,7 @@ class _Function(Expressions):
 
     def _inlining(self, name: str) -> str:
         """The attribute that tells LLVM whether to inline this function."""
-        inlined = self.inlined_sizes
+        inlined = self.module.inlined_sizes
         size = len(self.lines) + sum(inlined.get(callee, 0) for callee in self.callees)
         if size <= _MAX_ALWAYS_INLINED:
             inlined[name] = size
@@ -164,13 +170,10 @@ class _Function(Expressions):
     def _statement(self, s: ast.stmt) -> None:
         match s:
             case ast.Assign(targets=targets, value=value):
-                found = self.values(value)
+                values = self.values(value)
                 for target in targets:
-                    for part, number in zip(
-                        target.elts if isinstance(target, ast.Tuple) else [target],
-                        found,
-                        strict=True,
-                    ):
+                    parts = target.elts if isinstance(target, ast.Tuple) else [target]
+                    for part, number in zip(parts, values, strict=True):
                         self._assign(part, number)
             case ast.AugAssign(target=ast.Subscript() | ast.Attribute() as target, value=value):
                 place = self.element(target)
@@ -180,21 +183,19 @@ class _Function(Expressions):
             case ast.If():
                 self._if(s)
             case ast.While(test=test, body=body, orelse=[]):
-                self._loop(lambda inside, end: self.branch(test, inside, end, inside), body)
-            case ast.For(
-                target=target,
-                iter=ast.Call(func=ast.Name(id="range"), args=bounds),
-                body=body,
-                orelse=[],
-            ):
-                low, high = [ZERO, *map(self.value, bounds[:2])][-2:]
-                self._for(target, low, high, self.known(bounds[2]) if bounds[2:] else 1, body)
-            case ast.For(target=target, iter=items, body=body, orelse=[]):
-                self._for_each(target, items, body)
+                start, inside, end = self.name(), self.name(), self.name()
+                self.end_block(f"br label {start}", start)
+                self.branch(test, inside, end, inside)
+                self._loop_body(body, end)
+                self.end_block(f"br label {start}", end)
+            case ast.For(orelse=[]):
+                self._for(s)
             case ast.Continue() | ast.Break():
                 self.end_block(f"br label {self.loops[-1][isinstance(s, ast.Break)]}")
-            case ast.Return(value=result):
+            case ast.Return(value=result) if not self.on_yield:
                 self._return([] if result is None else self.values(result))
+            case ast.Expr(value=ast.Yield(value=ast.expr() as element)) if self.on_yield:
+                self.on_yield(self.value(element))
             case ast.Expr(value=ast.Call() as call):
                 self.values(call)
             case ast.Pass() | ast.Expr(value=ast.Constant()):
@@ -231,60 +232,66 @@ class _Function(Expressions):
             self._block(s.orelse)
             self.end_block(f"br label {end}", end)
 
-    def _loop(
-        self,
-        head: Callable[[str, str], None],
-        body: Sequence[ast.stmt],
-        step: Callable[[], None] = lambda: None,
-    ) -> None:
-        start, inside, again, end = self.name(), self.name(), self.name(), self.name()
-        self.end_block(f"br label {start}", start)
-        head(inside, end)
+    def _loop_body(self, body: Sequence[ast.stmt], end: str) -> None:
+        again = self.name()
         self.loops.append((again, end))
         self._block(body)
         self.loops.pop()
         self.end_block(f"br label {again}", again)
-        step()
-        self.end_block(f"br label {start}", end)
 
-    def _for_each(self, target: ast.expr, e: ast.expr, body: Sequence[ast.stmt]) -> None:
+    def _for(self, s: ast.For) -> None:
         lower = upper = None
-        if isinstance(e, ast.Subscript) and isinstance(e.slice, ast.Slice) and not e.slice.step:
-            lower, upper, e = e.slice.lower, e.slice.upper, e.value
-        items = self.value(e)
+        match s.iter:
+            case ast.Call(func=ast.Name(id="range"), args=bounds):
+                low, high = [ZERO, *map(self.value, bounds[:2])][-2:]
+                return self._count(s, low, high, self.known(bounds[2]) if bounds[2:] else 1)
+            case ast.Call(args=arguments) as call:
+                function, given = self.callee(call)
+                given += map(self.value, arguments)
+                if inspect.isgeneratorfunction(function):
+                    return self._inline_generator(s, function, given)
+                (items,) = self.call(function, given)
+            case ast.Subscript(value=whole, slice=ast.Slice(lower=lower, upper=upper, step=None)):
+                items = self.value(whole)
+            case _:
+                items = self.value(s.iter)
         low = self.item_address(items, self.index(lower))
         high = self.item_address(items, self.index(upper)) if upper else self.end_of(items)
-        self._for(target, low, high, items.kind.stride(), body, items)
+        return self._count(s, low, high, items.kind.stride(), items)
 
-    def _for(
-        self,
-        target: ast.expr,
-        low: Value,
-        high: Value,
-        step: int,
-        body: Sequence[ast.stmt],
-        items: Value | None = None,
+    def _count(
+        self, s: ast.For, low: Value, high: Value, step: int, items: Value | None = None
     ) -> None:
         """A loop over some numbers, or over the `items` at these addresses."""
-        counter = Value(self.slot())
+        counter, start, inside, end = Value(self.slot()), self.name(), self.name(), self.name()
         self.store(counter, low)
+        self.end_block(f"br label {start}", start)
+        now = self.load(counter)
+        has_more = self.compare(ast.Lt() if step > 0 else ast.Gt(), now, high)
+        self.end_block(f"br i1 {has_more}, label {inside}, label {end}", inside)
+        self._assign(s.target, self.read(self.item_at(items, now)) if items else now)
+        self._loop_body(s.body, end)
+        self.store(counter, Value(self.emit(f"add nsw i64 {now.code}, {step}")))
+        self.end_block(f"br label {start}", end)
 
-        def head(inside: str, end: str) -> None:
-            now = self.load(counter)
-            self.end_block(
-                f"br i1 {self.compare(ast.Lt() if step > 0 else ast.Gt(), now, high)}, "
-                f"label {inside}, label {end}",
-                inside,
-            )
-            self._assign(target, self.read(self.item_at(items, now)) if items else now)
+    def _inline_generator(
+        self, s: ast.For, function: Callable[..., Any], given: list[Value]
+    ) -> None:
+        """Write the body of a generator in place, with the loop's body at each `yield`."""
+        self.module.annotations.check_arguments(function, signature_of(given))
+        inner, end = _Function(self.module, function), self.name()
+        inner.lines, inner.slots, inner.numbers = self.lines, self.slots, self.numbers
+        inner.heap, inner.callees = self.heap, self.callees
 
-        self._loop(
-            head,
-            body,
-            lambda: self.store(
-                counter, Value(self.emit(f"add nsw i64 {self.load(counter).code}, {step}"))
-            ),
-        )
+        def on_yield(element: Value) -> None:
+            self._assign(s.target, element)
+            self._loop_body(s.body, end)
+
+        inner.on_yield = on_yield
+        for parameter, value in zip(inner.tree.args.args, given, strict=True):
+            inner._assign(ast.Name(parameter.arg), value)
+        inner._block(inner.tree.body)
+        self.end_block(f"br label {end}", end)
 
     def _return(self, values: Sequence[Value]) -> None:
         types = tuple(v.type for v in values)
@@ -295,11 +302,8 @@ class _Function(Expressions):
                 self.refuse("a record can be returned only if the caller has given its heap")
         if self.results not in (None, types):
             self.refuse(f"an earlier `return` has the types {self.results}")
-        self.results, type_, result = (
-            types,
-            result_type(len(values)),
-            "".join(v.code for v in values),
-        )
+        self.results, type_ = types, result_type(len(values))
+        result = "".join(v.code for v in values)
         if len(values) > 1:
             result = "poison"
             for i, value in enumerate(values):

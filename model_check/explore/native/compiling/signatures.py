@@ -6,7 +6,9 @@ All others need them, or mypy fails.
 
 from __future__ import annotations
 
+import functools
 import inspect
+import itertools
 import typing
 from collections.abc import Callable
 from types import UnionType
@@ -28,21 +30,19 @@ class Annotations:
     """Checks the functions of one entry. Each annotation is evaluated once for each file."""
 
     def __init__(self) -> None:
-        self._meanings: dict[tuple[str, object], set[Signature]] = {}
-        self._values: dict[tuple[str, object], object] = {}
+        self._values: dict[tuple[object, ...], object] = {}
 
-    def declared(self, function: _Function, name: str) -> object:
-        """The annotation of a parameter, or of `return`. None if it has none."""
-        written = function.__annotations__.get(name)
-        key = function.__code__.co_filename, written
-        if key not in self._values:
-            is_text = isinstance(written, str)
-            self._values[key] = eval(str(written), function.__globals__) if is_text else written
-        return self._values[key]
+    def declared(self, function: _Function, name: str, **variables: object) -> object:
+        """The annotation of a parameter or of `return`, or None. Type variables may be given."""
+        written = annotations_of(function).get(name)
+        key = function.__code__.co_filename, written, *variables.values()
+        if isinstance(written, str) and key not in self._values:
+            self._values[key] = eval(written, function.__globals__, variables)
+        return self._values.get(key, written)
 
-    def kinds(self, function: _Function, name: str) -> list[Any]:
+    def kinds(self, function: _Function, name: str, **variables: object) -> list[Any]:
         """The `kind_of` a parameter, or of each result."""
-        declared = self.declared(function, name)
+        declared = self.declared(function, name, **variables)
         is_tuple = typing.get_origin(declared) is tuple
         return [kind_of(part) for part in (typing.get_args(declared) if is_tuple else [declared])]
 
@@ -56,22 +56,28 @@ class Annotations:
             for i, type_ in enumerate(given):
                 self._check(function, code.co_varnames[min(i, code.co_argcount)], (type_,))
 
-    def check_results(self, function: _Function, found: Signature) -> None:
+    def check_results(self, function: _Function, actual: Signature) -> None:
         """Raise TypeError unless the function declares that it has such results."""
         if function.__annotations__:
-            self._check(function, "return", found)
+            self._check(function, "return", actual)
 
-    def _check(self, function: _Function, name: str, found: Signature) -> None:
-        if name not in function.__annotations__:
-            _refuse(function, f"`{name}` has no annotation; write {_written(found)}")
-        written = function.__annotations__[name]
-        key = function.__code__.co_filename, written
-        if key not in self._meanings:
-            self._meanings[key] = _meaning(self.declared(function, name))
-        if found not in self._meanings[key]:
-            _refuse(function, f"`{name}` is annotated as {written}, but gets {_written(found)}")
+    def _check(self, function: _Function, name: str, actual: Signature) -> None:
+        written = annotations_of(function)
+        if name not in written:
+            _refuse(function, f"`{name}` has no annotation; write {_written(actual)}")
+        if actual not in _meaning(self.declared(function, name)):
+            _refuse(
+                function, f"`{name}` is annotated as {written[name]}, but gets {_written(actual)}"
+            )
 
 
+def annotations_of(function: _Function) -> dict[str, object]:
+    """The annotations as they are written. The `self` of a method has that of its class."""
+    owner = function.__qualname__.rpartition(".")[0]
+    return {"self": owner} | function.__annotations__ if owner else function.__annotations__
+
+
+@functools.lru_cache(maxsize=256)
 def _meaning(annotation: object) -> set[Signature]:
     """All that an annotation allows. It is empty for a type that compiled code does not have."""
     origin, parts = typing.get_origin(annotation), typing.get_args(annotation)
@@ -80,10 +86,7 @@ def _meaning(annotation: object) -> set[Signature]:
     if origin in (Union, UnionType):
         return {allowed for part in parts for allowed in _meaning(part)}
     if origin is tuple:
-        found: set[Signature] = {()}
-        for part in parts:
-            found = {before + last for before in found for last in _meaning(part)}
-        return found
+        return {sum(choice, ()) for choice in itertools.product(*map(_meaning, parts))}
     if annotation is Numbers:
         return {(("int64", True),)}
     if origin is Array:

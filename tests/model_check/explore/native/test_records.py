@@ -18,10 +18,11 @@ from tests.model_check.explore.native.test_compiler import either  # noqa: F401
 
 DECLARATIONS = """
 from __future__ import annotations
-from typing import Generic
+from collections.abc import Iterator
+from typing import Self
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import (
-    NULL, Heap, Items, List, Packed, PackedList, Record, T, array_of, copy_items, inline
+    NULL, Container, Heap, Items, List, Packed, PackedList, Record, T, array_of, copy_items, inline
 )
 
 class Pair(Record):
@@ -33,8 +34,25 @@ class Node(List[Word]):
     pair: Pair = inline()
     next: Node
 
-class Cell(Record, Generic[T]):
+    def bump(self, by: Word) -> Self:
+        Memory(self).total += 1
+        self.mark += by
+        return self
+
+    def odd_words(self) -> Iterator[Word]:
+        for word in self:
+            if word & 1:
+                yield word
+
+class Cell(Container[T]):
     value: T
+
+    def swap(self, value: T) -> T:
+        old, self.value = self.value, value
+        return old
+
+    def at(self, address: Word) -> T:
+        return self.element_at(address)
 
 class Memory(Heap):
     total: Word
@@ -56,6 +74,16 @@ def both(H: Memory, node: Node) -> tuple[Pair, Node]:
     H.total += 1
     return node.pair, node.next
 
+def neighbours(node: Node) -> Iterator[Node]:
+    yield node
+    for word in node.odd_words():
+        node = node.next.bump(word)
+        yield node
+
+def early(node: Node) -> Iterator[Node]:
+    return
+    yield node
+
 def foreign(words: Array[Word]) -> Node:
     return Memory(words).first
 
@@ -73,6 +101,7 @@ RULES = {
     "NODE": [
         *("node", "H.first", "H.second", "NODE.next", "H.nodes[INDEX]", "H.cell.value"),
         *("same(NODE)", "(NODE if NUMBER & 1 else NODE)", "Node(H, NODE.address)"),
+        *("NODE.bump(NUMBER)", "H.cell.swap(NODE)", "H.cell.at(NODE.address)"),
     ],
     "PAIR": ["pair", "NODE.pair", "H.pairs[INDEX]", "H.more[INDEX]", "H.pairs[1:][INDEX // 2]"],
     "STATEMENT": [
@@ -80,6 +109,9 @@ RULES = {
         *("NODE.next = NODE", "H.nodes[INDEX] = NODE", "H.cell.value = NODE", "put(H.nodes, NODE)"),
         *("put(NODE, NUMBER)", "pair, node = both(H, NODE)", "copy_items(H.words, NODE, INDEX)"),
         "NODE.count = INDEX + 1",
+        "for x in NODE.odd_words(): H.total += x; NODE[INDEX] = NUMBER",
+        "for node in neighbours(NODE):\n        if NUMBER & 1: continue\n        H.total += NUMBER",
+        "for node in neighbours(NODE):\n        if NUMBER & 1: break\n        H.total += NUMBER",
         "for node in H.nodes: H.total += NUMBER; H.nodes[INDEX] = NODE",
         "for x in NODE: H.total += x; NODE.count = INDEX + 1",
         "for x in NODE[INDEX:]: H.total += x",
@@ -147,6 +179,18 @@ def test_a_heap_holds_only_signed_words():
         records.Items[kernel_types.Hash]
 
 
+def test_no_method_is_overridden(load):
+    with pytest.raises(TypeError, match="cannot override `bump`"):
+        load(_source([]) + "class Other(Node):\n    def bump(self): pass\n")
+
+
+def test_the_cache_key_follows_the_calls_of_a_method(load, monkeypatch):
+    f = load(_source([], DECLARATIONS.replace("self.mark += by", "self.mark += same(by)")))
+    before = identity(f)
+    monkeypatch.setitem(f.__globals__, "same", f.__globals__["put"])
+    assert identity(f) != before
+
+
 def test_a_field_costs_what_an_index_costs(load):
     def instructions(line):
         return lower(load(_source([line])), (("int64", True),))[0]
@@ -166,6 +210,8 @@ WRONG_KINDS = [
     "H.total = H.words[node]",
     "node = pair",
     "both(H, pair)",
+    "pair = H.cell.swap(node)",
+    "for pair in neighbours(node): pass",
     "both(H, pair.left)",
     "for pair in H.nodes: pass",
 ]
@@ -176,6 +222,9 @@ NOT_COMPILED = [
     "for x in node[::2]: pass",
     "x = node[:2]",
     "x = node[-1]",
+    "node.missing()",
+    "x = node.odd_words()",
+    "for node in early(node): pass",
     "other = Memory(words)",
     "node = foreign(words)",
     "x = H.nodes[0:] if H.total else H.more",
@@ -195,6 +244,7 @@ def test_the_compiler_refuses(line, load):
 def test_mypy_rejects_an_address_of_the_wrong_kind(tmp_path):
     pytest.importorskip("mypy")
     wrong = [*WRONG_KINDS, "put(H.nodes, pair)", "H.cell.value = pair", "H.total = node == pair"]
+    wrong += ["H.cell.swap(pair)"]
     # Copies of the two modules keep mypy from reading the whole package, and NumPy.
     texts = {"records": inspect.getsource(records), "kernel_types": inspect.getsource(kernel_types)}
     for name, text in (texts | {"kinds": _source([*wrong, *START])}).items():
