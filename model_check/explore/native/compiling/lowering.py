@@ -240,7 +240,8 @@ class _Function(Expressions):
         self.end_block(f"br label {again}", again)
 
     def _for(self, s: ast.For) -> None:
-        lower = upper = None
+        lower: ast.expr | None = None
+        upper: ast.expr | None = None
         match s.iter:
             case ast.Call(func=ast.Name(id="range"), args=bounds):
                 low, high = [ZERO, *map(self.value, bounds[:2])][-2:]
