@@ -1,6 +1,5 @@
 """A replicated SQLite database: `python sqlite_database.py 1`, 2 and 3. Each reads lines of SQL."""
 
-import os
 import random
 import sqlite3
 import sys
@@ -15,13 +14,11 @@ PLAIN = sqlite3.connect(":memory:", check_same_thread=False)
 
 
 class Database:
-    """SQLite in memory. The replica's log and snapshots make it durable."""
-
     def __init__(self):
         self.db = sqlite3.connect(":memory:", check_same_thread=False)
         self.db.execute("pragma user_version = 1")  # an empty database cannot be serialized
         # Each node would get other values from these functions, so the command decides them.
-        self.random, self.now = random.Random(), None
+        self.random = random.Random()
         self.db.create_function("random", 0, lambda: self.random.getrandbits(64) - 2**63)
         self.db.create_function("randomblob", 1, self.random.randbytes)
         self.db.create_function("current_timestamp", 0, lambda: self.now)
@@ -29,33 +26,27 @@ class Database:
             self.db.create_function(name, -1, partial(self.at_time_of_command, name))
 
     def at_time_of_command(self, name, *values):
-        """Call SQLite's own function, with the command's time in place of 'now'."""
         values += ("now",) * (len(values) == (name == "strftime"))  # an omitted time means now
         values = [self.now if str(value).lower() == "now" else value for value in values]
         call = f"{name.removeprefix('current_')}({','.join('?' * len(values))})"
         return PLAIN.execute(f"select {call}", values).fetchone()[0]
 
     def apply(self, command):
-        """Run a statement."""
         statement, parameters, self.now, seed = command
         self.random.seed(seed)
         with self.db:
             return self.db.execute(statement, parameters).fetchall()
 
     def snapshot(self):
-        """The database's file. Its header has counters and a version that differ between nodes."""
-        image = self.db.serialize()
-        return Copy(image[:24] + bytes(4) + image[28:92] + bytes(8) + image[100:])
+        return Copy(self.db.serialize())
 
     def restore(self, image):
-        """Replace the database."""
         self.db.deserialize(image)
 
 
 def execute(replica, statement, *parameters):
-    """Run a statement on all nodes, with this node's time and a new seed. Returns its rows."""
     now = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime())
-    return replica.submit((statement, parameters, now, os.urandom(16)))
+    return replica.submit((statement, parameters, now, random.getrandbits(63)))
 
 
 if __name__ == "__main__":

@@ -8,7 +8,7 @@ highest bit set.
 
 from __future__ import annotations
 
-from enum import IntEnum
+from enum import IntFlag
 from hashlib import blake2b
 from zlib import crc32
 
@@ -31,12 +31,13 @@ FOR_HASHES = b"\x95\xff\x00"
 _FIRST_NUMBER = 16
 
 
-class Reason(IntEnum):
-    """Why the members hash their states."""
+class Reason(IntFlag):
+    """Why and how the members hash their states."""
 
     AUTOMATIC = 0
     REQUESTED = 1
     MAY_PAUSE = 2
+    WITH_ATTRIBUTES = 4
 
 
 class Head(Struct, array_like=True):
@@ -113,7 +114,7 @@ def without_effect(node: int) -> bytes:
 
 def for_hashes(number: int, reason: Reason) -> bytes:
     """An entry at which the members hash their states. Every release rejects it as out of order."""
-    return encode_batch(Batch(-1, 0, _FIRST_NUMBER + number, reason, []), UNVERSIONED)
+    return encode_batch(Batch(-1, 0, _FIRST_NUMBER + number, int(reason), []), UNVERSIONED)
 
 
 def hashes_in(entry: bytes) -> tuple[int, int]:

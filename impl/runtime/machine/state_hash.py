@@ -18,10 +18,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from enum import Enum, Flag
 from functools import cache
 from hashlib import blake2b
-from itertools import chain, islice
+from itertools import accumulate, chain, islice
 from operator import add, attrgetter
 from typing import Any, TypeAlias
+from zlib import adler32
 
+from ionian.impl.runtime.machine.code_reader import MAX_FIELDS
 from ionian.impl.runtime.machine.declared_types import bits_of
 from ionian.impl.runtime.machine.values import MAX_STATE_DEPTH, SCALARS, Codec
 
@@ -29,21 +31,31 @@ _RUN = 1024
 """The number of values between two calls of `pace`."""
 _LONG = 1 << 16
 _SIZE = 16
+_SQLITE = b"SQLite format 3\0"
 
-_Forms: TypeAlias = Iterator[bytes]
+Forms: TypeAlias = Iterator[bytes]
 
 
 class StateHash:
     """`pace` is called often in both steps. It may sleep, or raise an exception to give up.
 
-    `defaults` has the values that do not count, by class and field.
+    `defaults` has the values that do not count, by class and field. `words` has the keys that count
+    as fields.
     """
 
     def __init__(
-        self, codec: Codec, defaults: Mapping[type, Mapping[str, object]], pace: Callable[[], None]
+        self,
+        codec: Codec,
+        defaults: Mapping[type, Mapping[str, object]],
+        pace: Callable[[], None],
+        words: frozenset[str] = frozenset(),
     ) -> None:
         self.used: set[str] = set()
         """After both steps: the names of the dataclasses in the state."""
+        self.rows: set[frozenset[str] | int] = set()
+        """Likewise: the fields of each kind of dict, and the lengths of the tuples."""
+        self._adler = 0
+        self._words = words
         self._pace = pace
         self._codec = codec
         self._member = cache(self._of_member)
@@ -52,7 +64,12 @@ class StateHash:
         self._open = dict(defaults)
         for kind in sorted(defaults, key=attrgetter("__name__")):
             self._omitted_in(kind)
-        self.used.clear()
+        self.used, self.rows, self._adler = set(), set(), 0
+
+    @property
+    def byte_sum(self) -> int:
+        """After both steps: a sum of the scalars' bytes. No change of their order changes it."""
+        return self._adler & 0xFFFF
 
     def collect(self, state: object) -> Callable[[], bytes]:
         """The first step. Returns the second. Both raise an error if no snapshot could be taken."""
@@ -69,14 +86,14 @@ class StateHash:
             self._omitted[kind] = dict(zip(defaults, forms, strict=True))
         return self._omitted.get(kind, {})
 
-    def _forms(self, values: list[Any], room: int) -> _Forms:
+    def _forms(self, values: list[Any], room: int) -> Forms:
         """Collect now, and hash when the result is read."""
         if values and room == 0:
             raise ValueError("the state contains itself, or is nested too deeply")
         starts = range(0, len(values), _RUN)
         return chain.from_iterable([self._run(values[at : at + _RUN], room) for at in starts])
 
-    def _run(self, values: list[Any], room: int) -> _Forms:
+    def _run(self, values: list[Any], room: int) -> Forms:
         self._pace()
         distinct = set(map(type, values))
         if distinct <= SCALARS:
@@ -89,7 +106,7 @@ class StateHash:
         }
         return (next(by_kind[kind]) for kind in list(map(type, values)))
 
-    def _of_kind(self, kind: type, values: list[Any], room: int) -> _Forms:
+    def _of_kind(self, kind: type, values: list[Any], room: int) -> Forms:
         if kind in SCALARS:
             return self._scalars(values)
         if record := self._codec.declared.records.get(kind):
@@ -101,40 +118,55 @@ class StateHash:
             return self._others(values)
         sizes = list(map(len, values))
         items = list(chain.from_iterable(values))
+        if kind is tuple:
+            self.rows.update(sizes)
         if kind is list or kind is tuple:
             return _ordered(self._forms(items, room), sizes)
         keys = self._immutable(items, room)
         if kind is not dict:
             return _unordered(b"S", keys, sizes)
         mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
-        return _unordered(b"D", map(add, keys, mapped), sizes)
+        return _unordered(b"D", self._pairs(items, sizes, keys, mapped), sizes)
 
     # --- The second step
 
-    def _immutable(self, values: list[Any], room: int) -> _Forms:
+    def _immutable(self, values: list[Any], room: int) -> Forms:
         """Keys and the items of sets never change, so even collecting them can wait."""
         yield from self._forms(values, room)
 
-    def _scalars(self, values: list[Any]) -> _Forms:
+    def _pairs(self, items: list[Any], sizes: list[int], keys: Forms, mapped: Forms) -> Forms:
+        for end, size in zip(accumulate(sizes), sizes, strict=True):
+            if size <= MAX_FIELDS and (fields := self._words.intersection(items[end - size : end])):
+                self.rows.add(fields)
+        yield from map(add, keys, mapped)
+
+    def _scalars(self, values: list[Any]) -> Forms:
         self._pace()
         encode = self._codec.encode
         for value in values:
             kind = type(value)
-            if (kind is bytes or kind is str) and len(value) > _LONG:
+            if kind is bytes and value.startswith(_SQLITE):
+                # Its header has SQLite's version, and a counter that a restore changes.
+                yield self._of_long(value[:24] + value[28:92]) + self._of_long(value, 100)
+            elif (kind is bytes or kind is str) and len(value) > _LONG:
                 yield self._of_long(value)
             elif kind is float and math.isnan(value):  # its bits differ between processors
                 yield b"\xc1N"
             else:
-                yield encode(value)
+                form = encode(value)
+                self._adler = adler32(form, self._adler)
+                yield form
 
-    def _of_long(self, text: str | bytes) -> bytes:
+    def _of_long(self, text: str | bytes, first: int = 0) -> bytes:
         hashed = blake2b(digest_size=_SIZE)
-        for start in range(0, len(text), _LONG):
+        for start in range(first, len(text), _LONG):
             self._pace()
-            hashed.update(self._codec.encode(text[start : start + _LONG]))
+            part = self._codec.encode(text[start : start + _LONG])
+            self._adler = adler32(part, self._adler)
+            hashed.update(part)
         return b"\xc1T" + hashed.digest()
 
-    def _others(self, values: list[Any]) -> _Forms:
+    def _others(self, values: list[Any]) -> Forms:
         self._pace()
         for value in values:
             if isinstance(value, Enum):
@@ -152,10 +184,10 @@ class StateHash:
         self,
         kind: type,
         names: list[str],
-        columns: list[_Forms],
+        columns: list[Forms],
         count: int,
         omitted: dict[str, bytes],
-    ) -> _Forms:
+    ) -> Forms:
         encode = self._codec.encode
         fields = [(encode(n), omitted.get(n), c) for n, c in zip(names, columns, strict=True)]
         head = encode(kind.__name__)
@@ -167,7 +199,7 @@ class StateHash:
             yield b"\xc1R" + _digest(b"".join(parts))
 
 
-def _ordered(forms: _Forms, sizes: Iterable[int]) -> _Forms:
+def _ordered(forms: Forms, sizes: Iterable[int]) -> Forms:
     for size in sizes:
         hashed = blake2b(digest_size=_SIZE)
         for form in islice(forms, size):
@@ -175,7 +207,7 @@ def _ordered(forms: _Forms, sizes: Iterable[int]) -> _Forms:
         yield b"\xc1L" + hashed.digest()
 
 
-def _unordered(tag: bytes, forms: _Forms, sizes: Iterable[int]) -> _Forms:
+def _unordered(tag: bytes, forms: Forms, sizes: Iterable[int]) -> Forms:
     """A sum needs no sorting, which would hold the GIL for long."""
     for size in sizes:
         total = sum(map(int.from_bytes, map(_digest, islice(forms, size))))

@@ -1,23 +1,50 @@
-"""Checksums of how a release lays out its state.
+"""Checksums of a release of the user's code, and of the fields in its state.
 
 During a rolling upgrade, the snapshots of two correct nodes may differ: the new release has added a
-field, and has perhaps begun to fill it. These checksums tell that apart from a real difference.
+field, and has perhaps begun to fill it. So a difference does not count if the nodes have both other
+code and other fields. A key of a dict is a field if the code names it; other keys are data.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from itertools import islice
-from types import CodeType
-from typing import Any, TypeAlias
+from collections.abc import Iterable
+from dataclasses import dataclass
 from zlib import crc32
 
+from ionian.impl.runtime.machine.code_reader import Reach
 from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
-_DEPTH = 3
-_MAX_PATHS = 256
 
-_Path: TypeAlias = tuple[str | int, ...]
+@dataclass(frozen=True)
+class Release:
+    """What the class of a new object shows of its release."""
+
+    words: frozenset[str]
+    checksum: int
+    of_code: int
+    """The same without global data, which may be a node's configuration."""
+    of_snapshot: int
+    serializes: bool
+    """Whether `snapshot` writes some values as bytes or text, as pickle and JSON do."""
+
+    @classmethod
+    def of(cls, kind: type) -> Release:
+        """Read the class."""
+        names = [name for name in dir(kind) if name == "__init__" or not name.startswith("__")]
+        whole, snapshot = Reach([kind], names), Reach([kind], ["snapshot"])
+        flags = [item for item in whole.data.items() if type(item[1]) in (bool, int)]
+        return cls(
+            words=frozenset(whole.words),
+            checksum=_checksum([sorted(whole.uses), sorted(whole.words), sorted(flags)]),
+            of_code=_checksum(sorted(whole.uses)),
+            of_snapshot=_checksum(sorted(snapshot.uses)),
+            serializes="dumps" in snapshot.words,
+        )
+
+    def of_fields(self, rows: Iterable[frozenset[str] | int]) -> int:
+        """For a state with these `StateHash.rows`."""
+        kinds = (ascii(row if isinstance(row, int) else sorted(row)) for row in rows)
+        return _checksum([self.of_snapshot, sorted(kinds)])
 
 
 def of_classes(defaults: Defaults) -> dict[str, int]:
@@ -29,51 +56,6 @@ def of_classes(defaults: Defaults) -> dict[str, int]:
         )
         for kind, record in defaults.for_log.declared.records.items()
     }
-
-
-def of_initial_state(state: object) -> frozenset[int]:
-    """For each field in the outermost containers of a new object's snapshot: its path."""
-    return frozenset(map(_checksum, _paths(state)))
-
-
-def of_code(machine: object, state: object) -> int:
-    """For what a new object and its code call the parts of that snapshot."""
-    names = set(getattr(machine, "__dict__", ()))
-    keys = {key for path in _paths(state) for key in path if isinstance(key, str)}
-    for owner in type(machine).__mro__:
-        for method in ("__init__", "snapshot", "restore"):
-            found = _names(getattr(vars(owner).get(method), "__code__", None))
-            # The other strings of a constructor are initial values.
-            names.update(keys.intersection(found) if method == "__init__" else found)
-    return _checksum(sorted(names))
-
-
-def _paths(state: object) -> list[_Path]:
-    return list(islice(_leaves(state, ()), _MAX_PATHS))
-
-
-def _leaves(value: Any, path: _Path) -> Iterator[_Path]:
-    """An empty container is a leaf, so a state in which it is filled has not gained a field."""
-    items: list[tuple[Any, object]] = []
-    if type(value) in (dict, list, tuple) and len(path) < _DEPTH and len(value) <= _MAX_PATHS:
-        if type(value) is dict:
-            items = [(key, value[key]) for key in sorted(k for k in value if type(k) is str)]
-        elif type(value) is tuple or not path:  # the items of an inner list are data
-            items = list(enumerate(value))
-    if not items:
-        yield path
-    for key, item in items:
-        yield from _leaves(item, (*path, key))
-
-
-def _names(constant: object) -> Iterator[str]:
-    if isinstance(constant, str):
-        yield constant
-    elif isinstance(constant, CodeType):
-        yield from _names((constant.co_names, constant.co_consts))
-    elif isinstance(constant, tuple):
-        for item in constant:
-            yield from _names(item)
 
 
 def _checksum(plain: object) -> int:

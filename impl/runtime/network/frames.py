@@ -121,8 +121,14 @@ class Hashed(_Frame, tag=31):
     """The names of the dataclasses in the state."""
     classes: dict[str, int] = field(default_factory=dict)
     """This field and the next two are the checksums of `state_layout.py`."""
-    initial_state: frozenset[int] = frozenset()
-    code: int = 0
+    release: int = 0
+    fields: int = 0
+    byte_sum: int = 0
+    """It is equal for snapshots that may differ only in order or in their serialization."""
+    attributes: bytes = b""
+    """The hash of `attribute_hash.py`, if the entry asks for it."""
+    obstacle: str = ""
+    """Why the object has no such hash."""
 
 
 class AskComparison(_Frame, tag=37):

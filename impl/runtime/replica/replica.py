@@ -22,16 +22,10 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.machine import (
-    chunking,
-    class_schemas,
-    entries,
-    single_use,
-    state_layout,
-    values,
-)
+from ionian.impl.runtime.machine import chunking, class_schemas, entries, single_use, values
 from ionian.impl.runtime.machine.long_work import LongWork, state_of
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
+from ionian.impl.runtime.machine.state_layout import Release
 from ionian.impl.runtime.network.peers import Visitors
 from ionian.impl.runtime.replica import settings
 from ionian.impl.runtime.replica.client_requests.reads import Kind
@@ -156,8 +150,7 @@ class Replica(Generic[M]):
                 pass
         except TypeError as error:
             raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
-        code = state_layout.of_code(self._machine, state)
-        return Layout(state_layout.of_initial_state(state), code, seconds)
+        return Layout(Release.of(type(self._machine)), seconds)
 
     async def close(self) -> None:
         """Finish pending calls, transfer leadership, and release the folder and the port."""

@@ -47,6 +47,8 @@ class Status:
     """The last comparison that found different states, until those nodes agree again."""
     compared_index: int | None = field(default=None, compare=False)
     """Where this node's state was last compared with another; None if not since this start."""
+    not_compared: str | None = field(default=None, compare=False)
+    """Why the last attempt did not compare this node's state; None if it did."""
 
 
 def status_of(driver: Driver) -> Status:
@@ -86,6 +88,7 @@ def status_of(driver: Driver) -> Status:
         snapshot_age=None if compacted_at is None else now - compacted_at,
         difference=driver.state_check.difference,
         compared_index=driver.state_check.compared_index,
+        not_compared=driver.state_check.not_compared,
     )
 
 

@@ -12,6 +12,7 @@ import logging
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
+from itertools import combinations
 
 from ionian.impl.raft import Raft
 from ionian.impl.runtime.errors import REPLACE_IT, Diverged
@@ -22,12 +23,19 @@ from ionian.impl.runtime.network.frames import Hashed
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.state_comparison import (
     ADVICE,
-    OTHER_LAYOUT,
+    UNDECIDED,
     StateComparison,
     compare,
     conflict,
+    may_differ_in_form,
 )
-from ionian.impl.runtime.replica.divergence.state_hasher import BUSY, Hasher, Layout, SharedTurn
+from ionian.impl.runtime.replica.divergence.state_hasher import (
+    BUSY,
+    CHANGING,
+    Hasher,
+    Layout,
+    SharedTurn,
+)
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, logger
@@ -88,6 +96,10 @@ class StateCheck:
         """Whether a majority has another state than this node in that difference."""
         self.compared_index: int | None = None
         """Where this node's state was last compared with another."""
+        self.not_compared: str | None = None
+        """Why the last comparison has left this node out."""
+        self.needs_attributes = False
+        """Whether snapshots have differed in a way that only the objects' attributes explain."""
         self.rounds: dict[int, Round] = {}
         self._node = node
         self._policy = settings.on_difference
@@ -104,11 +116,13 @@ class StateCheck:
         """When the last comparison since the start began."""
         self._ready_at = math.inf
         self._costs: dict[int, float] = {}
-        self._concluded = self._skips = 0
+        self._concluded = self._skips = self._skipped_index = 0
         applier.at_hash_entry = self._at_entry
 
     def propose(self, number: int, reason: Reason) -> bool:
         """Ask all members for a hash. Returns False if that is not possible now."""
+        if self.needs_attributes:
+            reason |= Reason.WITH_ATTRIBUTES
         return self._hooks.propose(entries.for_hashes(number, reason))
 
     def receive(self, node: int, answer: Hashed) -> None:
@@ -118,6 +132,14 @@ class StateCheck:
         each.answers[node] = answer
         each.heard_at = self._now()
         each.has_news = True
+        answers = each.answers.values()
+        if any(may_differ_in_form(*pair) for pair in combinations(answers, 2)):
+            if not self.needs_attributes and not (answer.attributes or answer.obstacle):
+                self._began_at = None  # the next comparison follows as soon as after a start
+                self._ready_at = max(self._ready_at, self._now())
+            self.needs_attributes = True
+        elif len(answers) == len(self._node.members.nodes) and not any(a.problem for a in answers):
+            self.needs_attributes = False
 
     def result(self, each: Round) -> StateComparison:
         """What the answers so far show."""
@@ -128,7 +150,7 @@ class StateCheck:
 
     def is_complete(self, each: Round) -> bool:
         """Whether every member that can answer has done so, and another attempt would not help."""
-        return {_LATE, BUSY}.isdisjoint(self.result(each).skipped.values())
+        return {_LATE, BUSY, UNDECIDED}.isdisjoint(self.result(each).skipped.values())
 
     def cost(self) -> float:
         """The seconds that the last hash has cost the slowest member."""
@@ -154,14 +176,13 @@ class StateCheck:
         """Report what a round has found so far. Raises Diverged."""
         each.has_news = False
         found = self.result(each)
-        if found.skipped.get(self._node.id) == OTHER_LAYOUT:
-            self._note_skip(each.index, OTHER_LAYOUT)
-        if len(found.compared) < 2 or each.index < self._concluded or self._policy == "ignore":
+        if each.index < self._concluded or self._policy == "ignore":
+            return
+        if self._node.id in each.answers:
+            self._note_own_part(found)
+        if len(found.compared) < 2:
             return
         self._concluded = each.index
-        if self._node.id in found.compared:
-            self.compared_index = each.index
-            self._skips = 0
         earlier = self.difference
         if found.differs:
             self.difference = found
@@ -233,20 +254,29 @@ class StateCheck:
         each.number, each.changes = number, self.hasher.changes()
         if self._ready_at < math.inf:  # else the entry may be from before this start
             self._began_at = self._now()
-        if reason == Reason.AUTOMATIC and self._policy == "ignore":
+        if not reason & Reason.REQUESTED and self._policy == "ignore":
             self._tell(Hashed(index, problem='it has on_difference="ignore"'))
         else:
-            yield from self.hasher.at_entry(index, reason == Reason.MAY_PAUSE)
+            yield from self.hasher.at_entry(index, reason)
 
-    def _note_skip(self, index: int, reason: str) -> None:
-        """A few skips are normal, as during an upgrade. A long series needs attention."""
-        self._skips += 1
-        level = logging.WARNING if self._skips == _SKIPS_TO_WARN else logging.INFO
-        logger.log(level, "node %d is not compared at index %d: %s", self._node.id, index, reason)
+    def _note_own_part(self, found: StateComparison) -> None:
+        """A few skips are normal, as during an upgrade. A series needs attention."""
+        own = self._node.id
+        reason = found.skipped.get(own)
+        if reason is None and len(found.compared) > 1:
+            self.compared_index, self.not_compared, self._skips = found.index, None, 0
+        elif found.skipped and reason != UNDECIDED and found.index > self._skipped_index:
+            other, theirs = min(found.skipped.items())
+            self.not_compared = reason or f"node {other} was left out, since {theirs}"
+            self._skipped_index = found.index
+            self._skips += 1
+            # Large states are tried so seldom that a long series would take hours.
+            limit = 2 if CHANGING in found.skipped.values() else _SKIPS_TO_WARN
+            level = logging.WARNING if self._skips == limit else logging.INFO
+            text = "node %d is not compared at index %d: %s"
+            logger.log(level, text, own, found.index, self.not_compared)
 
     def _tell(self, answer: Hashed) -> None:
-        if answer.problem and self._policy != "ignore":
-            self._note_skip(answer.index, answer.problem)
         self.receive(self._node.id, answer)
         for peer in self._node.members.nodes:
             if peer != self._node.id and self._peers.compares_states(peer):

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
+from itertools import chain, permutations
 
 from ionian.impl.runtime.network.frames import Hashed
 
 ADVICE = "to find and repair the difference, see docs/how-to/compare-replicas.md"
 OTHER_LAYOUT = "its release has other fields; compare again after the upgrade"
+UNDECIDED = "its snapshot may differ only in form, which the next comparison decides"
 
 
 @dataclass(frozen=True)
@@ -20,6 +22,8 @@ class StateComparison:
     """The members that were compared, grouped by their state. The largest group comes first."""
     skipped: dict[int, str] = field(default_factory=dict)
     """The other members, each with the reason."""
+    caveat: str = ""
+    """Why a difference may be harmless, and how to find out."""
 
     @property
     def differs(self) -> bool:
@@ -34,7 +38,8 @@ class StateComparison:
     def __str__(self) -> str:
         if self.differs:
             sides = " versus ".join(map(named, self.groups))
-            return f"the states differ at index {self.index}: {sides}"
+            caveat = f"; {self.caveat}" if self.caveat else ""
+            return f"the states differ at index {self.index}: {sides}{caveat}"
         if len(self.compared) > 1:
             rest = f"; not compared: {named(self.skipped)}" if self.skipped else ""
             return f"{named(self.compared)} have the same state at index {self.index}{rest}"
@@ -51,26 +56,53 @@ def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -
     """Group the members by their hashes. `silent` has those without an answer."""
     skipped = silent | {node: each.problem for node, each in answers.items() if each.problem}
     hashed = {node: answers[node] for node in sorted(answers) if node not in skipped}
-    by_state: dict[bytes, list[int]] = {}
+    groups: list[tuple[int, ...]] = []
     for node, answer in hashed.items():
-        by_state.setdefault(answer.state, []).append(node)
-    groups = sorted(map(tuple, by_state.values()), key=len, reverse=True)
-    opposed = {a.state for a in hashed.values() if any(conflict(a, b) for b in hashed.values())}
-    kept = [group for group in groups if hashed[group[0]].state in opposed] or groups[:1]
+        equal = [group for group in groups if any(_is_equal(answer, hashed[n]) for n in group)]
+        groups = [group for group in groups if group not in equal]
+        groups.append(tuple(sorted(chain([node], *equal))))
+    groups.sort(key=lambda group: (-len(group), group))
+    pairs = [(a, b) for one, other in permutations(groups, 2) for a in one for b in other]
+    if any(_is_undecided(hashed[a], hashed[b]) for a, b in pairs):
+        return StateComparison(index, (), skipped | dict.fromkeys(hashed, UNDECIDED))
+    opposed = [(a, b) for a, b in pairs if conflict(hashed[a], hashed[b])]
+    kept = [group for group in groups if any(a in group for a, _ in opposed)] or groups[:1]
     skipped |= {node: OTHER_LAYOUT for group in groups if group not in kept for node in group}
-    return StateComparison(index, tuple(kept), dict(sorted(skipped.items())))
+    caveat = max((_caveat(hashed[a], hashed[b]) for a, b in opposed), default="")
+    return StateComparison(index, tuple(kept), dict(sorted(skipped.items())), caveat)
 
 
 def conflict(one: Hashed, other: Hashed) -> bool:
-    """Whether two states differ, and no upgrade explains that."""
-    return one.state != other.state and not _has_other_fields(one, other)
+    """Whether two states differ, and neither their form nor an upgrade explains that."""
+    return not (_is_equal(one, other) or _has_other_fields(one, other))
+
+
+def may_differ_in_form(one: Hashed, other: Hashed) -> bool:
+    """Whether only the objects' attributes can tell if two states are equal."""
+    is_hashed = not (one.problem or other.problem)
+    return is_hashed and one.state != other.state and one.byte_sum == other.byte_sum
+
+
+def _is_equal(one: Hashed, other: Hashed) -> bool:
+    has_same_attributes = one.attributes == other.attributes != b""
+    return one.state == other.state or (has_same_attributes and may_differ_in_form(one, other))
+
+
+def _is_undecided(one: Hashed, other: Hashed) -> bool:
+    has_looked = all(each.attributes or each.obstacle for each in (one, other))
+    return may_differ_in_form(one, other) and not has_looked
 
 
 def _has_other_fields(one: Hashed, other: Hashed) -> bool:
     if any(one.classes.get(name) != other.classes.get(name) for name in one.used | other.used):
         return True
-    ours, theirs = one.initial_state, other.initial_state
-    if ours < theirs or theirs < ours:
-        return True
-    # A container that only one node has filled is no excuse: it is a common real difference.
-    return ours != theirs and one.code != other.code
+    return one.release != other.release and one.fields != other.fields
+
+
+def _caveat(one: Hashed, other: Hashed) -> str:
+    if may_differ_in_form(one, other) and (obstacle := one.obstacle or other.obstacle):
+        fix = "to be sure, make snapshot() return plain values, and sets as sets"
+        return f"equal states may give different snapshots here ({obstacle}); {fix}"
+    if one.release != other.release:
+        return "their code differs too, so compare again after the upgrade"
+    return ""

@@ -11,15 +11,20 @@ would have to wait for the GIL after each system call, and on all nodes at the s
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import partial
 from typing import NamedTuple, Protocol
 
+from msgspec.structs import replace
+
 from ionian.impl.runtime.errors import described
 from ionian.impl.runtime.machine import state_layout
 from ionian.impl.runtime.machine.applier import Applier, Steps
-from ionian.impl.runtime.machine.long_work import Copy, LongWork
+from ionian.impl.runtime.machine.attribute_hash import AttributeHash
+from ionian.impl.runtime.machine.entries import Reason
+from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.machine.state_hash import StateHash
 from ionian.impl.runtime.network.frames import Hashed
@@ -38,8 +43,7 @@ _GIVEN_UP = 10
 class Layout(NamedTuple):
     """What the start has found out about the new object. See `state_layout.py`."""
 
-    initial_state: frozenset[int]
-    code: int
+    release: state_layout.Release
     snapshot_seconds: float
 
 
@@ -62,6 +66,7 @@ class _Waiting:
     index: int
     changes: object
     seconds: float
+    with_attributes: bool
 
 
 class Hasher:
@@ -97,21 +102,23 @@ class Hasher:
         """A value that stays equal until a command is applied or a snapshot is restored."""
         return self._sessions.applied_commands, self._sessions.digests
 
-    def at_entry(self, index: int, may_pause: bool) -> Steps:
+    def at_entry(self, index: int, reason: int) -> Steps:
         """The applier has just applied an entry that asks for a hash."""
         self._owed += 1
         if self._running >= _MAX_RUNNING:
             self._deliver(Hashed(index, problem=BUSY))
             return
         seconds = 0.0
+        may_pause = reason & Reason.MAY_PAUSE
+        with_attributes = bool(reason & Reason.WITH_ATTRIBUTES)
         if may_pause or self._sessions.snapshot_seconds <= self._max_pause:
-            work = _Work(self._sessions, self._tasks)
+            work = _Work(self._sessions, self._tasks, self._layout.release, with_attributes)
             yield LongWork(partial(work.collect, None if may_pause else self._max_pause))
             if not work.is_given_up:
                 self._hash(work, [index])
                 return
             seconds = _GIVEN_UP * self._max_pause
-        self._waiting.append(_Waiting(index, self.changes(), seconds))
+        self._waiting.append(_Waiting(index, self.changes(), seconds, with_attributes))
 
     def tick(self) -> bool:
         """Ask for the turn, if an answer needs it. Returns whether the applier has new work."""
@@ -124,7 +131,8 @@ class Hasher:
     def _in_turn(self) -> Steps:
         sessions = self._sessions
         waiting, self._waiting = self._waiting, []
-        work = _Work(sessions, self._tasks)
+        with_attributes = any(each.with_attributes for each in waiting)
+        work = _Work(sessions, self._tasks, self._layout.release, with_attributes)
         if indexes := [each.index for each in waiting if each.changes == self.changes()]:
             yield LongWork(partial(work.collect, None))
             self._hash(work, indexes)
@@ -152,18 +160,9 @@ class Hasher:
             await in_thread(work.finish)
             self._running -= 1
             is_slow = self._sessions.snapshot_seconds > self._max_pause
+            seconds = work.seconds + (self._sessions.snapshot_seconds if is_slow else 0)
             for index in indexes:
-                answer = Hashed(
-                    index=index,
-                    state=work.state,
-                    problem=work.problem,
-                    seconds=work.seconds + (self._sessions.snapshot_seconds if is_slow else 0),
-                    used=frozenset(work.used),
-                    classes=classes,
-                    initial_state=self._layout.initial_state,
-                    code=self._layout.code,
-                )
-                self._deliver(answer)
+                self._deliver(replace(work.answer, index=index, seconds=seconds, classes=classes))
 
         self._running += 1
         self._tasks.spawn(finish())
@@ -175,13 +174,13 @@ class _Work:
 
     sessions: Sessions
     tasks: Tasks
-    state: bytes = b""
-    used: set[str] = field(default_factory=set)
-    problem: str = ""
+    release: state_layout.Release
+    with_attributes: bool
+    answer: Hashed = field(default_factory=lambda: Hashed(0))
     seconds: float = 0
     """The processor time so far."""
     is_given_up: bool = False
-    _rest: Callable[[], bytes] = bytes
+    _rest: list[Callable[[], None]] = field(default_factory=list)
     _is_late: Callable[[], bool] = bool
     _sleep_at: float | None = None
 
@@ -197,23 +196,52 @@ class _Work:
         """The step that does not need the object."""
         self._is_late = bool
         self._sleep_at = system().thread_time() + _SLICE
-        if not self.problem:
-            self._attempt(self._finish)
+        while self._rest and not self.answer.problem:
+            self._attempt(self._rest.pop(0))  # this thread frees the copy
 
     def _collect(self, limit: float | None) -> None:
         defaults = self.sessions.reading.defaults
-        hasher = StateHash(defaults.for_copies, defaults.first_values(), self._pace)
-        self.used = hasher.used
+        arguments = defaults.for_copies, defaults.first_values(), self._pace, self.release.words
+        hasher = StateHash(*arguments)
         snapshot = self.sessions.timed_snapshot()
-        if type(snapshot) is Copy:
-            self._rest = partial(hasher.at_once, snapshot.state)
-        else:
-            self._is_late = bool if limit is None else _timer(limit)
-            self._rest = hasher.collect(snapshot)
+        is_serialized = self.release.serializes or type(state_of(snapshot)) in (bytes, str)
+        self._is_late = _timer(limit)
+        is_copy = type(snapshot) is Copy
+        rest = partial(hasher.at_once, state_of(snapshot)) if is_copy else hasher.collect(snapshot)
+        self._rest.append(partial(self._finish, hasher, rest, is_serialized))
+        if self.with_attributes:
+            self._is_late = _timer(limit)
+            inner = AttributeHash(*arguments)
+            with self._noting_obstacles():
+                rest = inner.collect_from(self.sessions.machine)
+                self._rest.append(partial(self._finish_attributes, inner, rest, is_serialized))
 
-    def _finish(self) -> None:
-        rest, self._rest = self._rest, bytes  # this thread frees the copy
-        self.state = rest()
+    def _finish(self, hasher: StateHash, rest: Callable[[], bytes], is_serialized: bool) -> None:
+        self._note(state=rest(), used=frozenset(hasher.used), release=self.release.checksum)
+        if is_serialized:  # it shows neither its values nor its fields
+            self._note(fields=self.release.of_code)
+        else:
+            self._note(fields=self.release.of_fields(hasher.rows), byte_sum=hasher.byte_sum)
+
+    def _finish_attributes(
+        self, hasher: StateHash, rest: Callable[[], bytes], is_serialized: bool
+    ) -> None:
+        with self._noting_obstacles():
+            self._note(attributes=rest(), used=self.answer.used | hasher.used)
+            if is_serialized:
+                self._note(fields=self.release.of_fields(hasher.rows))
+
+    @contextmanager
+    def _noting_obstacles(self) -> Iterator[None]:
+        try:
+            yield
+        except _GivenUp:
+            raise
+        except Exception as error:
+            self._note(obstacle=f"{str(error) or described(error):.100}")
+
+    def _note(self, **found: object) -> None:
+        self.answer = replace(self.answer, **found)
 
     def _attempt(self, step: Callable[[], object]) -> None:
         began = system().thread_time()
@@ -222,7 +250,7 @@ class _Work:
         except _GivenUp:
             self.is_given_up = True
         except BaseException as error:
-            self.problem = f"its snapshot failed: {described(error):.200}"
+            self._note(problem=f"its snapshot failed: {described(error):.200}")
         self.seconds += system().thread_time() - began
 
     def _pace(self) -> None:
@@ -234,8 +262,10 @@ class _Work:
             self._sleep_at = now + _SLICE
 
 
-def _timer(seconds: float) -> Callable[[], bool]:
+def _timer(seconds: float | None) -> Callable[[], bool]:
     """Tells whether the time is up. A thread that has hardly run yet is not to blame for that."""
+    if seconds is None:
+        return bool
     clock, used = system().monotonic, system().thread_time
     deadline, least = clock() + seconds, used() + seconds / 5
     return lambda: clock() > deadline and used() > least

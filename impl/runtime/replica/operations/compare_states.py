@@ -23,13 +23,14 @@ async def compare_states(driver: Driver, deadline: float, may_pause: bool) -> St
     """The first complete comparison, or else the best one at the deadline. Raises NotApplied."""
     check = driver.state_check
     number = system().random.getrandbits(62) + 1
-    reason = Reason.MAY_PAUSE if may_pause else Reason.REQUESTED
+    reason = Reason.REQUESTED | Reason.MAY_PAUSE if may_pause else Reason.REQUESTED
     asked_at = -math.inf
     pause = driver.settings.election_timeout
+    with_attributes = False
     rounds: dict[int, Round] = {}
 
     def is_done() -> bool:
-        nonlocal asked_at, pause
+        nonlocal asked_at, pause, with_attributes
         rounds.update({at: each for at, each in check.rounds.items() if each.number == number})
         if any(map(check.is_complete, rounds.values())):
             return True
@@ -37,7 +38,9 @@ async def compare_states(driver: Driver, deadline: float, may_pause: bool) -> St
         heard_at = max([asked_at, *(each.heard_at for each in rounds.values())])
         is_late = driver.now() > heard_at + pause + (_SLOWER * check.cost() if rounds else 0)
         is_due = is_late and not (rounds and check.hasher.is_busy)
+        is_due = is_due or (check.needs_attributes and not with_attributes)
         if is_due and check.propose(number, reason):
+            with_attributes = with_attributes or check.needs_attributes
             asked_at = driver.now()
             pause *= 2
         return False

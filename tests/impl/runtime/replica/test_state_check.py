@@ -1,6 +1,9 @@
 """The members compare their whole states: on request, after a start, and while they change."""
 
 import asyncio
+import json
+import pickle
+import zlib
 from itertools import combinations
 from typing import ClassVar
 
@@ -199,6 +202,85 @@ async def test_a_new_key_in_a_plain_state_raises_no_alarm(virtual):
 
 
 @in_virtual_time
+async def test_an_extra_key_without_other_code_is_a_difference(virtual):
+    class Configured(Journal):
+        def __init__(self):
+            self.items = {"root": 1} | ({"guest": 1} if system().computer.name == "node-3" else {})
+
+    await virtual.found(machine=Configured)
+    assert (await virtual[1].compare_states()).groups == ((1, 2), (3,))
+
+
+FORMS = {
+    "list": list,
+    "JSON": lambda items: json.dumps(items).encode(),
+    "pickle": lambda items: zlib.compress(pickle.dumps(items)),
+}
+
+
+def written_as(form):
+    class Tags(Journal):
+        """Node 3 has its dict in another order. It stores something else for the command "odd"."""
+
+        def __init__(self):
+            self.items = {}
+
+        def apply(self, command):
+            tags = ["ab", "ba"][:: -1 if system().computer.name == "node-3" else 1]
+            self.items |= {tag: tags if command == "odd" else [] for tag in tags}
+
+        def snapshot(self):
+            return form(self.items)
+
+    return Tags
+
+
+@pytest.mark.parametrize("form", FORMS)
+@in_virtual_time
+async def test_the_form_of_a_snapshot_raises_no_alarm_and_hides_nothing(virtual, form):
+    await virtual.found(machine=written_as(FORMS[form]))
+    await virtual[1].submit("even")
+    await asyncio.sleep(2)
+    assert virtual.status(3).compared_index == virtual.status(3).last_index
+    await restart(virtual, written_as(FORMS[form]), 1)
+    assert ((await virtual[1].compare_states()).groups, alarms(virtual)) == ((ALL,), [])
+    await virtual[1].submit("odd")
+    found = await virtual[1].compare_states()
+    assert (found.groups, found.caveat) == (((1, 2), (3,)), "")
+
+
+@in_virtual_time
+async def test_a_report_says_what_could_not_be_decided(virtual):
+    await virtual.found(machine=written_as(lambda items: asyncio and list(items)))
+    await virtual[1].submit("even")
+    found = await virtual[1].compare_states()
+    assert "(it uses asyncio); to be sure, make snapshot() return plain values" in str(found)
+
+
+@pytest.mark.parametrize("form", [list, FORMS["JSON"]])
+@in_virtual_time
+async def test_a_new_key_in_rows_raises_no_alarm(virtual, form):
+    class Old(Journal):
+        def apply(self, name):
+            self.items += [{"job": name}, {"user": name, "level": 0}]
+
+        def snapshot(self):
+            return form(self.items)
+
+    class New(Old):
+        def apply(self, name):
+            self.items += [{"job": name, "level": 0}, {"user": name, "level": 0}]
+
+    await virtual.found(machine=Old)
+    await virtual[1].submit("a")
+    for n in ALL:
+        await restart(virtual, New, n)
+        await asyncio.sleep(3)
+        assert bool(virtual.status(1).not_compared) == (n == 1)
+    assert ((await virtual[1].compare_states()).groups, alarms(virtual)) == ((ALL,), [])
+
+
+@in_virtual_time
 async def test_a_class_that_is_not_in_the_state_excuses_nothing(virtual):
     class WithCommand(Quiet):
         replicated_types = (Tagged,)
@@ -207,6 +289,19 @@ async def test_a_class_that_is_not_in_the_state_excuses_nothing(virtual):
     await restart(virtual, WithCommand, 3)
     await virtual[3].submit("odd")
     assert (await virtual[3].compare_states()).groups == ((1, 2), (3,))
+
+
+@in_virtual_time
+async def test_other_code_with_the_same_fields_excuses_nothing(virtual):
+    class Negating(Journal):
+        def apply(self, command):
+            self.items.append(True)
+
+    await virtual.found(machine=Quiet)
+    await virtual[1].submit("even")
+    await restart(virtual, Negating, 3)
+    found = await virtual[3].compare_states()
+    assert (found.groups, "code differs too" in found.caveat) == (((1, 2), (3,)), True)
 
 
 @in_virtual_time
@@ -309,10 +404,16 @@ async def test_a_state_that_takes_long_to_collect_is_given_up(virtual, monkeypat
     monkeypatch.setattr(state_hasher, "_timer", lambda _: lambda: True)
     writing = asyncio.gather(*(keep_writing(virtual, n) for n in ALL))
     found = await virtual[1].compare_states()
+    await virtual[1].compare_states()
+    await asyncio.sleep(0.2)
+    for n in () if is_copy else ALL:
+        assert CHANGING in virtual.status(n).not_compared
+        assert f"node {n} is not compared" in "".join(virtual.world.story)
     writing.cancel()
     assert found.compared == ALL if is_copy else CHANGING in found.skipped.values()
     await asyncio.gather(writing, asyncio.sleep(1), return_exceptions=True)
     assert (await virtual[1].compare_states()).compared == ALL
+    assert virtual.status(1).not_compared is None
 
 
 def test_only_a_thread_that_has_worked_runs_out_of_time(monkeypatch):

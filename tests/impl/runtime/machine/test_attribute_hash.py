@@ -1,0 +1,151 @@
+"""The attributes excuse a difference between snapshots only if `snapshot` reads nothing else."""
+
+import enum
+import json
+import pickle
+import sqlite3
+from collections import Counter, OrderedDict, defaultdict, deque, namedtuple
+from dataclasses import dataclass
+from datetime import date
+from functools import partial
+from pathlib import Path
+from types import SimpleNamespace
+
+import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from ionian.impl.runtime.machine.attribute_hash import AttributeHash
+from ionian.impl.runtime.machine.state_layout import Release
+from ionian.impl.runtime.machine.values import PLAIN
+
+Level = enum.Enum("Level", "LOW HIGH")
+Pair = namedtuple("Pair", "left right")  # noqa: PYI024
+SHARED = []
+
+
+@dataclass(slots=True)
+class Row:
+    value: object
+
+
+class Pickled:
+    def __init__(self, state):
+        self.state = state
+
+    def snapshot(self):
+        return pickle.dumps(self.__dict__)
+
+
+class Listed:
+    __init__ = Pickled.__init__
+
+    def snapshot(self):
+        return list(self.state)
+
+
+def hashed(machine):
+    return AttributeHash(PLAIN, {}, lambda: None).collect_from(machine)()
+
+
+ATOMS = st.sampled_from([None, 2, 3, "ab", b"ab", *Level, date(2000, 1, 2), date(2000, 2, 1)])
+STATES = st.recursive(
+    ATOMS | st.sets(ATOMS, max_size=3),
+    lambda inner: (
+        st.builds(Row, inner)
+        | st.builds(Pair, inner, inner)
+        | st.builds(SimpleNamespace, value=inner)
+        | st.lists(inner, max_size=2).map(deque)
+        | st.dictionaries(ATOMS, inner, max_size=2).map(partial(defaultdict, list))
+        | st.dictionaries(ATOMS, inner, max_size=2).map(OrderedDict)
+    ),
+    max_leaves=4,
+)
+
+
+@settings(max_examples=40, deadline=None, derandomize=True)
+@given(st.lists(STATES, min_size=2, max_size=5))
+def test_the_hashes_are_equal_exactly_for_equal_objects(states):
+    hashes = [hashed(Pickled(state)) for state in states]
+    assert hashes == [hashed(Pickled(pickle.loads(pickle.dumps(state)))) for state in states]
+    for state, found in zip(states, hashes, strict=True):
+        is_equal = [type(other) is type(state) and other == state for other in states]
+        assert [other == found for other in hashes] == is_equal
+
+
+@pytest.mark.parametrize("kind", [dict, Counter, partial(defaultdict, int), OrderedDict, deque])
+def test_order_counts_only_where_it_counts_for_python(kind):
+    one, other = kind({1: 1, 2: 2}), kind({2: 2, 1: 1})
+    assert (hashed(Pickled(one)) == hashed(Pickled(other))) == (one == other)
+
+
+def test_an_attribute_counts_if_snapshot_may_read_it():
+    for kind, counts in ((Pickled, True), (Listed, False)):
+        one, other = kind({1}), kind({1})
+        other.cache = 1
+        assert (hashed(one) != hashed(other)) == counts
+
+
+def test_a_state_outside_the_object_counts():
+    class Global(Listed):
+        def snapshot(self):
+            return super().snapshot(), SHARED
+
+    class OfClass(Listed):
+        rest = SHARED
+
+        def snapshot(self):
+            return self.state, self.rest
+
+    before = [hashed(kind({1})) for kind in (Global, OfClass)]
+    SHARED.append(1)
+    assert {hashed(kind({1})) for kind in (Global, OfClass)}.isdisjoint(before)
+
+
+class File:
+    def dump(self):
+        with open("state", "rb") as file:
+            return file.read()
+
+
+class Importing(Pickled):
+    def snapshot(self):
+        import os
+
+        return json.dumps(os.listdir(self.state))
+
+
+class Delegating(Pickled):
+    def snapshot(self):
+        return self.state.dump()
+
+
+def doubled(depth):
+    return 2 * [doubled(depth - 1)] if depth else []
+
+
+@pytest.mark.parametrize(
+    ("machine", "obstacle"),
+    [
+        (Importing("folder"), "uses os"),
+        (Delegating(File()), "uses _?io"),
+        (Pickled({Path("state")}), "uses pathlib"),
+        (Pickled(File().dump), "type method"),
+        (Pickled(sqlite3.Connection.__new__(sqlite3.Connection)), "Connection"),
+        (Pickled(doubled(60)), "too many references"),
+    ],
+)
+def test_there_is_no_hash_if_snapshot_may_read_more(machine, obstacle):
+    with pytest.raises((TypeError, ValueError), match=obstacle):
+        hashed(machine)
+
+
+def test_a_release_has_the_words_of_helpers_and_tables():
+    def new_row():
+        return dict(priority=0)  # noqa: C408
+
+    class Jobs(Listed):
+        handlers = {"add": new_row}  # noqa: RUF012
+
+    assert {"add", "priority"} <= Release.of(Jobs).words - Release.of(Listed).words
+    assert Release.of(type("Renamed", (Listed,), {})).checksum == Release.of(Listed).checksum
