@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import re
+import shutil
+import textwrap
 from pathlib import Path
 
 import pytest
@@ -13,6 +15,27 @@ from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
 ROOT = Path(__file__).parents[2]
 DOCUMENT = (ROOT / "docs" / "how-to" / "check-your-own-raft.md").read_text(encoding="utf-8")
 EXAMPLE = ROOT / "examples" / "small_raft.py"
+FROM_ZERO = """
+import dataclasses
+import asyncio_raft_node
+
+
+def shifted(message, by):
+    names = vars(message).keys() & {"last_log_index", "prev_log_index", "commit"}
+    return dataclasses.replace(message, **{name: getattr(message, name) + by for name in names})
+
+
+class Unconverted(asyncio_raft_node.Node):
+    async def call(self, peer, method, request):
+        return await super().call(peer, method, shifted(request, -1))
+
+    async def handle(self, sender, method, request):
+        return await super().handle(sender, method, shifted(request, 1))
+
+
+class Converted(Unconverted):
+"""
+"""The asyncio example, with messages that count entries from 0."""
 
 
 def test_the_interface_is_described() -> None:
@@ -37,3 +60,16 @@ def test_the_example_and_its_bug(
     assert re.search(
         r"n\d must not vote for n\d: n\d's log \(last term \d+, index \d+\) is behind", found
     )
+
+
+@pytest.mark.slow
+def test_indexes_from_zero_conform_only_with_the_shown_conversion(tmp_path, capsys):
+    for name in ("asyncio_raft.py", "asyncio_raft_node.py"):
+        shutil.copy(ROOT / "examples" / name, tmp_path)
+    (show,) = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+    adapter = tmp_path / "from_zero.py"
+    adapter.write_text(FROM_ZERO + textwrap.indent(show, "    "))
+    for name, status in (("Converted", 0), ("Unconverted", 2)):
+        assert run(["refine", "impl", f"{adapter}:{name}", "--seeds", "1"]) == status
+    (error,) = re.findall(r'-1 with "(.*?)"', " ".join(DOCUMENT.split()))
+    assert error in capsys.readouterr().err

@@ -3,6 +3,7 @@
 import re
 from typing import get_args
 
+from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Kind
 from tests.docs.pages import text_of
@@ -19,3 +20,8 @@ def test_each_verdict_has_its_status():
 def test_each_kind_of_caveat_is_defined():
     defined = set(re.findall(r"\*\*(.*?)\*\*", GLOSSARY))
     assert {NOT_COVERED, *(kind.replace("_", " ") for kind in get_args(Kind))} <= defined
+
+
+def test_each_kind_of_run_is_defined():
+    defined = set(re.findall(r"\*\*(.*?)\*\*", GLOSSARY.lower()))
+    assert {MODEL_BASED, SCRIPTED, WITH_OUTAGE} <= defined

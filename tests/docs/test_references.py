@@ -74,6 +74,7 @@ def test_the_arguments_and_the_result_of_check():
 
 def test_the_paired_options_and_keywords_exist():
     functions = {**vars(histories), "check_trace": check_trace, "export": export}
+    functions["compare_states"] = ionian.Replica.compare_states
     commands = dict(reference.commands())
     for (command,), options, (call, *_), _ in table(API, "command"):
         assert set(options) <= {name for option in commands[command].params for name in option.opts}

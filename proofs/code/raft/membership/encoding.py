@@ -8,11 +8,18 @@ another, whether it holds members, which ones, and what follows them.
 So a symbolic string is one integer, its rank among all strings (`../byte_strings.py`), and each
 question is an unknown function of that rank. For the snapshot above, with a rank r:
 
-    matches(r)                     true: it is *marked*. Strings that are not lie on both sides.
-    h = number of the members(r)   equal numbers mean equal members
-    0 in voters(h), ...            whether each watched id is in each group
-    unseen nodes in voters(h)      how many other ids that group has
-    rank after the members(r)      the rank of `state`, which may itself be marked
+    function                       value here   meaning
+    matches(r)                     true         four well-formed groups follow the mark
+    h = number of the members(r)   some number  equal numbers mean equal members
+    0 in voters(h)                 true         the first watched id, say 1, is a voter
+    1 in voters(h)                 false        the second, say 4, is not
+    2 in voters(h)                 true         the third, say 2, is; likewise for the other groups
+    unseen nodes in voters(h)      1            how many other ids are voters: only 3
+    rank after the members(r)      some rank    that of `state`, which may hold members itself
+
+`__init__.py` explains watched and unseen ids. A string is *marked* if its rank is among those that
+begin with the mark, and it matches. The mark alone is not enough, because a user's command may
+begin with it, too.
 
 The proof holds for all such functions, and so for the real ones. For a counterexample, `plain`
 turns Z3's choices back into real bytes, which `impl/raft/members.py` then reads.
