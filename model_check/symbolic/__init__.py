@@ -22,7 +22,7 @@ claims that the spec's own actions make the same change, and that the invariant 
 induction, every run of the code is then a run of the spec; `proofs/code` has that argument. The
 engine itself knows no protocol. Most of it deals with what the example lacks:
 
-- **Built-ins.** Python demands a real bool from `is`, and a real int from `len`. So during a proof,
+- **Built-ins.** No object can override `is`, and `len` must return a real int. So during a proof,
   each function has a rewritten body that asks the engine for these (`code/rewriting.py`).
 - **Lists of any length.** Such a list is a symbolic length, and a function from an index to an
   item. A fact about all items is applied only at the indexes that a path reads, so that no query

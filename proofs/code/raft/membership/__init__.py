@@ -2,9 +2,10 @@
 
 The cluster consists of all ids that it ever uses. Any of them may be the initial voters. Each may
 join, learn, vote in a joint configuration, leave and return, any number of times. Fixed membership
-is the case in which no entry is a configuration.
+is the case in which no entry is a configuration. Read `model_check/symbolic/__init__.py` first,
+which explains paths, claims and obligations.
 
-With fixed members, a quorum is more than half of one number. Now the members are data: a
+With fixed members, a quorum is a majority of one known set. Here the members are data: a
 configuration is a byte string somewhere in the log, and holds four *groups* of any size (voters,
 old voters, learners and next voters). The code parses these strings, and loops over the groups.
 Following it there would cost every call many paths, and Z3 is slow with strings. So the proof
@@ -16,7 +17,7 @@ simplifies in three steps:
    and an arbitrary one. A group has a flag for each of them. Of its other, *unseen* ids, the path
    knows only how many there are, and whether another group has the same ones.
 3. **A *summary*, which is a formula over these, replaces the code** of `Members`, `Voters` and
-   `Configurations` in a node's calls. One separate obligation, a *contract*, compares each summary
+   `Configurations` in a node's calls. Separate obligations, the *contracts*, compare each summary
    with the real code, so that code is explored once and not in every call.
 
 For example, the cluster is changing from 1, 2, 3 to 1, 2, 4, 5, 6. Node 1 is a candidate, and gets
