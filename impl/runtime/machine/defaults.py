@@ -103,19 +103,20 @@ class Defaults:
             for key, data in self.own.items()
             if not self.is_same(data, self.recorded.get(key, data))
         }
-        for kind in self.for_log.declared.records:
-            changed = self._changed(kind)
+        others = {key: data for key, data in self.recorded.items() if data != self.own.get(key)}
+        for kind, changed in self._decoded(others).items():
             for codec in (self.for_log, self.for_copies, self.for_clients):
                 codec.declared.records[kind].first_defaults = changed
 
-    def _changed(self, kind: type) -> dict[str, object]:
-        changed = {}
-        for field in self.for_log.declared.records[kind].defaults:
-            key = key_of(kind.__name__, field)
-            if key in self.recorded and self.recorded[key] != self.own.get(key):
-                with suppress(Unreadable):  # that matters only once a value lacks the field
-                    changed[field] = self.for_copies.decode(self.recorded[key])
-        return changed
+    def _decoded(self, encoded: Encoded) -> dict[type, dict[str, object]]:
+        found: dict[type, dict[str, object]] = {}
+        for kind, record in self.for_copies.declared.records.items():
+            found[kind] = {}
+            for field in record.defaults:
+                if data := encoded.get(key_of(kind.__name__, field)):
+                    with suppress(Unreadable):  # that matters only once a value lacks the field
+                        found[kind][field] = self.for_copies.decode(data)
+        return found
 
     def value_of(self, key: str, data: bytes, codec: Codec) -> object:
         """Decode a default that a value needs. Raises Unreadable."""
@@ -172,16 +173,8 @@ class Defaults:
 
     def first_values(self) -> dict[type, dict[str, object]]:
         """What old values have in each field, by class, as far as this node can read it."""
-        found: dict[type, dict[str, object]] = {}
-        for kind, record in self.for_copies.declared.records.items():
-            found[kind] = {}
-            for field in record.defaults:
-                key = key_of(kind.__name__, field)
-                source = self.own if key in self.provisional else self.recorded
-                if data := source.get(key) or self.own.get(key):
-                    with suppress(Unreadable):
-                        found[kind][field] = self.for_copies.decode(data)
-        return found
+        settled = {key: data for key, data in self.recorded.items() if key not in self.provisional}
+        return self._decoded(self.own | settled)
 
     def wait(self) -> Generator[LongWork[Any], None, bool]:
         """Pause until all defaults are decided. Returns whether the guesses were right."""
