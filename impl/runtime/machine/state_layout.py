@@ -14,6 +14,8 @@ from zlib import crc32
 from ionian.impl.runtime.machine.code_reader import Reach
 from ionian.impl.runtime.machine.defaults import Defaults, key_of
 
+_FLAGS = (bool, int)
+
 
 @dataclass(frozen=True)
 class Release:
@@ -32,7 +34,7 @@ class Release:
         """Read the class."""
         names = [name for name in dir(kind) if name == "__init__" or not name.startswith("__")]
         whole, snapshot = Reach([kind], names), Reach([kind], ["snapshot"])
-        flags = [item for item in whole.data.items() if type(item[1]) in (bool, int)]
+        flags = [(at, hash(value)) for at, value in whole.data.items() if type(value) in _FLAGS]
         return cls(
             words=frozenset(whole.words),
             checksum=_checksum([sorted(whole.uses), sorted(whole.words), sorted(flags)]),

@@ -104,5 +104,5 @@ def _caveat(one: Hashed, other: Hashed) -> str:
         fix = "to be sure, make snapshot() return plain values, and sets as sets"
         return f"equal states may give different snapshots here ({obstacle}); {fix}"
     if one.release != other.release:
-        return "their code differs too, so compare again after the upgrade"
+        return "their code or its global data differs too; if that is an upgrade, compare after it"
     return ""

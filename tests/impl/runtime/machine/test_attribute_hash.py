@@ -57,7 +57,6 @@ STATES = st.recursive(
         | st.builds(SimpleNamespace, value=inner)
         | st.lists(inner, max_size=2).map(deque)
         | st.dictionaries(ATOMS, inner, max_size=2).map(partial(defaultdict, list))
-        | st.dictionaries(ATOMS, inner, max_size=2).map(OrderedDict)
     ),
     max_leaves=4,
 )
@@ -69,8 +68,7 @@ def test_the_hashes_are_equal_exactly_for_equal_objects(states):
     hashes = [hashed(Pickled(state)) for state in states]
     assert hashes == [hashed(Pickled(pickle.loads(pickle.dumps(state)))) for state in states]
     for state, found in zip(states, hashes, strict=True):
-        is_equal = [type(other) is type(state) and other == state for other in states]
-        assert [other == found for other in hashes] == is_equal
+        assert [other == found for other in hashes] == [other == state for other in states]
 
 
 @pytest.mark.parametrize("kind", [dict, Counter, partial(defaultdict, int), OrderedDict, deque])

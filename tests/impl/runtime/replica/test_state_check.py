@@ -301,7 +301,7 @@ async def test_other_code_with_the_same_fields_excuses_nothing(virtual):
     await virtual[1].submit("even")
     await restart(virtual, Negating, 3)
     found = await virtual[3].compare_states()
-    assert (found.groups, "code differs too" in found.caveat) == (((1, 2), (3,)), True)
+    assert (found.groups, "an upgrade" in found.caveat) == (((1, 2), (3,)), True)
 
 
 @in_virtual_time
