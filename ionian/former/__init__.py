@@ -11,6 +11,7 @@ Help and the manual do not show these names. A renamed option is declared beside
 - `runs.py`, `simulated_runs.py`: the separate kinds of run of `refine impl`.
 - `scripted_runs.py`: its scripted runs that general rules have replaced.
 - `searches.py`, `refactor_check.py`: former interfaces of the searches and of `--against`.
+- `kernels.py`: former constants and helpers of the compiled loops.
 - `latency.py`, `native.py`, `suggestion.py`: what three former modules held.
 """
 

@@ -14,8 +14,12 @@ from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.breadth_first.buffers import Buffers
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+from ionian.model_check.explore.search.program import graph_kernel
+from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
+from ionian.model_check.explore.search.program.search_kernel import Edge
+from ionian.model_check.explore.search.program.workspace import Workspace
 from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
 from ionian.model_check.explore.search.storing.table import Hashes, Words
 from ionian.model_check.liveness import cycles
@@ -27,6 +31,7 @@ from ionian.spec.language import Protocol, State
 
 class _GraphProgram(Program):
     libraries = (cycles, *Program.libraries)
+    loops = (*Program.loops, graph_kernel)
 
 
 class GraphExplorer(Explorer):
@@ -44,47 +49,43 @@ class GraphExplorer(Explorer):
                 "the limit of the native engine"
             )
         super().__init__(protocol, options, fairness)
-        for b in self.buffers:
-            b.edges = np.zeros(1 << 21, np.uint64)
+        self._arena = Arena()
+        self._describer = self.new_worker(self._arena, Workspace)
         self.instances = instances(protocol, *temporal(protocol))
         self.states: list[tuple[Hashes, npt.NDArray[np.uint8]]] = []
-        self.edges: list[tuple[Hashes, int]] = []
+        self.edges: list[tuple[Words, int]] = []
         """The steps of each slice, with the number of the first state of its chunk."""
         self.edge_count = 0
         self.needed = 0
         """If the graph was given up: the memory that it would have needed, in bytes."""
-        self.without_value: tuple[Words, State] | None = None
+        self.without_value: tuple[int, State] | None = None
+        """The first expression of a predicate that is undefined, and the state."""
 
     def enter(self) -> None:
         """Also keep the initial states."""
         super().enter()
         self.states.append(self._describe(self.frontier[0].load()))
 
-    def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
+    def keep(self, b: Buffers, children: Positions, new: Chunk | None) -> None:
         """Also keep the steps and the new states of a slice."""
-        super().keep(b, children, found)
+        super().keep(b, children, new)
         if not self.needed:
-            self.edges.append((b.edges[: b.notes[kernel.EDGES]].copy(), self.base))
-            self.edge_count += int(b.notes[kernel.EDGES]) // 2
-            self.states += [] if found is None else [self._describe(found)]
+            edges = b.arena.view(b.worker.edges, b.worker.edge_count * Edge.SIZE)
+            self.edges.append((edges.copy(), self.base))
+            self.edge_count += b.worker.edge_count
+            self.states += [] if new is None else [self._describe(new)]
 
     def _describe(self, chunk: Chunk) -> tuple[Hashes, npt.NDArray[np.uint8]]:
         """The fingerprints of some states, and their rows of `Graph.truth`."""
-        hashes, truth, notes = (
-            np.zeros(chunk.count, np.uint64),
-            np.zeros((chunk.count, len(self.instances)), np.uint8),
-            self.notes_of_its_own(),
-        )
-        self.clear(notes)
+        hashes = np.zeros(chunk.count, np.uint64)
+        truth = np.zeros((chunk.count, len(self.instances)), np.uint8)
+        worker, states = self._describer, (chunk.rows, chunk.offsets)
+        worker.clear()
         with generating():
-            self.code.describe(chunk.rows, chunk.offsets, hashes, truth.reshape(-1), notes)
-        if notes[kernel.UNDEFINED] and self.without_value is None:
-            self.without_value = (
-                notes,
-                self.state_of(
-                    chunk.between(notes[kernel.NEXT_PARENT], notes[kernel.NEXT_PARENT] + 1).rows
-                ),
-            )
+            self.code.describe(self._arena.words, worker.address, *states, hashes, truth.ravel())
+        if worker.notes.undefined and self.without_value is None:
+            state = self.state_of(chunk.row(worker.next_parent))
+            self.without_value = worker.notes.undefined, state
         return hashes, truth
 
     def audit(self) -> None:
@@ -122,14 +123,17 @@ class GraphExplorer(Explorer):
             # The interpreter evaluates the same predicates in the same order, and raises the error.
             for instance in self.instances:
                 instance.truth(self.without_value[1])
-            raise self.undefined(*self.without_value)
+            raise self.undefined(self.without_value[0])
         hashes, truth = map(np.concatenate, zip(*self.states, strict=True))
         pairs = np.zeros(6 * len(hashes), np.uint64)
         self.code.number_states(hashes, pairs)
-        steps, ends = np.empty((3, self.edge_count), np.int32), np.array([0, self.edge_count])
+        steps = np.empty((3, self.edge_count), np.int32)
+        front, left = 0, self.edge_count
         while self.edges:
-            self.code.number_edges(*self.edges.pop(0), pairs, *steps, ends)
-        (sources, targets, labels), limits = steps[:, : ends[0]], steps[::2, ends[0] :].T
+            words, base = self.edges.pop(0)
+            front = self.code.number_edges(words, base, pairs, *steps, front, front + left)
+            left -= len(words) // Edge.SIZE
+        (sources, targets, labels), limits = steps[:, :front], steps[::2, front:].T
 
         def is_state(number: int, state: State) -> bool:
             return bool(self._describe(Chunk(*self.rows_of([state])))[0] == hashes[number])

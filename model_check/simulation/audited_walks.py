@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import itertools
 import random
 from dataclasses import dataclass
 
@@ -45,26 +44,25 @@ class _Rows:
 class _AuditedBatch(WalkBatch):
     """All batches run the same code, so the sample comes from the first."""
 
-    def __init__(self, engine: WalkEngine, task: Task, most_steps: int) -> None:
+    def __init__(self, engine: WalkEngine, task: Task, max_steps: int) -> None:
         self._kept: list[_Rows] = []
         self._chance = random.Random(SEED)
         self._pause = 0
-        super().__init__(engine, task, most_steps)
+        super().__init__(engine, task, max_steps)
 
     def run_walks(self, budget: int) -> bool:
-        steps = int(self.tally.steps)
+        steps = self.walk.step_count
         if steps < self._pause or not budget:
             return super().run_walks(min(budget, self._pause - steps))
-        if self.tally.length in (kernel.NONE, self.task.steps):
+        if self.walk.depth in (kernel.NONE, self.task.steps):
             lacks_room = super().run_walks(1)  # begins the next walk, if there is one
-            if self.tally.length != 0:
+            if self.walk.depth != 0:
                 return lacks_room
         before = self.present_row()
         if super().run_walks(1):
             return True
-        offsets = itertools.pairwise(self.successors.cand_at[: self.notes[kernel.ROWS] + 1])
-        successors = [self.successors.cand[start:end].copy() for start, end in offsets]
-        has_moved = self.tally.steps > steps
+        successors = self.arena.rows(self.walk.steps, self.walk.notes.rows)
+        has_moved = self.walk.step_count > steps
         self._kept.append(_Rows(before, successors, self.present_row() if has_moved else None))
         self._pause = steps + self._chance.randint(1, 1 + steps // _GAP)
         return False
@@ -74,7 +72,7 @@ class _AuditedBatch(WalkBatch):
         if met.is_unaudited:
             return
         # A step of a walk computes all successors. No reduction needs a share of the budget.
-        budget = Budget(int(self.enabled.sum()), share=3)
+        budget = Budget(sum(self.walk.enabled), share=3)
         reference = Reference(self.engine.protocol, self.engine.options, budget)
         sample = Sample[_Rows]()
         sample.offer(len(self._kept), self._kept.__getitem__)

@@ -164,14 +164,14 @@ def test_a_message_that_disables_a_step(monkeypatch, rejected, changed):
 
 @pytest.mark.parametrize("options", ["", "--symmetry", "--save {}/search"])
 def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
-    miscompile("fingerprint_of(cand, at, length - FIXED_WORDS, cand_tail[k])", "np.uint64(7)")
+    miscompile("fingerprint_of(after, at, left, Hash(hashes[k]))", "np.uint64(7)")
     caught(f"{PAXOS} {options.format(tmp_path)}", 4, "merges two different states")
 
 
 def test_a_state_that_is_lost(miscompile, caught):
     miscompile(
         "marks[i], extras[i]\n",
-        "marks[i], extras[i]\n            if cand_meta[k] >> 40: continue\n",
+        "marks[i], extras[i]\n            if worker.steps.origins[numbers[i]] >> 40: continue\n",
     )
     caught(PAXOS, 4, "has lost a successor")
 

@@ -96,7 +96,9 @@ MEMBERS: dict[str, dict[str, str]] = {
         "BoxWorker": "dialect=catalog_id looseness=relaxation",
     },
     f"{_SEARCH}.boxes.worker_pool": {"WorkerPool": "hire=start_workers"},
-    f"{_SEARCH}.breadth_first.buffers": {"Buffers": "found_print=found_hash own_print=own_hash"},
+    f"{_SEARCH}.breadth_first.buffers": {
+        "Buffers": "found_print=fingerprints found_hash=fingerprints"
+    },
     f"{_SEARCH}.breadth_first.on_disk": {"Resumable": "first_prints=first_fingerprints"},
     f"{_SEARCH}.covering.comparison": {"Comparison": "shadows=cover_masks"},
     f"{_SEARCH}.covering.message_masks": {"CoverMasks": "shadow=cover_mask"},

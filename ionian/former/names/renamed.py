@@ -193,7 +193,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explore.common.scope_lists": {"": "Ladder=ScopeList"},
     "model_check.explore.interpreted.random_walks": {"": "ENDLESS=UNLIMITED"},
-    "model_check.explore.interpreted.walk_guide": {"": "wear=visit_score"},
+    "model_check.explore.interpreted.walk_guide": {
+        "": "wear=visit_score",
+        "former.kernels": "tries",
+    },
     "model_check.explore.native": {
         "former.searches": "explore",
         "model_check.explore.search.breadth_first.reachability": "explore_for",
@@ -202,16 +205,25 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explore.native.compiling.kernel": {
         "model_check.explore.search.program.search_kernel": "* is_crowded=may_overflow",
+        "model_check.explore.search.program.graph_kernel": "describe",
+        "model_check.explore.search.program.walk_kernel": "note_witnesses seek_witnesses",
+        "model_check.explore.search.program.workspace": "length_at=tail_at",
+        "former.kernels": (
+            "ACCEPTED EDGES FOUND FOUND_END GENERATED MOSTLY_NEW NEXT_PARENT READ_AHEAD "
+            "STATE_BAD STATE_PROPERTY STEP_BAD STEP_PROPERTY"
+        ),
         "": "print_of=fingerprint_of move_prints=move_fingerprints",
     },
     "model_check.explore.native.compiling.lowering": {
         "model_check.explore.native.compiling.instructions": "text_of"
     },
     "model_check.explore.native.compiling.runtime": {
+        "model_check.explore.search.program.graph_kernel": "number_edges number_states pair_of",
+        "model_check.explore.search.program.walk_steps": "draw",
         "": (
             "print_at=fingerprint_at put_print=put_fingerprint holds_print=has_fingerprint "
             "insert_print=insert_fingerprint read_anew=volatile_read"
-        )
+        ),
     },
     "model_check.explore.native.generating.separable": {
         "model_check.explore.native.generating.symmetry": (
@@ -282,10 +294,12 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explore.search.covering.frontier": {"": "Waiting=Frontier"},
     "model_check.explore.search.covering.loops": {
+        "model_check.explore.native.compiling.kernel": "IDLE SENDING",
+        "model_check.explore.search.program.workspace": "note_step=note_failure",
         "": (
             "CROWD=MAX_PER_KEY shade=fill_cover_mask shaded=cover_bit_count "
-            "crowded_mark=overflow_mark MOST_PER_KEY=MAX_PER_KEY"
-        )
+            "crowded_mark=overflow_mark MOST_PER_KEY=MAX_PER_KEY mark_of=mark_row"
+        ),
     },
     "model_check.explore.search.covering.message_masks": {"": "Shadows=CoverMasks"},
     "model_check.explore.search.decision_diagrams.formulas": {"": "DOUBT=UNDECIDED"},
@@ -322,11 +336,16 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.program.engine": {
         "model_check.explore.search.storing.table": "* Prints=Hashes",
         "model_check.explore.search.program_source": "*",
+        "model_check.explore.search.program.workspace": "Batch=Rows",
+        "former.kernels": "doubled padded",
     },
     "model_check.explore.search.program.possible_deadlocks": {
         "": "MARK_DOUBTFUL_END=MARK_POSSIBLE_DEADLOCK doubtful_ends=possible_deadlocks"
     },
-    "model_check.explore.search.program.search_kernel": {"": "is_crowded=may_overflow"},
+    "model_check.explore.search.program.search_kernel": {
+        "": "is_crowded=may_overflow",
+        "model_check.explore.search.program.graph_kernel": "describe",
+    },
     "model_check.explore.search.program.walk_kernel": {"": "wander=run_walks"},
     "model_check.explore.search.program.wide_kernel": {
         "": "sieve_bits=bloom_bits fill_sieve=fill_bloom sift=probe_bloom"

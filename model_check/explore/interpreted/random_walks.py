@@ -38,7 +38,6 @@ from ionian.model_check.explore.interpreted.walk_guide import (
     note_value,
     plan_walk,
     planned,
-    tries,
     visit_score,
     watched,
     weighted_action,
@@ -108,9 +107,9 @@ class Task:
             return walked.stopped == time_is_up(self.max_time) and walked.walks > 0
         return not walked.stopped
 
-    def guide(self, protocol: Protocol) -> Guide:
-        """A new guide for these walks. Empty if their choices are uniform."""
-        return new_guide(protocol.ir, Draws(~self.seed).next()) if self.guided else []
+    def guide(self, protocol: Protocol) -> Guide | None:
+        """A new guide for these walks. None if their choices are uniform."""
+        return new_guide(protocol.ir, Draws(~self.seed).next()) if self.guided else None
 
 
 @dataclass
@@ -233,28 +232,27 @@ class Walker:
                 if move.position == wanted:
                     return move
         if self.guide:
-            return self._guided_step(
-                state, [moving.get(action.name, []) for action in self.protocol.ir.actions]
-            )
+            by_action = [moving.get(action.name, []) for action in self.protocol.ir.actions]
+            return self._guided_step(self.guide, state, by_action)
         return self._one_of(list(moving.values())[self.draws.below(len(moving))])
 
     def _one_of(self, steps: list[_Move]) -> _Move:
         return steps[self.draws.below(len(steps))]
 
-    def _guided_step(self, state: State, by_action: list[list[_Move]]) -> _Move:
+    def _guided_step(self, guide: Guide, state: State, by_action: list[list[_Move]]) -> _Move:
         """The best of a few drawn steps."""
-        guide, counts = self.guide, [len(steps) for steps in by_action]
+        counts = [len(steps) for steps in by_action]
         for number, mark in enumerate(self._marks(state)):
             note_value(guide, number, mark, self.path, len(self.path))
         note_actions(guide, counts, self.path, len(self.path))
         drawn = [
-            self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(tries(guide))
+            self._one_of(by_action[weighted_action(guide, counts)]) for _ in range(guide.tries)
         ]
-        return min(drawn, key=self._visit_score)
+        return min(drawn, key=lambda move: self._visit_score(guide, move))
 
-    def _visit_score(self, move: _Move) -> int:
+    def _visit_score(self, guide: Guide, move: _Move) -> int:
         marks = enumerate(self._marks(move.after))
-        return sum(visit_score(self.guide, number, mark) for number, mark in marks)
+        return sum(visit_score(guide, number, mark) for number, mark in marks)
 
     def _marks(self, state: State) -> list[int]:
         """A number for the value of each watched variable."""

@@ -8,7 +8,9 @@ import numpy as np
 
 from ionian.model_check.explore.interpreted.random_walks import Draws, Task, Walker, walk
 from ionian.model_check.explore.native.compiling.compiler import Entry
-from ionian.model_check.explore.native.compiling.runtime import draw
+from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.model_check.explore.native.records import Heap
+from ionian.model_check.explore.search.program.walk_steps import Walk, draw
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope
@@ -32,10 +34,15 @@ def test_the_generator_is_splitmix64():
     assert [draws.next() for _ in expected] == expected
 
 
+def draw_in(heap: Array[Word], count: Word) -> Word:
+    return draw(Walk(Heap(heap), 0), count)
+
+
 def test_both_engines_draw_the_same():
-    drawn = Entry(draw)
+    drawn = Entry(draw_in)
     for seed in (0, 1, -1, 2**63, 2**64 - 1, 2**70 + 5):
-        draws, state = Draws(seed), np.array([seed % 2**64], np.uint64)
+        draws, state = Draws(seed), np.zeros(Walk.SIZE, np.int64)
+        Walk(Heap(state), 0).seed(seed)
         counts = [1, 2, 3, 7, 1000, 2**31]
         assert [draws.below(n) for n in counts] == [drawn(state, n) for n in counts]
 

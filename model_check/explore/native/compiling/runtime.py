@@ -17,13 +17,7 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.native.kernel_types import (
-    Array,
-    FingerprintArray,
-    Hash,
-    Int32,
-    Word,
-)
+from ionian.model_check.explore.native.kernel_types import Array, FingerprintArray, Hash, Word
 
 TAG_SHIFT = 56
 """A word of a tail has the number of its variable from this bit on."""
@@ -313,64 +307,3 @@ def insert_fingerprint(
         return False
     put_fingerprint(table, place, value_hash, extra, wide)
     return True
-
-
-def number_states(hashes: Array[Hash], pairs: Array[Hash]) -> None:
-    """Fill a hash table with pairs of words: the fingerprint of each state, and its number."""
-    for k in range(hashes.size):
-        at = pair_of(pairs, hashes[k])
-        pairs[at], pairs[at + 1] = hashes[k], k
-
-
-def pair_of(pairs: Array[Hash], wanted: Hash) -> Word:
-    """The place of a fingerprint in the table of `number_states`.
-
-    A new fingerprint gets the empty place where it belongs.
-    """
-    at = 2 * home(wanted, pairs.size >> 1)
-    while pairs[at] != wanted and pairs[at] != 0:
-        at = at + 2 if at + 2 < pairs.size else 0
-    return at
-
-
-def number_edges(
-    edges: Array[Hash],
-    base: Word,
-    pairs: Array[Hash],
-    sources: Array[Int32],
-    targets: Array[Int32],
-    labels: Array[Int32],
-    ends: Array[Word],
-) -> Hash:
-    """Turn the `edges` of `kernel.py` into numbers.
-
-    Steps within the scope go to `ends[0]` and upwards, the others to below `ends[1]`.
-
-    It prefetches by reading ahead, and its result has no meaning.
-    """
-    front, back, ahead = ends[0], ends[1], _ZERO
-    for low in range(0, edges.size, 512):
-        high = min(low + 512, edges.size)
-        for k in range(low, high, 2):
-            ahead ^= pairs[2 * home(edges[k + 1], pairs.size >> 1)]
-        for k in range(low, high, 2):
-            meta, mark = Word(edges[k]), edges[k + 1]
-            if mark != 0:
-                at, front = front, front + 1
-            else:
-                at = back = back - 1
-            sources[at] = base + (meta >> 40)
-            targets[at] = pairs[pair_of(pairs, mark) + 1]
-            labels[at] = (meta >> 8 & 65535) - 1
-    ends[0], ends[1] = front, back
-    return ahead
-
-
-def draw(state: Array[Hash], count: Word) -> Word:
-    """A random number below `count`. `state[0]` is the state of the generator (splitmix64)."""
-    state[0] += _K1
-    z = state[0]
-    z = (z ^ (z >> Hash(30))) * Hash(0xBF58476D1CE4E5B9)
-    z = (z ^ (z >> Hash(27))) * Hash(0x94D049BB133111EB)
-    z = z ^ (z >> Hash(31))
-    return Word(((z >> _S32) * Hash(count)) >> _S32)

@@ -172,7 +172,7 @@ class ActionTranslator(Translator):
         """Add the finished row to the successors."""
         self._copy()
         self.writer.line(f"CO[k + 1] = c + {self.layout.fixed_words} + m")
-        self.writer.line("TH[k] = th")
+        self.writer.line("TH[k] = np.int64(th)")
         self.writer.line(f"CM[k] = {self._origin()}")
         self.writer.line(f"notes[{ROWS}] = k + 1")
         self.writer.line(f"notes[{WORDS}] = c + {self.layout.fixed_words} + m")

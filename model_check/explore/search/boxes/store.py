@@ -214,9 +214,8 @@ class Heap:
 
     def _describe_rows(self) -> None:
         engine, memory, program = self.engine, self.memory, self.engine.program
-        locality, notes = program.locality, engine.notes_of_its_own()
-        engine.clear(notes)
-        memory.notes = self.new_list(notes)
+        locality = program.locality
+        memory.notes = self.new_list(engine.first_notes)
         memory.base = self.new_list(engine.base & ~np.array(engine.mask(locality.sent)))
         memory.message_mask = self.new_list(engine.mask(locality.sent))
         memory.shared_mask = self.new_list(engine.mask(locality.shared))

@@ -15,7 +15,6 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.breadth_first.buffers import Buffers
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.storing.chunks import (
@@ -80,20 +79,20 @@ class DelayedExplorer(Explorer):
         """Differs between two searches if their steps or properties do."""
         return digest([self.program.source.encode(), repr(self.masks).encode()])
 
-    def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
+    def keep(self, b: Buffers, children: Positions, new: Chunk | None) -> None:
         """Keep what a worker has found until the end of the level.
 
         It goes to disk if there is a folder, and a third of the memory is in use.
         """
-        count, kept = int(b.notes[kernel.FOUND]), int(b.notes[kernel.ACCEPTED])
-        new = b.accepted[:count]
-        actions = b.found_meta[:count].astype(np.uint8)[new]
-        fingerprints = b.found_hash.view(FINGERPRINT)[:count][new]
-        last = Found(children, b.positions[:kept].copy(), actions, fingerprints, found)
-        if found is not None and self.options.save and memory.held() > self.memory_limit // 3:
+        count, kept = b.worker.candidate_count, b.worker.accepted_count
+        accepted = b.accepted[:count]
+        actions = b.arena.view(b.worker.candidates.origins, count).astype(np.uint8)[accepted]
+        fingerprints = b.fingerprints.view(FINGERPRINT)[:count][accepted]
+        last = Found(children, b.positions[:kept].copy(), actions, fingerprints, new)
+        if new is not None and self.options.save and memory.held() > self.memory_limit // 3:
             last.fingerprints = self._spill(fingerprints)
             last.rows = Spilled(
-                self._spill(found.rows), self._spill(np.diff(found.offsets).astype(np.int32))
+                self._spill(new.rows), self._spill(np.diff(new.offsets).astype(np.int32))
             )
         self.found.append(last)
 

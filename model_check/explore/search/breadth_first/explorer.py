@@ -27,15 +27,11 @@ from ionian.model_check.explore.common.contract import (
     ending_in_order,
 )
 from ionian.model_check.explore.common.estimate import estimate
-from ionian.model_check.explore.native.compiling import kernel
+from ionian.model_check.explore.native.compiling.kernel import FIRST_DEADLOCK, SCOPE_ENDS
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.breadth_first.buffers import RECENT, Buffers
 from ionian.model_check.explore.search.breadth_first.probe import Probe, Searched
-from ionian.model_check.explore.search.program.engine import (
-    PROGRESS_SECONDS,
-    BatchLimit,
-    Engine,
-)
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, BatchLimit, Engine
 from ionian.model_check.explore.search.program.possible_deadlocks import possible_deadlocks
 from ionian.model_check.explore.search.storing.chunks import (
     SLICE,
@@ -45,7 +41,7 @@ from ionian.model_check.explore.search.storing.chunks import (
     Spilled,
     coalesced,
 )
-from ionian.model_check.explore.search.storing.table import Hashes, Table, Words
+from ionian.model_check.explore.search.storing.table import Table, Words
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
 from ionian.model_check.shared.running.fairness import Fairness
@@ -61,11 +57,7 @@ class Explorer(Engine):
         began = time.perf_counter()
         super().__init__(protocol, options, fairness)
         self.workers = max(1, options.workers)
-        shape = len(self.actions), len(self.program.witnesses), self.wide
-        self.buffers = [
-            Buffers(self.notes_of_its_own(), self.tries_of_its_own(), *shape)
-            for _ in range(self.workers)
-        ]
+        self.buffers = [Buffers(self) for _ in range(self.workers)]
         self.compile(self._compile)
         self.compiled_for = self.code.compile_seconds
         self.links = Links()
@@ -92,46 +84,11 @@ class Explorer(Engine):
     def _compile(self) -> None:
         """Run every compiled function once on empty input."""
         self.table = Table(self.workers, self.code, self.wide)
-        b, empty, hashes = self.buffers[0], np.zeros(2, np.int64), self.table.hashes
-        self._expand(b, Chunk(empty, empty), 0, 0, hashes, 1, 1)
-        self.code.claim(b.found_hash, b.accepted, 0, hashes, 0, 1, 1, b.own, b.own_hash, b.notes)
-        self.code.absorb(
-            b.found,
-            b.found_at,
-            b.found_meta,
-            b.accepted,
-            0,
-            0,
-            np.zeros(1, np.uint16),
-            b.positions,
-            b.notes,
-            b.new,
-            b.seen,
-        )
-        self.code.enter(empty, empty, 0, hashes, 1, 1, b.accepted, b.found_meta)
-
-    def _reset(self, b: Buffers) -> None:
-        """Reset a worker's buffers for the next slice."""
-        self.clear(b.notes)
-        b.recent[:] = 0
-        b.evaluated[:] = 0
-        b.enabled[:] = 0
-
-    def _expand(
-        self,
-        b: Buffers,
-        chunk: Chunk,
-        low: int,
-        high: int,
-        table: Hashes,
-        shards: int,
-        shard_size: int,
-    ) -> None:
-        self.code.expand(
-            chunk.rows, chunk.offsets, low, high, b.cand, b.cand_at, b.cand_tail, b.cand_meta,
-            b.found, b.found_at, b.found_hash, b.found_meta, b.recent,
-            table, shards, shard_size, b.notes, b.evaluated, b.saved, b.enabled, b.seen, b.edges,
-        )  # fmt: skip
+        buffers, nothing = self.buffers[0], Chunk(*self.rows_of([]))
+        buffers.expand(nothing, 0, 0, self.table)
+        buffers.claim(0, self.table)
+        buffers.absorb(0, 0)
+        buffers.enter(nothing, self.table)
 
     def run(self) -> Outcome:
         """Explore level by level, up to the last new state, a violation or a limit."""
@@ -158,7 +115,6 @@ class Explorer(Engine):
         searched = Searched(
             engine=self,
             buffers=self.buffers[0],
-            expand_one=self.expand_one,
             table=self.table,
             sample=self.sample,
             frontier=self.frontier,
@@ -167,36 +123,16 @@ class Explorer(Engine):
         )
         return Probe(searched)
 
-    def expand_one(self, chunk: Chunk, table: Table) -> bool:
-        """Leave the steps of one state in the first worker's buffers.
-
-        Returns whether these are too small.
-        """
-        b = self.buffers[0]
-        self._reset(b)
-        self._expand(b, chunk, 0, 1, table.hashes, table.shards, table.shard_size)
-        return bool(b.notes[kernel.FULL])
-
     def seconds(self) -> float:
         """The time spent exploring."""
         return time.perf_counter() - self.began
 
     def visited(self, state: State) -> bool:
         """Whether the table holds a state's fingerprint."""
-        row = self.layout.pack(self.program.reduction.forget(state))
+        row = np.array(self.layout.pack(self.program.reduction.forget(state)), np.int64)
         # If the table already has the fingerprint, `enter` does not accept the state.
-        fresh, meta = np.ones(1, np.bool_), np.zeros(1, np.int64)
-        self.code.enter(
-            np.array(row, np.int64),
-            np.array([0, len(row)], np.int64),
-            1,
-            self.table.hashes,
-            self.workers,
-            self.table.shard_size,
-            fresh,
-            meta,
-        )
-        return not fresh[0]
+        self.buffers[0].enter(Chunk(row, np.array([0, len(row)])), self.table)
+        return not self.buffers[0].accepted[0]
 
     def _has_work(self) -> bool:
         """Whether another level must be expanded."""
@@ -237,56 +173,29 @@ class Explorer(Engine):
                 if self.options.start is None
                 else list(self.options.start)
             )
-        flat, offsets = self.rows_of([self.program.reduction.forget(s) for s in states])
-        count, b = len(states), self.buffers[0]
-        while len(b.accepted) < count:
-            b.grow()
-        self._reset(b)
-        self.table.room_for(count, self.side_by_side)
-        self.code.enter(
-            flat,
-            offsets,
-            count,
-            self.table.hashes,
-            self.workers,
-            self.table.shard_size,
-            b.accepted,
-            b.found_meta,
-        )
-        self.first_numbers = [i for i, a in enumerate(b.accepted[:count]) if a]
-        self.code.absorb(
-            flat,
-            offsets,
-            b.found_meta,
-            b.accepted,
-            count,
-            0,
-            np.zeros(count, np.uint16),
-            b.positions,
-            b.notes,
-            b.new,
-            b.seen,
-        )
-        if b.notes[kernel.UNDEFINED]:
+        initial = Chunk(*self.rows_of([self.program.reduction.forget(s) for s in states]))
+        b = self.buffers[0]
+        self.table.room_for(initial.count, self.side_by_side)
+        b.enter(initial, self.table)
+        self.first_numbers = np.flatnonzero(b.accepted[: initial.count]).tolist()
+        _, distinct = b.absorb(0, 1)
+        if b.worker.notes.undefined:
             self.interpret(tuple(states), 0)
-        kept = int(b.notes[kernel.ACCEPTED])
-        b.accepted[:] = True
-        self.outcome.distinct_states = self.links.first = self.table.count = kept
-        self.outcome.levels = [kept]
-        self.frontier = [Chunk(flat[: offsets[kept]], offsets[: kept + 1])]
+        self.outcome.distinct_states = self.links.first = self.table.count = distinct.count
+        self.outcome.levels = [distinct.count]
+        self.frontier = [distinct]
         self._witnesses(0)
-        found = self.bad(b.notes)
-        if found is not None:
-            self.outcome.violation = Violation(found[1], (found[0],))
+        if bad := self.bad(b.worker):
+            self.outcome.violation = Violation(bad[1], (bad[0],))
 
     # --- methods that the searches on disk and for liveness override
 
-    def keep(self, b: Buffers, children: Positions, found: Chunk | None) -> None:
+    def keep(self, b: Buffers, children: Positions, new: Chunk | None) -> None:
         """Keep the new states that a worker found in a slice, and each parent's child count."""
         self.links.children.append(children)
-        self.links.positions.append(b.positions[: int(b.notes[kernel.ACCEPTED])].copy())
-        if found is not None:
-            self.following.append(found)
+        self.links.positions.append(b.positions[: b.worker.accepted_count].copy())
+        if new is not None:
+            self.following.append(new)
 
     def end_level(self) -> None:
         """Make the states found the next level."""
@@ -304,7 +213,7 @@ class Explorer(Engine):
 
     def reserve(self) -> int:
         """The bytes that the next slice may add."""
-        return self.table.growth_for(self._most_found()) + self.added
+        return self.table.growth_for(self._max_candidates()) + self.added
 
     def make_room(self, needed: int) -> None:
         """The next slice needs more memory than the limit."""
@@ -339,112 +248,60 @@ class Explorer(Engine):
 
         Returns the first parent that was not processed.
         """
-        bounds = np.array(
-            [low + (high - low) * w // self.workers for w in range(self.workers + 1)], np.int64
-        )
+        bounds = [low + (high - low) * w // self.workers for w in range(self.workers + 1)]
         if self.workers == 1:
-            self.table.room_for(self._most_found(), self.side_by_side)
-        table = self.table
+            self.table.room_for(self._max_candidates(), self.side_by_side)
 
         def expand(w: int) -> None:
-            self._reset(self.buffers[w])
-            self.buffers[w].notes[kernel.MOSTLY_NEW] = self.mostly_new
-            self._expand(
-                self.buffers[w],
-                chunk,
-                int(bounds[w]),
-                int(bounds[w + 1]),
-                table.hashes,
-                table.shards,
-                table.shard_size,
-            )
-            self.buffers[w].accepted[: self.buffers[w].notes[kernel.FOUND]] = True
+            self.buffers[w].expand(chunk, bounds[w], bounds[w + 1], self.table, self.mostly_new)
 
         self.side_by_side(expand)
-        used = []
-        done = low
         self._raise_undefined(self.buffers, chunk, low)
         for b in self.buffers:
-            self.refuse_many_steps(b.notes)
-        for w, b in enumerate(self.buffers):
+            self.refuse_many_steps(b.worker)
+        # After a worker that has stopped early, the work of the others is discarded.
+        used = []
+        for b, end in zip(self.buffers, bounds[1:], strict=True):
             used.append(b)
-            done = int(b.notes[kernel.NEXT_PARENT])
-            if done < bounds[w + 1]:
+            if b.worker.next_parent < end:
                 break
+        done = used[-1].worker.next_parent
         if self.workers > 1:
             self._claim(used)
-        self._absorb(used, bounds, chunk, done)
+        self._absorb(used, [*bounds[: len(used)], done], chunk)
         return done
 
     def _claim(self, used: list[Buffers]) -> None:
-        """Phase 2: each worker enters the found states of its own shard into the table."""
-        table = self.table
-        table.room_for(self._most_found(), self.side_by_side)
+        """Phase 2: each worker enters the candidates of its own shard into the table."""
+        self.table.room_for(self._max_candidates(), self.side_by_side)
 
         def claim(shard: int) -> None:
-            mine = self.buffers[shard]
             for b in used:
-                count = int(b.notes[kernel.FOUND])
-                self.code.claim(
-                    b.found_hash,
-                    b.accepted,
-                    count,
-                    table.hashes,
-                    shard,
-                    table.shards,
-                    table.shard_size,
-                    mine.own,
-                    mine.own_hash,
-                    mine.notes,
-                )
+                b.claim(shard, self.table)
 
         self.side_by_side(claim)
 
-    def _absorb(self, used: list[Buffers], bounds: Words, chunk: Chunk, done: int) -> None:
-        children = [
-            np.zeros(min(int(bounds[w + 1]), done) - int(bounds[w]), np.uint16)
-            for w in range(len(used))
-        ]
-        made: list[Chunk | None] = [None] * len(used)
+    def _absorb(self, used: list[Buffers], bounds: list[int], chunk: Chunk) -> None:
+        """Phase 3. Worker w has expanded the parents from `bounds[w]` up to `bounds[w + 1]`."""
+        results: dict[int, tuple[Positions, Chunk]] = {}
 
         def absorb(w: int) -> None:
-            if w >= len(used):
-                return
-            b = used[w]
-            b.new[:] = 0
-            count, low = int(b.notes[kernel.FOUND]), int(bounds[w])
-            self.code.absorb(
-                b.found,
-                b.found_at,
-                b.found_meta,
-                b.accepted,
-                count,
-                low,
-                children[w],
-                b.positions,
-                b.notes,
-                b.new,
-                b.seen,
-            )
-            kept = int(b.notes[kernel.ACCEPTED])
-            if kept:
-                made[w] = Chunk(b.found[: b.found_at[kept]].copy(), b.found_at[: kept + 1].copy())
+            if w < len(used):
+                results[w] = used[w].absorb(bounds[w], bounds[w + 1])
 
         self.side_by_side(absorb)
-        self._raise_undefined(used, chunk, int(bounds[0]))
+        self._raise_undefined(used, chunk, bounds[0])
         for w, b in enumerate(used):
-            kept = int(b.notes[kernel.ACCEPTED])
-            self.keep(b, children[w], made[w])
-            self.outcome.distinct_states += kept
-            self.table.count += kept
-            self.mostly_new &= bool(
-                b.notes[kernel.FOUND] < RECENT or 2 * kept > b.notes[kernel.FOUND]
-            )
-            self.outcome.generated_states += int(b.notes[kernel.GENERATED])
+            (children, new), candidates = results[w], b.worker.candidate_count
+            self.keep(b, children, new if new.count else None)
+            self.outcome.distinct_states += new.count
+            self.table.count += new.count
+            self.mostly_new &= candidates < RECENT or 2 * new.count > candidates
+            self.outcome.generated_states += b.worker.generated
             for name in ("evaluated", "enabled", "new"):
                 self.totals[name] += getattr(b, name)
-            self._note_violation(b, chunk, int(bounds[w]))
-        self.added = sum(part.nbytes for part in made if part is not None)
+            self._note_violation(b, chunk, bounds[w])
+        self.added = sum(new.nbytes for _, new in results.values())
         self._witnesses(self.outcome.depth + 1)
 
     def _note_violation(self, b: Buffers, chunk: Chunk, low: int) -> None:
@@ -455,11 +312,11 @@ class Explorer(Engine):
         stuck = self._first_deadlock(b, chunk, low)
         if self.violated is not None:
             return
-        found = self.bad(b.notes)
-        if stuck >= 0 and (found is None or stuck < found[0] >> 16):
+        bad = self.bad(b.worker)
+        if stuck >= 0 and (bad is None or stuck < bad[0] >> 16):
             self.violated = DEADLOCK, self.base + stuck, ()
-        elif found is not None:
-            where, name = found
+        elif bad is not None:
+            where, name = bad
             self.violated = name, self.base + (where >> 16), (where & 65535,)
 
     def _first_deadlock(self, b: Buffers, chunk: Chunk, low: int) -> int:
@@ -467,11 +324,13 @@ class Explorer(Engine):
 
         CPython decides whether a marked state is a deadlock, or ends only because of the scope.
         """
-        stuck = [int(b.evaluated[-1]) - 1] if b.evaluated[-1] else []
-        if self.program.doubtful and b.evaluated[-2]:
-            for parent in possible_deadlocks(b.notes, low, int(b.notes[kernel.NEXT_PARENT])):
+        first = int(b.evaluated[FIRST_DEADLOCK])
+        stuck = [first - 1] if first else []
+        if self.program.doubtful and b.evaluated[SCOPE_ENDS]:
+            marks = b.arena.view(b.worker.possible_deadlocks)
+            for parent in possible_deadlocks(marks, low, b.worker.next_parent):
                 if is_deadlock(self.protocol, self.state_of(chunk.row(parent))):
-                    self.totals["evaluated"][-2] -= 1
+                    self.totals["evaluated"][SCOPE_ENDS] -= 1
                     stuck.append(parent)
         return min(stuck, default=-1)
 
@@ -480,13 +339,12 @@ class Explorer(Engine):
 
         The interpreter finds the first one among the slice's parents, and produces the message.
         """
-        found = next((b for b in used if b.notes[kernel.UNDEFINED]), None)
-        if found is None:
+        failed = next((b.worker for b in used if b.worker.notes.undefined), None)
+        if failed is None:
             return
-        for parent in range(low, int(found.notes[kernel.NEXT_PARENT]) + 1):
-            state = self.state_of(chunk.rows[chunk.offsets[parent] : chunk.offsets[parent + 1]])
-            self.interpret((state,), 1)
-        raise self.undefined(found.notes, state)
+        for parent in range(low, failed.next_parent + 1):
+            self.interpret((self.state_of(chunk.row(parent)),), 1)
+        raise self.undefined(failed.notes.undefined)
 
     def _witnesses(self, depth: int) -> None:
         seen = (
@@ -540,20 +398,18 @@ class Explorer(Engine):
                 )
             )
 
-    def _most_found(self) -> int:
+    def _max_candidates(self) -> int:
         """The number of fingerprints that the next slice may enter.
 
         With one worker, it is what fits the buffers. With several, it is what the last slice found.
         """
-        return (
-            len(self.buffers[0].found_meta)
-            if self.workers == 1
-            else sum(int(b.notes[kernel.FOUND]) for b in self.buffers)
-        )
+        if self.workers == 1:
+            return self.buffers[0].worker.candidates.row_room
+        return sum(b.worker.candidate_count for b in self.buffers)
 
     def report(self) -> None:
         """Complete the outcome: coverage, and the path to the violation."""
-        self.outcome.scope_ends = int(self.totals["evaluated"][-2])
+        self.outcome.scope_ends = int(self.totals["evaluated"][SCOPE_ENDS])
         self.outcome.left_scope = self.left_scope(self.totals["evaluated"])
         self.outcome.coverage = self.coverage(
             *(self.totals[kind] for kind in ("evaluated", "enabled", "new"))

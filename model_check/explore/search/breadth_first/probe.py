@@ -11,12 +11,12 @@ from dataclasses import dataclass
 import numpy as np
 
 from ionian.model_check.explore.common.contract import AuditError
-from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.compiled import CompiledAudit, Expansion, Successor
 from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import Budget, Sample
 from ionian.model_check.explore.search.breadth_first.buffers import Buffers
 from ionian.model_check.explore.search.program.engine import Engine
+from ionian.model_check.explore.search.program.workspace import action_of, label_of
 from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
 from ionian.model_check.explore.search.storing.table import Table, Words
 from ionian.model_check.shared.running.fairness import Fairness
@@ -29,8 +29,6 @@ class Searched:
 
     engine: Engine
     buffers: Buffers
-    expand_one: Callable[[Chunk, Table], bool]
-    """Leaves the steps of one state in the buffers. Returns whether these are too small."""
     table: Table
     sample: Sample[Words]
     frontier: Sequence[Chunk | Spilled]
@@ -91,27 +89,29 @@ class Probe:
         chunk = Chunk(row, np.array([0, len(row)], np.int64))
         table = self._empty if self.engine.wide else self.searched.table
         self.budget.spend(200)
-        while self.searched.expand_one(chunk, table):
+        self.buffers.expand(chunk, 0, 1, table)
+        while self.buffers.worker.notes.is_full:
             self.buffers.grow()
+            self.buffers.expand(chunk, 0, 1, table)
 
     def _demand_visited(self, state: State) -> None:
         """The table must have all successors, unless disks or other machines hold a part of it."""
-        if self.buffers.notes[kernel.FOUND] and not self.engine.wide:
+        if self.buffers.worker.candidate_count and not self.engine.wide:
             raise AuditError.at(state, "the search has lost a successor of a state")
 
     def _expansion(self, row: Words) -> Expansion:
         self._expand(row)
-        b = self.buffers
-        found = Expansion([], {}, set())
-        for k in range(b.notes[kernel.ROWS]):
-            meta = int(b.cand_meta[k])
-            condition = (meta >> 8 & 65535) - 1
-            words = b.cand[b.cand_at[k] : b.cand_at[k + 1]]
+        arena, worker = self.buffers.arena, self.buffers.worker
+        steps, count, expansion = worker.steps, worker.notes.rows, Expansion([], {}, set())
+        origins = arena.view(steps.origins, count).tolist()
+        fingerprints = arena.view(steps.hashes, count).view(np.uint64).tolist()
+        for k, words in enumerate(arena.rows(steps, count)):
+            action, condition = self.engine.actions[action_of(origins[k])], label_of(origins[k]) - 1
             if self.searched.fairness is not None and not len(words):
-                found.leaving.add(condition)
+                expansion.leaving.add(condition)
                 continue
             after = self._state_of(words)
-            found.successors.append(Successor(self.engine.actions[meta & 255], condition, after))
-            if b.cand_tail[k]:
-                found.fingerprints[after] = int(b.cand_tail[k])
-        return found
+            expansion.successors.append(Successor(action, condition, after))
+            if fingerprints[k]:
+                expansion.fingerprints[after] = fingerprints[k]
+        return expansion

@@ -55,12 +55,13 @@ def certificate_of_covering(search: CoveringSearch) -> Certificate:
     offsets = np.sort(np.concatenate([table[table != 0] for table in tables]))
     lengths = np.full_like(offsets, len(messages) // 64 + 1 + layout.fixed_words)
     if any(slot.variable.name not in names for slot in layout.tagged):
-        lengths += search.kept.words[offsets - 1] >> 33
+        lengths += search.kept.shapes(offsets) >> 33
     entries = np.cumsum(lengths + 1) - lengths
     data = np.zeros(len(lengths) + lengths.sum(), np.int64)
+    notes = search.arena.view(search.workers[0].notes.array, len(search.first_notes))
 
     def export(start: int) -> None:
-        part, notes = slice(start, start + _STATES_PER_CALL), search.workers[0].notes
+        part = slice(start, start + _STATES_PER_CALL)
         search.code.export_states(
             search.kept.words, offsets[part], codes, notes, data, entries[part]
         )
@@ -79,7 +80,7 @@ def _sent(search: CoveringSearch) -> Iterator[_Message]:
         for message in state[name]:
             yield _Message(name, layout.encode(layout.slots[name].member, message))
     for worker in search.workers:
-        table = worker.notes[search.program.sent_table :][:SENT_SLOTS]
+        table = search.arena.view(worker.notes.array[search.program.sent_table :], SENT_SLOTS)
         for word in table[table != 0].tolist():
             yield _Message(names[(word >> TAG_SHIFT) - 1], word & (1 << TAG_SHIFT) - 1)
     for receipt in itertools.chain(*reduction.receipts.values()):

@@ -3,9 +3,9 @@
 `kept` has the rows of all states. Each row is preceded by its cover masks (`message_masks.py`), and
 the fields of a `KeptRow`. The generated functions get a row as that array and an offset.
 
-A place of a worker's `table` is key << 32 | offset; a retired state leaves the offset 0. For a
-successor, `marks` has key << 32 | order, or 0 if it needs no lookup. `meta` is as in `kernel.py`,
-with the ties of the order in place of the label.
+A slot of a worker's `table` is key << 32 | offset; a retired state leaves the offset 0. The *mark*
+of a successor is key << 32 | the order of its elements, or 0 if it needs no lookup. It is stored as
+the hash of its row. The label in its origin holds the ties of that order.
 """
 
 from __future__ import annotations
@@ -15,28 +15,12 @@ from collections.abc import Callable
 import numpy as np
 
 from ionian.model_check.explore.native.compiling.kernel import (
-    ACCEPTED,
-    EDGES,
     FIXED_WORDS,
-    FULL,
-    GENERATED,
     MAX_SUCCESSORS,
-    NEXT_PARENT,
     NONE,
-    POSITION,
-    ROWS,
-    STATE_BAD,
-    STATE_PROPERTY,
-    STEP_BAD,
-    STEP_PROPERTY,
-    UNDEFINED,
-    WORDS,
-    check_state,
     check_step,
-    expandable,
     fingerprint_of,
     forget,
-    successors,
 )
 from ionian.model_check.explore.native.compiling.runtime import (
     copy_words,
@@ -47,13 +31,23 @@ from ionian.model_check.explore.native.compiling.runtime import (
     tail_insert,
 )
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
-from ionian.model_check.explore.native.records import Heap, Items
+from ionian.model_check.explore.native.records import Heap, Items, List, Record, array_of, inline
+from ionian.model_check.explore.search.program.workspace import (
+    Rows,
+    Workspace,
+    append_steps,
+    is_expandable,
+    label_of,
+    note_failure,
+    parent_of,
+    position_of,
+    tail_in,
+    violated_in_state,
+    violated_in_step,
+)
 
 RETIRED = 1 << 32
 HALF = 0xFFFFFFFF
-# Two notes have other meanings here: the origin of a step that changes nothing, and whether only
-# the steps that send are wanted.
-IDLE, SENDING = EDGES, ACCEPTED
 BLOCK = 1 << 19
 GROWTH = 4096
 """The maximum number of words that saturation adds to a row.
@@ -75,22 +69,7 @@ within: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]]
 covered: Callable[
     [Array[Word], Word, Word, Array[Word], Word, Word, Array[Word], Word, Word, Word], bool
 ] = generated
-saturate: Callable[
-    [
-        Array[Word],
-        Word,
-        Word,
-        Array[Word],
-        Array[Word],
-        Array[Hash],
-        Array[Word],
-        Array[Word],
-        Array[Word],
-        Array[Word],
-        Array[Word],
-    ],
-    Word,
-] = generated
+saturate: Callable[[Workspace, Array[Word], Word, Word], Word] = generated
 
 
 class KeptRow(Items[Word]):
@@ -104,7 +83,7 @@ class KeptRow(Items[Word]):
     """The offset of its parent << 16 | the position of the step. Initial state i has parent ~i."""
 
 
-class Cursor(Heap):
+class Cursor(Record):
     """How far a worker has come: in its block of `kept`, its table, and the successors it owns."""
 
     end: Word
@@ -112,8 +91,23 @@ class Cursor(Heap):
     spare: Word
     """Its next block, or NONE."""
     taken: Word
-    owned: Word
     decided: Word
+
+
+class Coverer(Workspace):
+    """The memory of a worker. All workers are in one heap. Their `steps` serve saturation."""
+
+    successors: Rows
+    """Those of the round, which all workers share."""
+    part: Rows = inline()
+    """The same buffer, with room only up to the end of this worker's part."""
+    first_row: Word
+    end_row: Word
+    """It has written the rows first_row..end_row-1 in phase 1."""
+    workers: List[Coverer]
+    sends: List[Word]
+    """The steps of each action that saturation has taken."""
+    cursor: Cursor = inline()
 
 
 def tail_of(kept: Array[Word], at: Word) -> Word:
@@ -127,27 +121,20 @@ def set_header(kept: Array[Word], at: Word, link: Word, tail: Word, mark: Hash) 
     row.link, row.shape = link, tail << 33 | Word(mark & HALF)
 
 
-def mark_of(rows: Array[Word], start: Word, tail: Word) -> tuple[Hash, Word]:
-    """The mark of a row, and the ties of its order."""
-    key, order, ties = key_of(rows, start, tail)
-    return max(key >> 32, 1) << 32 | Hash(order), ties
+def mark_row(steps: Rows, k: Word) -> None:
+    """Compute the mark of a successor, and the ties of its order."""
+    rows = array_of(steps.words, steps.word_room)
+    key, order, ties = key_of(rows, steps.starts[k], tail_in(steps, k))
+    steps.hashes[k] = Word(max(key >> 32, 1) << 32 | Hash(order))
+    steps.origins[k] |= ties << 8
 
 
-def note_step(
-    kept: Array[Word],
-    at: Word,
-    tail: Word,
-    rows: Array[Word],
-    start: Word,
-    more: Word,
-    origin: Word,
-    notes: Array[Word],
-    seen: Array[Word],
-) -> None:
-    """Check a step, and note it if it is the first bad one."""
-    bad = check_step(kept, at, tail, rows, start, more, notes, seen)
-    if bad != NONE and (notes[STEP_BAD] == NONE or origin < notes[STEP_BAD]):
-        notes[STEP_BAD], notes[STEP_PROPERTY] = origin, bad
+def violated_in_stutter(worker: Coverer, kept: Array[Word], at: Word, tail: Word) -> Word:
+    """The number of the first property that a step violates if it keeps the core, or NONE."""
+    notes = array_of(worker.notes.array, worker.notes.size)
+    return check_step(
+        kept, at, tail, kept, at, tail, notes, array_of(worker.seen, worker.seen.count)
+    )
 
 
 def has_all(rows: Array[Word], start: Word, tail: Word, other: Word, length: Word) -> bool:
@@ -161,87 +148,68 @@ def has_all(rows: Array[Word], start: Word, tail: Word, other: Word, length: Wor
 
 
 def mark_steps(
-    kept: Array[Word],
-    at: Word,
-    tail: Word,
-    first: Word,
-    cand: Array[Word],
-    cand_at: Array[Word],
-    marks: Array[Hash],
-    meta: Array[Word],
-    siblings: Array[Word],
-    notes: Array[Word],
-    seen: Array[Word],
+    worker: Coverer, kept: Array[Word], at: Word, tail: Word, first: Word, siblings: Array[Word]
 ) -> None:
     """Check the steps of a state, which are the rows from `first` on, and mark them.
 
     Several steps often lead to one core. `siblings` has the last row for each hash, plus 1.
     """
-    for k in range(first, notes[ROWS]):
-        start = cand_at[k]
-        more = cand_at[k + 1] - start - FIXED_WORDS
+    steps, notes = worker.part, array_of(worker.notes.array, worker.notes.size)
+    rows, marks, origins = array_of(steps.words, steps.word_room), steps.hashes, steps.origins
+    for k in range(first, worker.notes.rows):
+        start, length = steps.starts[k], tail_in(steps, k)
         marks[k] = 0
-        if same_core(cand, start, more, kept, at, tail):
-            notes[IDLE] = meta[k]
-            if within(cand, start, more, kept, at, tail, notes):
+        if same_core(rows, start, length, kept, at, tail):
+            worker.notes.idle_step = origins[k]
+            if within(rows, start, length, kept, at, tail, notes):
                 continue
-        spot = home(core_hash(cand, start), SIBLINGS)
-        j = siblings[spot] - 1
-        other = cand_at[max(j, first)]
-        length = cand_at[max(j, first) + 1] - other - FIXED_WORDS
-        if j < first or not same_core(cand, start, more, cand, other, length):
-            note_step(kept, at, tail, cand, start, more, meta[k], notes, seen)
-            marks[k], ties = mark_of(cand, start, more)
-        elif has_all(cand, other, length, start, more):
+        slot = home(core_hash(rows, start), SIBLINGS)
+        j = siblings[slot] - 1
+        other, other_length = steps.starts[max(j, first)], tail_in(steps, max(j, first))
+        if j < first or not same_core(rows, start, length, rows, other, other_length):
+            violated = violated_in_step(worker, kept, at, tail, steps, k)
+            note_failure(worker.bad_step, origins[k], violated)
+            mark_row(steps, k)
+        elif has_all(rows, other, other_length, start, length):
             continue
         else:
-            marks[k], ties = marks[j], meta[j] >> 8 & 255
-            if has_all(cand, start, more, other, length):
+            marks[k] = marks[j]
+            origins[k] |= label_of(origins[j]) << 8
+            if has_all(rows, start, length, other, other_length):
                 marks[j] = 0
-        meta[k] |= ties << 8
-        siblings[spot] = k + 1
-    if notes[IDLE] != NONE:
-        note_step(kept, at, tail, kept, at, tail, notes[IDLE], notes, seen)
+        siblings[slot] = k + 1
+    if worker.notes.idle_step != NONE:
+        violated = violated_in_stutter(worker, kept, at, tail)
+        note_failure(worker.bad_step, worker.notes.idle_step, violated)
 
 
 def expand_part(
-    parents: Array[Word],
-    low: Word,
-    high: Word,
-    kept: Array[Word],
-    cand: Array[Word],
-    cand_at: Array[Word],
-    marks: Array[Hash],
-    meta: Array[Word],
-    notes: Array[Word],
-    counts: Array[Word],
-    seen: Array[Word],
+    heap: Array[Word], address: Word, parents: Array[Word], low: Word, high: Word, kept: Array[Word]
 ) -> None:
-    """Phase 1 for the parents low..high-1. The rows from `notes[ROWS]` on are this worker's."""
-    siblings = np.zeros(SIBLINGS, np.int64)
+    """Phase 1 for the parents low..high-1."""
+    worker = Coverer(Heap(heap), address)
+    notes, siblings = worker.notes, np.zeros(SIBLINGS, np.int64)
     for p in range(low, high):
         if p + 2 < high:
             prefetch_row(kept, parents[p + 2])
         at = parents[p]
         tail = tail_of(kept, at)
-        notes[NEXT_PARENT] = p
-        if expandable(kept, at, tail, notes):
-            first = notes[ROWS]
-            notes[POSITION], notes[IDLE] = 0, NONE
-            successors(kept, at, tail, Hash(0), p, cand, cand_at, marks, meta, notes, counts)
-            notes[GENERATED] += notes[POSITION]
-            mark_steps(kept, at, tail, first, cand, cand_at, marks, meta, siblings, notes, seen)
-        if notes[FULL] != 0 or notes[UNDEFINED] != 0 or notes[POSITION] > MAX_SUCCESSORS:
+        worker.next_parent = p
+        if is_expandable(worker, kept, at, tail):
+            first, notes.idle_step = notes.rows, NONE
+            append_steps(worker, worker.part, kept, at, tail, Hash(0), p)
+            worker.generated += notes.position
+            mark_steps(worker, kept, at, tail, first, siblings)
+        if notes.is_full or notes.undefined or notes.position > MAX_SUCCESSORS:
             return
 
 
-def mark_initial(
-    count: Word, cand: Array[Word], cand_at: Array[Word], marks: Array[Hash], meta: Array[Word]
-) -> None:
+def mark_initial(heap: Array[Word], address: Word, count: Word) -> None:
     """Mark initial states, as if each were the only successor of its parent."""
+    states = Rows(Heap(heap), address)
     for k in range(count):
-        marks[k], ties = mark_of(cand, cand_at[k], cand_at[k + 1] - cand_at[k] - FIXED_WORDS)
-        meta[k] = k << 40 | ties << 8
+        states.origins[k] = k << 40
+        mark_row(states, k)
 
 
 def prefetch_row(rows: Array[Word], at: Word) -> None:
@@ -265,57 +233,47 @@ def tail_near(
 
 
 def add_sent(
-    kept: Array[Word],
-    at: Word,
-    tail: Word,
-    most: Word,
-    sent: Array[Word],
-    sent_at: Array[Word],
-    notes: Array[Word],
-    seen: Array[Word],
+    worker: Coverer, kept: Array[Word], at: Word, tail: Word, max_tail: Word
 ) -> tuple[Word, Word]:
-    """Add the messages of some steps that only send to a row, up to a tail of `most` words.
+    """Add the messages of the worker's `steps`, which only send, to a row while it has room.
 
     Returns the length of the tail, and how many steps had a new message. If these steps are in
     error or violate a property, nothing is added: expanding the state then finds and reports them.
     """
-    added = 0
-    for k in range(notes[ROWS]):
-        start = sent_at[k]
-        more = sent_at[k + 1] - start - FIXED_WORDS
-        if tail + more > most or within(sent, start, more, kept, at, tail, notes):
+    steps, notes = worker.steps, array_of(worker.notes.array, worker.notes.size)
+    sent, added = array_of(steps.words, steps.word_room), 0
+    for k in range(worker.notes.rows):
+        start, length = steps.starts[k], tail_in(steps, k)
+        if tail + length > max_tail or within(sent, start, length, kept, at, tail, notes):
             continue
-        if added == 0 and not may_stutter(kept, at, tail, notes, seen):
+        if added == 0 and not may_stutter(worker, kept, at, tail):
             break
         for j in range(FIXED_WORDS):
             kept[at + j] |= sent[start + j]
         near = 0
-        for j in range(start + FIXED_WORDS, sent_at[k + 1]):
-            there, near = tail_near(kept, at + FIXED_WORDS, tail, sent[j], near)
+        for message in steps.words[start + FIXED_WORDS : steps.starts[k + 1]]:
+            there, near = tail_near(kept, at + FIXED_WORDS, tail, message, near)
             if not there:
-                tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, sent[j], Hash(0))
+                tail, _ = tail_insert(kept, at + FIXED_WORDS, tail, message, Hash(0))
         fill_cover_mask(kept, at, notes)
         added += 1
-    notes[ROWS] = notes[WORDS] = 0
+    worker.notes.rows = worker.notes.words = 0
     return tail, added
 
 
-def may_stutter(
-    kept: Array[Word], at: Word, tail: Word, notes: Array[Word], seen: Array[Word]
-) -> bool:
+def may_stutter(worker: Coverer, kept: Array[Word], at: Word, tail: Word) -> bool:
     """Whether a step that keeps the core is free of errors and violations."""
-    good = check_step(kept, at, tail, kept, at, tail, notes, seen) == NONE
-    return good and notes[UNDEFINED] == 0
+    return violated_in_stutter(worker, kept, at, tail) == NONE and not worker.notes.undefined
 
 
-def is_good(kept: Array[Word], at: Word, tail: Word, notes: Array[Word], seen: Array[Word]) -> bool:
+def is_good(worker: Coverer, kept: Array[Word], at: Word, tail: Word) -> bool:
     """Whether a saturated state is free of errors and violations."""
-    return check_state(kept, at, tail, notes, seen) == NONE and notes[UNDEFINED] == 0
+    return violated_in_state(worker, kept, at, tail) == NONE and not worker.notes.undefined
 
 
-def offset_for(place: Hash, mark: Hash) -> Word:
-    """The offset in a place of the table, if it has the key of this mark; else 0."""
-    return Word(place & HALF) if (place ^ mark) >> 32 == 0 else 0
+def offset_for(entry: Hash, mark: Hash) -> Word:
+    """The offset in an entry of the table, if it has the key of this mark; else 0."""
+    return Word(entry & HALF) if (entry ^ mark) >> 32 == 0 else 0
 
 
 def find_cover(
@@ -329,14 +287,14 @@ def find_cover(
     notes: Array[Word],
 ) -> Word:
     """The offset of a kept state that covers a row; 0 if there is none."""
-    heap, spot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
-    while table[spot] != 0:
-        at = offset_for(table[spot], mark)
+    heap, slot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
+    while table[slot] != 0:
+        at = offset_for(table[slot], mark)
         if at != 0:
             shape = KeptRow(heap, at).shape
             if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
                 return at
-        spot = (spot + 1) & (table.size - 1)
+        slot = (slot + 1) & (table.size - 1)
     return 0
 
 
@@ -358,21 +316,21 @@ def retire(
     notes: Array[Word],
 ) -> tuple[Word, Word]:
     """Take the states that a new row covers out of the table. Counts these, and the others."""
-    heap, spot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
+    heap, slot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
     left = retired = 0
-    while table[spot] != 0:
-        old = offset_for(table[spot], mark)
+    while table[slot] != 0:
+        old = offset_for(table[slot], mark)
         if old != 0:
             shape = KeptRow(heap, old).shape
             if cover_bit_count(kept, old) <= cover_bit_count(kept, at) and covered(
                 kept, old, shape >> 33, kept, at, tail, notes, shape & HALF, ties, order
             ):
                 KeptRow(heap, old).shape = shape & ~HALF | RETIRED | at
-                table[spot] = RETIRED
+                table[slot] = RETIRED
                 retired += 1
             else:
                 left += 1
-        spot = (spot + 1) & (table.size - 1)
+        slot = (slot + 1) & (table.size - 1)
     return retired, left
 
 
@@ -385,13 +343,13 @@ def overflow_mark(kept: Array[Word], at: Word, tail: Word, mark: Hash) -> Hash:
     return mark ^ whole << 40
 
 
-def occupy(table: Array[Hash], place: Hash) -> Word:
+def occupy(table: Array[Hash], entry: Hash) -> Word:
     """Write an entry into the first free slot. Returns 1 if the slot was never used, else 0."""
-    spot = home(place, table.size)
-    while table[spot] & HALF != 0:
-        spot = (spot + 1) & (table.size - 1)
-    unused = table[spot] == 0
-    table[spot] = place
+    slot = home(entry, table.size)
+    while table[slot] & HALF != 0:
+        slot = (slot + 1) & (table.size - 1)
+    unused = table[slot] == 0
+    table[slot] = entry
     return int(unused)
 
 
@@ -405,24 +363,19 @@ def rehash(old: Array[Hash], new: Array[Hash]) -> Word:
 
 
 def keep_row(
-    at: Word,
-    tail: Word,
-    mark: Hash,
-    ties: Word,
-    kept: Array[Word],
-    table: Array[Hash],
-    cursor: Cursor,
-    notes: Array[Word],
+    worker: Coverer, kept: Array[Word], at: Word, tail: Word, k: Word, table: Array[Hash]
 ) -> Word:
-    """Enter a saturated row into the table. Returns its status, as `admit` has it."""
+    """Enter the saturated row of successor k into the table. Returns its status."""
+    mark, ties = Hash(worker.successors.hashes[k]), label_of(worker.successors.origins[k])
+    notes = array_of(worker.notes.array, worker.notes.size)
     retired, left = retire(at, tail, mark, ties, kept, table, notes)
     if retired == 0 and left >= MAX_PER_KEY:
         mark = overflow_mark(kept, at, tail, mark)
         known = find_cover(kept, at, tail, mark, ties, kept, table, notes)
         if known != 0:
             return -known
-    cursor.taken += occupy(table, mark >> 32 << 32 | Hash(at))
-    cursor.end = at + FIXED_WORDS + tail
+    worker.cursor.taken += occupy(table, mark >> 32 << 32 | Hash(at))
+    worker.cursor.end = at + FIXED_WORDS + tail
     return retired << 32 | at
 
 
@@ -434,96 +387,93 @@ def take_room(cursor: Cursor, words: Word) -> Word:
     return cursor.end + HEADER if cursor.end + HEADER + words <= cursor.limit else 0
 
 
-def collect_own(
-    marks: Array[Hash], spans: Array[Word], mine: Array[bool], own: Array[Word]
-) -> Word:
-    """List the successors whose keys a worker owns. `spans` has both ends of each worker's rows."""
-    count = 0
-    for i in range(0, spans.size, 2):
-        for k in range(spans[i], spans[i + 1]):
+def collect_own(heap: Array[Word], address: Word, mine: Array[bool], own: Array[Word]) -> Word:
+    """List the successors whose keys a worker owns. `mine` says so for the low byte of each key."""
+    worker = Coverer(Heap(heap), address)
+    marks, count = worker.successors.hashes, 0
+    for writer in worker.workers:
+        for k in range(writer.first_row, writer.end_row):
             own[count] = k
-            count += int(marks[k] != 0) & int(mine[Word(marks[k] >> 32 & 255)])
+            count += int(marks[k] != 0) & int(mine[marks[k] >> 32 & 255])
     return count
 
 
 def look_ahead(
-    first: Word,
-    count: Word,
-    own: Array[Word],
-    kept: Array[Word],
-    table: Array[Hash],
-    marks: Array[Hash],
+    marks: Items[Word], first: Word, own: Array[Word], kept: Array[Word], table: Array[Hash]
 ) -> None:
     """Prefetch what later successors need: first their table slots, then the rows."""
-    for i in range(first + 2 * AHEAD, min(count, first + 3 * AHEAD)):
-        prefetch(table, home(marks[own[i]], table.size))
-    for i in range(first + AHEAD, min(count, first + 2 * AHEAD)):
-        mark = marks[own[i]]
-        spot = home(mark, table.size)
-        while table[spot] != 0:
-            prefetch_row(kept, offset_for(table[spot], mark))
-            spot = (spot + 1) & (table.size - 1)
+    for i in range(first + 2 * AHEAD, min(own.size, first + 3 * AHEAD)):
+        prefetch(table, home(Hash(marks[own[i]]), table.size))
+    for i in range(first + AHEAD, min(own.size, first + 2 * AHEAD)):
+        mark = Hash(marks[own[i]])
+        slot = home(mark, table.size)
+        while table[slot] != 0:
+            prefetch_row(kept, offset_for(table[slot], mark))
+            slot = (slot + 1) & (table.size - 1)
+
+
+def copy_successor(worker: Coverer, k: Word, kept: Array[Word], at: Word) -> Word:
+    """Write a successor and its cover masks to `kept`. Returns the length of its tail."""
+    steps, tail = worker.successors, tail_in(worker.successors, k)
+    rows = array_of(steps.words, steps.word_room)
+    copy_words(kept, at, rows, steps.starts[k], FIXED_WORDS + tail)
+    fill_cover_mask(kept, at, array_of(worker.notes.array, worker.notes.size))
+    return tail
+
+
+def write_state(worker: Coverer, k: Word, kept: Array[Word], at: Word) -> Word:
+    """Write, check and saturate a new state. Returns its tail's length, or NONE at an error."""
+    tail = copy_successor(worker, k, kept, at)
+    violated = violated_in_state(worker, kept, at, tail)
+    if worker.notes.undefined:
+        return NONE
+    note_failure(worker.bad_state, worker.successors.origins[k], violated)
+    if violated == NONE and is_expandable(worker, kept, at, tail):
+        tail = saturate(worker, kept, at, tail)
+        if WATCHES and not is_good(worker, kept, at, tail):
+            # Ordinary steps then send the messages, so that the path has them.
+            tail = copy_successor(worker, k, kept, at)
+    worker.notes.undefined = 0
+    tail, _ = forget(kept, at, tail, Hash(0), array_of(worker.notes.array, worker.notes.size))
+    return tail
 
 
 def admit(
+    heap: Array[Word],
+    address: Word,
     parents: Array[Word],
     own: Array[Word],
     statuses: Array[Word],
-    progress: Array[Word],
     kept: Array[Word],
     table: Array[Hash],
-    cand: Array[Word],
-    cand_at: Array[Word],
-    marks: Array[Hash],
-    meta: Array[Word],
-    sent: Array[Word],
-    sent_at: Array[Word],
-    sent_marks: Array[Hash],
-    sent_meta: Array[Word],
-    notes: Array[Word],
-    unused: Array[Word],
-    sends: Array[Word],
-    seen: Array[Word],
 ) -> None:
     """Phase 2: decide on the successors `own`, from `cursor.decided` on, while there is room.
 
     The *status* of a covered successor is minus the offset of its cover. That of a new state is
     the number of states that it retires << 32 | its offset.
     """
-    cursor = Cursor(progress)
-    for i in range(cursor.decided, cursor.owned):
+    worker = Coverer(Heap(heap), address)
+    steps, cursor = worker.successors, worker.cursor
+    rows = array_of(steps.words, steps.word_room)
+    notes = array_of(worker.notes.array, worker.notes.size)
+    for i in range(cursor.decided, own.size):
         if i % AHEAD == 0:
-            look_ahead(i, cursor.owned, own, kept, table, marks)
-        prefetch_row(cand, cand_at[own[min(i + 4, cursor.owned - 1)]] + HEADER)
+            look_ahead(steps.hashes, i, own, kept, table)
+        prefetch_row(rows, steps.starts[own[min(i + 4, own.size - 1)]] + HEADER)
         k = own[i]
-        start, ties = cand_at[k], meta[k] >> 8 & 255
-        tail = cand_at[k + 1] - start - FIXED_WORDS
-        statuses[i] = -find_cover(cand, start, tail, marks[k], ties, kept, table, notes)
+        start, tail = steps.starts[k], tail_in(steps, k)
+        mark, origin = Hash(steps.hashes[k]), steps.origins[k]
+        statuses[i] = -find_cover(rows, start, tail, mark, label_of(origin), kept, table, notes)
         if statuses[i] != 0:
             continue
         cursor.decided = i
         at = take_room(cursor, FIXED_WORDS + tail + GROWTH)
         if at == 0:
             return
-        copy_words(kept, at, cand, start, FIXED_WORDS + tail)
-        fill_cover_mask(kept, at, notes)
-        bad = check_state(kept, at, tail, notes, seen)
-        if notes[UNDEFINED] != 0:
-            notes[NEXT_PARENT] = meta[k] >> 40
+        tail = write_state(worker, k, kept, at)
+        if tail == NONE:
+            worker.next_parent = parent_of(origin)
             return
-        if bad != NONE and notes[STATE_BAD] == NONE:
-            notes[STATE_BAD], notes[STATE_PROPERTY] = meta[k], bad
-        if bad == NONE and expandable(kept, at, tail, notes):
-            tail = saturate(
-                kept, at, tail, sent, sent_at, sent_marks, sent_meta, notes, unused, sends, seen
-            )
-            if WATCHES and not is_good(kept, at, tail, notes, seen):
-                # Ordinary steps then send the messages, so that the path has them.
-                tail = cand_at[k + 1] - start - FIXED_WORDS
-                copy_words(kept, at, cand, start, FIXED_WORDS + tail)
-                fill_cover_mask(kept, at, notes)
-        notes[UNDEFINED] = 0
-        tail, _ = forget(kept, at, tail, Hash(0), notes)
-        set_header(kept, at, parents[meta[k] >> 40] << 16 | meta[k] >> 24 & 65535, tail, marks[k])
-        statuses[i] = keep_row(at, tail, marks[k], ties, kept, table, cursor, notes)
-    cursor.decided = cursor.owned
+        set_header(kept, at, parents[parent_of(origin)] << 16 | position_of(origin), tail, mark)
+        statuses[i] = keep_row(worker, kept, at, tail, k, table)
+    cursor.decided = own.size

@@ -11,6 +11,7 @@ from ionian.model_check.explore.search.covering import export, loops
 from ionian.model_check.explore.search.covering.comparison import Comparison
 from ionian.model_check.explore.search.covering.message_masks import CoverMasks
 from ionian.model_check.explore.search.covering.steps import CoveringAction, write_saturation
+from ionian.model_check.explore.search.program import workspace
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.dead_messages import (
     Receipts,
@@ -24,7 +25,7 @@ from ionian.spec.language import ir
 class CoveringProgram(Program):
     """A program with the loops of `loops.py`, and the functions that these call."""
 
-    loops = (loops, export)
+    loops = (workspace, loops, export)
     sent_table = 0
     """Where the notes have the table of `export.py`; 0 if no certificate is wanted."""
 

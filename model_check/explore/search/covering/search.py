@@ -27,6 +27,7 @@ from ionian.model_check.explore.search.covering import loops
 from ionian.model_check.explore.search.covering.frontier import Frontier
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
+from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, Engine
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
@@ -51,11 +52,13 @@ class CoveringSearch(Engine):
         super().__init__(protocol, options)
         with guarded(protocol, "init", None):
             self.first = options.start or tuple(protocol.initial_states())
-        self.workers = [Worker(self, number, options.workers) for number in range(options.workers)]
-        self.kept, self.found = Kept(self.layout.fixed_words), Successors(options.workers)
+        self.arena = Arena()
+        self.workers = [Worker(self, self.arena, number) for number in range(options.workers)]
+        self.successors = Successors(self.arena, self.workers)
+        self.kept = Kept(self.layout.fixed_words)
         self.parents: Words = np.zeros(0, np.int64)
         self.frontier = Frontier()
-        self.counts = np.zeros_like(self.workers[0].counts)
+        self.counts = np.zeros(self.evaluated_size, np.int64)
         self.new = np.zeros(len(self.actions), np.int64)
         self.sample = Sample[int]()
         self.bad_step: tuple[str, int] | None = None
@@ -66,14 +69,19 @@ class CoveringSearch(Engine):
         self.began = self.reported_at = self.next_look = time.perf_counter()
         self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
 
+    @property
+    def evaluated_size(self) -> int:
+        """Each worker also counts the enabled steps of each action, at the end."""
+        return super().evaluated_size + len(self.actions)
+
     def _compile(self) -> None:
         """Run both phases on empty input."""
-        worker, found = self.workers[0], self.found
-        self.code.mark_initial(0, found.cand, found.cand_at, found.marks, found.meta)
-        worker.expand(self.parents, 0, 0, self.kept, found)
+        worker = self.workers[0]
+        self.offer([])
+        worker.expand(self.parents, 0, 0, self.kept)
         self.code.rehash(worker.table[:0], worker.table)
-        worker.collect(found)
-        worker.admit(self.parents, self.kept, found)
+        worker.collect(0)
+        worker.admit(self.parents, self.kept)
 
     def run(self) -> Outcome:
         """Explore until all states are covered, a property is violated, or a limit is reached."""
@@ -106,23 +114,22 @@ class CoveringSearch(Engine):
     def _report(self) -> None:
         out = self.outcome
         self._note_costs()
-        enabled = self.counts[2 * len(self.actions) + 2 :] + sum(w.sends for w in self.workers)
-        tried = self.counts[: len(self.actions)] + sum(w.sends for w in self.workers)
-        out.coverage = self.coverage(tried, enabled, self.new)
+        sends = sum(self.arena.view(worker.record.sends) for worker in self.workers)
+        tried, enabled = self.counts[: len(self.actions)], self.counts[-len(self.actions) :]
+        out.coverage = self.coverage(tried + sends, enabled + sends, self.new)
         out.left_scope = self.left_scope(self.counts)
         if self.bad_step:
             out.violation = self._violation(*self.bad_step)
 
     def offer(self, states: Sequence[State]) -> None:
-        """Make some states the successors of a round, in place of phase 1."""
+        """Make the initial states the successors of the first round, in place of phase 1."""
         rows, offsets = self.rows_of(states)
-        count = len(states)
-        while len(rows) > self.found.words or count >= self.found.rows:
+        count, first = len(states), self.workers[0].record
+        while len(rows) > first.part.word_room or count >= first.part.row_room:
             self._grow()
-        found = self.found
-        found.spans[:] = 0
-        found.cand[: len(rows)], found.cand_at[: count + 1], found.spans[1] = rows, offsets, count
-        self.code.mark_initial(count, found.cand, found.cand_at, found.marks, found.meta)
+        self.arena.fill(first.part, rows, offsets)
+        first.end_row = count
+        self.code.mark_initial(self.arena.words, first.part.address, count)
         self.parents = ~np.arange(count, dtype=np.int64)
 
     def _side_by_side(self, work: Callable[[Worker], None]) -> None:
@@ -138,8 +145,8 @@ class CoveringSearch(Engine):
             other.result()
 
     def _grow(self) -> None:
-        memory.end_above(self.memory_limit, memory.held() + self.found.cand.nbytes)
-        self.found = Successors(len(self.workers), 2 * self.found.rows)
+        memory.end_above(self.memory_limit, memory.held() + 8 * self.successors.buffer.word_room)
+        self.successors.resize(2 * self.successors.part_rows)
 
     def _expand(self) -> int:
         """Phase 1. Returns the number of steps."""
@@ -147,26 +154,27 @@ class CoveringSearch(Engine):
         def expand(worker: Worker) -> None:
             low = len(self.parents) * worker.number // len(self.workers)
             high = len(self.parents) * (worker.number + 1) // len(self.workers)
-            worker.expand(self.parents, low, high, self.kept, self.found)
+            worker.expand(self.parents, low, high, self.kept)
 
         self._side_by_side(expand)
-        while any(worker.notes[kernel.FULL] for worker in self.workers):
+        while any(worker.notes.is_full for worker in self.workers):
             self._grow()
             self._side_by_side(expand)
         self._raise_undefined()
         for worker in self.workers:
-            self.refuse_many_steps(worker.notes)
-            self.counts += worker.counts
-        steps = sum(int(worker.notes[kernel.GENERATED]) for worker in self.workers)
+            self.refuse_many_steps(worker.record)
+            self.counts += self.arena.view(worker.record.evaluated)
+        steps = sum(worker.record.generated for worker in self.workers)
         self.outcome.generated_states += steps
         return steps
 
     def decide(self) -> None:
         """Phase 2. It leaves the status of each successor with its worker."""
+        count = self.successors.count
 
         def begin(worker: Worker) -> None:
-            worker.collect(self.found)
-            worker.admit(self.parents, self.kept, self.found)
+            worker.collect(count)
+            worker.admit(self.parents, self.kept)
 
         self._give_blocks()
         self._side_by_side(begin)
@@ -174,7 +182,7 @@ class CoveringSearch(Engine):
             self._give_blocks()
             for worker in stuck:
                 decided = worker.cursor.decided
-                worker.admit(self.parents, self.kept, self.found)
+                worker.admit(self.parents, self.kept)
                 if worker.needs_room and worker.cursor.decided == decided:
                     raise NotCompilable("a state has too many messages for the native engine")
 
@@ -186,7 +194,9 @@ class CoveringSearch(Engine):
         numbers = np.concatenate([worker.own[new] for worker, new in fresh])
         order = np.argsort(numbers, kind="stable")
         statuses = np.concatenate([worker.statuses[new] for worker, new in fresh])[order]
-        origins, offsets = self.found.meta[numbers[order]], statuses & loops.HALF
+        buffer = self.successors.buffer
+        origins = self.arena.view(buffer.origins, buffer.row_room)[numbers[order]]
+        offsets = statuses & loops.HALF
         entries, urgent = depths[origins >> 40] << 32 | offsets, statuses > loops.HALF
         self.frontier.add(entries[urgent], entries[~urgent])
         self.sample.offer(len(offsets), offsets.item)
@@ -204,29 +214,33 @@ class CoveringSearch(Engine):
         """Record the witnesses of a round, and its first violation. A step comes before a state."""
         if None in self.outcome.witnesses.values():
             self._note_witnesses(depths)
-        if found := [bad for worker in self.workers if (bad := self.bad(worker.notes))]:
-            where, name = min(found, key=lambda bad: (bad[0], bad[1] in self.program.state_names))
+        failures = [bad for worker in self.workers if (bad := self.bad(worker.record))]
+        if failures:
+            where, name = min(
+                failures, key=lambda bad: (bad[0], bad[1] in self.program.state_names)
+            )
             self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
 
     def _note_witnesses(self, depths: Words) -> None:
         out = self.outcome
-        seen = np.bitwise_or.reduce([worker.seen for worker in self.workers])
+        of_workers = [self.arena.view(worker.record.seen) for worker in self.workers]
+        seen = np.bitwise_or.reduce(of_workers)
         for name, reached in zip(out.witnesses, seen, strict=True):
             if reached and out.witnesses[name] is None:
                 out.witnesses[name] = int(depths.max())
-        for worker in self.workers:
-            worker.seen[:] = seen
+        for own in of_workers:
+            own[:] = seen
 
     def _raise_undefined(self) -> None:
         """Let the interpreter raise the error for the first undefined expression."""
-        failed = [worker.notes for worker in self.workers if worker.notes[kernel.UNDEFINED]]
+        failed = [worker.record for worker in self.workers if worker.notes.undefined]
         if not failed:
             return
-        notes = min(failed, key=lambda notes: int(notes[kernel.NEXT_PARENT]))
-        parent = int(self.parents[notes[kernel.NEXT_PARENT]])
+        first = min(failed, key=lambda record: record.next_parent)
+        parent = int(self.parents[first.next_parent])
         state = self.first[~parent] if parent < 0 else self.state_of(self.kept.row(parent))
         self.interpret((state,), int(parent >= 0))
-        raise self.undefined(notes, state)
+        raise self.undefined(first.notes.undefined)
 
     def _violation(self, name: str, link: int) -> Violation:
         path: list[Link] = []
@@ -255,7 +269,7 @@ class CoveringSearch(Engine):
         end_after(self.options.max_time, out.seconds)
         if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
             self.reported_at = now
-            busiest = self.actions[int(np.argmax(self.counts[2 * len(self.actions) + 2 :]))]
+            busiest = self.actions[int(np.argmax(self.counts[-len(self.actions) :]))]
             figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
             self.options.progress(
                 Progress(*figures, self.frontier.count, busiest, estimate(out.levels, None), True)

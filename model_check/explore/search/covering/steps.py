@@ -81,8 +81,13 @@ class CoveringAction(ActionTranslator):
 def write_saturation(writer: Writer, sent: frozenset[str]) -> None:
     """Write `saturate`: it takes all steps that only send, and returns the length of the tail."""
     line = writer.line
-    define(writer, "saturate(S, o, n, C, CO, TH, CM, notes, EV, sends, seen)")
-    line("most, again = n + GROWTH, 1")
+    define(writer, "saturate(worker: Coverer, S: Array[Word], o: Word, n: Word) -> Word")
+    line("C = array_of(worker.steps.words, worker.steps.word_room)")
+    line("CO = array_of(worker.steps.starts, worker.steps.row_room)")
+    line("CM = array_of(worker.steps.origins, worker.steps.row_room)")
+    line("notes = array_of(worker.notes.array, worker.notes.size)")
+    line("EV = array_of(worker.evaluated, worker.evaluated.count)")
+    line("max_tail, again = n + GROWTH, 1")
     with writer.block("while again != 0:"):
         line("again = 0")
         received: set[str] = set()
@@ -92,10 +97,10 @@ def write_saturation(writer: Writer, sent: frozenset[str]) -> None:
                 continue
             received |= ir.reads(act)
             line("notes[POSITION] = 0")
-            line(f"act_{number}_{act.name}(S, o, n, np.uint64(0), 0, C, CO, TH, CM, notes, EV)")
+            line(f"act_{number}_{act.name}(S, o, n, np.uint64(0), 0, C, CO, CM, CM, notes, EV)")
             with writer.block("if notes[ROWS] != 0:"):
-                line("n, added = add_sent(S, o, n, most, C, CO, notes, seen)")
-                line(f"sends[{number}] += added")
+                line("n, added = add_sent(worker, S, o, n, max_tail)")
+                line(f"worker.sends[{number}] += added")
                 # Later actions see the new messages in this pass.
                 if sends & received:
                     line("again += added")

@@ -4,5 +4,8 @@
 - `codegen.py`: puts the program together from the parts that `../../native/generating/` writes.
 - `dead_messages.py`: the code that drops dead messages.
 - `possible_deadlocks.py`: terminal states for which CPython must decide if they are deadlocks.
-- `search_kernel.py`, `wide_kernel.py`, `walk_kernel.py`: the loops of searches and of seeded walks.
+- `workspace.py`: the records that all loops share. `arena.py` allocates them.
+- `search_kernel.py`: the loops of breadth-first search. `wide_kernel.py` adds those for states on
+  disk, and `graph_kernel.py` those for liveness.
+- `walk_steps.py`: what all random walks share. `walk_kernel.py` has the loop of the seeded ones.
 """

@@ -7,6 +7,7 @@ from types import ModuleType
 
 from ionian.model_check.explore.common.contract import BY_STUTTER, NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
+from ionian.model_check.explore.interpreted import walk_guide
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
 from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
@@ -21,7 +22,13 @@ from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.refinement import write_refinement
 from ionian.model_check.explore.native.generating.symmetry import fingerprint_function
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
-from ionian.model_check.explore.search.program import search_kernel, walk_kernel, wide_kernel
+from ionian.model_check.explore.search.program import (
+    search_kernel,
+    walk_kernel,
+    walk_steps,
+    wide_kernel,
+    workspace,
+)
 from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
 from ionian.model_check.explore.search.program.possible_deadlocks import MARK_POSSIBLE_DEADLOCK
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
@@ -46,9 +53,16 @@ class Program:
 
     libraries: tuple[ModuleType, ...] = (runtime, orders, wide_kernel)
     """The program imports the functions of these modules."""
-    loops: tuple[ModuleType, ...] = (kernel, search_kernel, walk_kernel)
-    """These modules call generated functions, so the program repeats their text. Only what a search
-    calls is compiled.
+    loops: tuple[ModuleType, ...] = (
+        kernel,
+        workspace,
+        search_kernel,
+        walk_steps,
+        walk_guide,
+        walk_kernel,
+    )
+    """These modules use the program's functions or records, so it repeats their functions. Only
+    what a search calls is compiled.
     """
 
     def __init__(
@@ -132,7 +146,7 @@ class Program:
             "from __future__ import annotations\n\nimport numpy as np",
             "\n".join(
                 f"from {module.__name__} import *"
-                for module in dict.fromkeys((*self.libraries, kernel, search_kernel, *self.loops))
+                for module in dict.fromkeys((*self.libraries, kernel, *self.loops))
             ),
             f"FIXED_WORDS = {self.layout.fixed_words}\nSTEP_PROPERTIES = {int(steps)}\n"
             f"EAGER = {int(bool(self.reduction.sent))}\nWIDE = {int(self.wide)}",
@@ -187,7 +201,7 @@ class Program:
         Unless the spec may end there, the state is counted as terminal because of the scope, or
         recorded as a deadlock.
         """
-        define(self.writer, "note_end(S, o, n, p, notes, EV)")
+        define(self.writer, "note_end(S, o, n, p, notes, EV, marks)")
         meant = map(call_of, self.protocol.ir.of_kind("may_end"))
         actions = self.protocol.ir.actions
         left = {
@@ -200,13 +214,13 @@ class Program:
             "return",
         )
         self.writer.line(f"if {' or '.join(left.values()) or 'False'}:")
-        self.writer.line(f"    EV[{2 * len(actions)}] += 1")
+        self.writer.line("    EV[EV.size + SCOPE_ENDS] += 1")
         if self.doubtful:
             sure = " or ".join(test for name, test in left.items() if name not in self.doubtful)
             self.writer.line(f"    if not ({sure or 'False'}):")
             self.writer.line(f"        {MARK_POSSIBLE_DEADLOCK}")
-        self.writer.line(f"elif EV[{2 * len(actions) + 1}] == 0:")
-        self.writer.line(f"    EV[{2 * len(actions) + 1}] = p + 1")
+        self.writer.line("elif EV[EV.size + FIRST_DEADLOCK] == 0:")
+        self.writer.line("    EV[EV.size + FIRST_DEADLOCK] = p + 1")
 
     def _truth(self) -> None:
         """Write `truth_of`, which fills a state's row of `Graph.truth` from `truth[at]` on."""

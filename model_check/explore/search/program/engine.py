@@ -6,11 +6,10 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from typing import Any
+from typing import TypeVar
 from weakref import WeakValueDictionary
 
 import numpy as np
-import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import ActionCoverage, NotCompilable, Options
@@ -20,8 +19,9 @@ from ionian.model_check.explore.native.compiling.compiler import Compiled
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.search import interpreter
+from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
-from ionian.model_check.explore.search.program.possible_deadlocks import MARK_WORDS
+from ionian.model_check.explore.search.program.workspace import Workspace
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.running.evaluation import well_typed
@@ -31,6 +31,8 @@ from ionian.spec.language.errors import short_path
 
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16
+
+W = TypeVar("W", bound=Workspace)
 
 
 @contextmanager
@@ -71,10 +73,12 @@ class Engine:
             self.code = Compiled(self.program.source)
         self.actions = [a.name for a in protocol.ir.actions]
         self.masks = (*self._masks(), *self.program.statuses)
-        self._mask_words = np.array(self.masks, np.int64)
+        self.first_notes = np.zeros(kernel.REMOVED_RULES + len(self.masks), np.int64)
+        """The words with which each worker's `Notes` begin."""
+        self.first_notes[kernel.REMOVED_RULES :] = self.masks
         self.memory_limit = memory.limit_of(options.max_memory)
-        self._notes = WeakValueDictionary[int, Words]()
-        stop_with(partial(_stop, self._notes))
+        self._workers = WeakValueDictionary[int, Workspace]()
+        stop_with(partial(_stop, self._workers))
 
     def compile(self, loops: Callable[[], object]) -> None:
         """Run the loops once on empty input, so that the search begins with machine code."""
@@ -107,22 +111,26 @@ class Engine:
             ),
         )
 
-    def notes_of_its_own(self) -> Words:
-        """New notes for a worker."""
-        marks = MARK_WORDS if self.program.doubtful else 0
-        notes = padded(kernel.REMOVED_RULES + len(self.masks) + marks)
-        self._notes[id(notes)] = notes
-        return notes
+    def new_worker(self, arena: Arena, kind: type[W]) -> W:
+        """A record with the fields of a `Workspace` set, except for `steps`.
 
-    def tries_of_its_own(self) -> Words:
-        """New counts of argument tuples for a worker, with room after them for `kernel.py`."""
-        return padded(2 * len(self.actions) + 2)
+        The time limit stops its loops for as long as the caller keeps the result.
+        """
+        worker, size = arena.new(kind), len(self.first_notes)
+        worker.notes = arena.new(kernel.Notes, size - kernel.Notes.SIZE)
+        arena.view(worker.notes.array, size)[:] = self.first_notes
+        worker.notes.size = size
+        worker.evaluated = arena.new_list(self.evaluated_size)
+        worker.evaluated_before_state = arena.new_list(self.evaluated_size)
+        worker.seen = arena.new_list(len(self.program.witnesses))
+        worker.clear()
+        self._workers[id(worker)] = worker
+        return worker
 
-    def clear(self, notes: Words) -> None:
-        """Reset the notes before a run of the loops."""
-        notes[:] = 0
-        notes[kernel.REMOVED_RULES :][: len(self.masks)] = self._mask_words
-        notes[[kernel.STEP_BAD, kernel.STATE_BAD]] = kernel.NONE
+    @property
+    def evaluated_size(self) -> int:
+        """The length of `Workspace.evaluated`."""
+        return 2 * len(self.actions) + 2
 
     def rows_of(self, states: Sequence[State]) -> tuple[Words, Words]:
         """The states' rows in one array, and their offsets (one more than states)."""
@@ -137,37 +145,26 @@ class Engine:
         """The state of a row."""
         return self.layout.unpack_state([int(x) for x in row])
 
-    def bad(self, notes: Words) -> tuple[int, str] | None:
-        """The place and the property of the first violation in the notes.
+    def bad(self, worker: Workspace) -> tuple[int, str] | None:
+        """The place and the property of a worker's first violation.
 
         A place has the step's position in its low 16 bits, and the parent above them. Steps come
         before states.
         """
-        found: list[tuple[int, int, str]] = []
-        if notes[kernel.STEP_BAD] != kernel.NONE:
-            found.append(
-                (
-                    int(notes[kernel.STEP_BAD]) >> 24,
-                    0,
-                    self.program.step_names[notes[kernel.STEP_PROPERTY]],
-                )
-            )
-        if notes[kernel.STATE_BAD] != kernel.NONE:
-            found.append(
-                (
-                    int(notes[kernel.STATE_BAD]) >> 24,
-                    1,
-                    self.program.state_names[notes[kernel.STATE_PROPERTY]],
-                )
-            )
-        if not found:
-            return None
-        where, _, name = min(found)
-        return where, name
+        kinds = (
+            (worker.bad_step, self.program.step_names),
+            (worker.bad_state, self.program.state_names),
+        )
+        violations = [
+            (failure.origin >> 24, names[failure.number])
+            for failure, names in kinds
+            if failure.origin != kernel.NONE
+        ]
+        return min(violations, key=lambda violation: violation[0], default=None)
 
-    def refuse_many_steps(self, notes: Words) -> None:
-        """Raise ScopeError if a state has more steps than positions can number."""
-        if notes[kernel.POSITION] > kernel.MAX_SUCCESSORS:
+    def refuse_many_steps(self, worker: Workspace) -> None:
+        """Raise NotCompilable if a state has more steps than positions can number."""
+        if worker.notes.position > kernel.MAX_SUCCESSORS:
             raise NotCompilable(
                 f"a state has more than {kernel.MAX_SUCCESSORS:,} enabled steps, "
                 "the limit of the native engine"
@@ -190,12 +187,12 @@ class Engine:
             plain = replace(plain, eager=False, cover=False)
         interpreter.explore(self.protocol, plain)
 
-    def undefined(self, notes: Words, state: State) -> IonianError:
-        """The error for an undefined expression that CPython did not find."""
-        place = self.program.places[int(notes[kernel.UNDEFINED]) - 1]
+    def undefined(self, number: int) -> IonianError:
+        """The error for the expression in `Notes.undefined`, if CPython finds it defined."""
+        place = self.program.places[number - 1]
         if self.layout.tight:
-            found = "the native engine cannot represent this value beyond the scope"
-            return NotCompilable(f"{short_path(str(place))}: {found}")
+            reason = "the native engine cannot represent this value beyond the scope"
+            return NotCompilable(f"{short_path(str(place))}: {reason}")
         return NotCompilable(
             f"{short_path(str(place))}: undefined in the native engine, but not in CPython"
         )
@@ -223,11 +220,11 @@ class Engine:
         }
 
 
-def _stop(of_workers: WeakValueDictionary[int, Words]) -> None:
+def _stop(workers: WeakValueDictionary[int, Workspace]) -> None:
     """Let compiled code return. The thread of the time limit calls this."""
-    for reference in of_workers.valuerefs():
-        if (notes := reference()) is not None:
-            notes[kernel.UNDEFINED] = kernel.STOPPED
+    for reference in workers.valuerefs():
+        if (worker := reference()) is not None:
+            worker.notes.undefined = kernel.STOPPED
 
 
 class BatchLimit:
@@ -239,8 +236,8 @@ class BatchLimit:
     state may take a worker long.
     """
 
-    def __init__(self, most: int) -> None:
-        self.most, self.size = most, min(most, FIRST_SLICE)
+    def __init__(self, max_size: int) -> None:
+        self.max_size, self.size = max_size, min(max_size, FIRST_SLICE)
 
     def took(self, states: int, seconds: float) -> None:
         """Choose the next number from the time of the last states.
@@ -248,35 +245,5 @@ class BatchLimit:
         It grows at most fourfold, because the next states may take longer.
         """
         if states:
-            self.size = max(
-                1,
-                min(self.most, 4 * self.size, int(states * PROGRESS_SECONDS / max(seconds, 1e-6))),
-            )
-
-
-class Batch:
-    """Buffers for the successors of one or more states.
-
-    They hold rows, offsets, hashes of the tails and origins. Fingerprints later replace the hashes.
-    """
-
-    def __init__(self, words: int, rows: int) -> None:
-        self.cand = np.zeros(words, np.int64)
-        self.cand_at = np.zeros(rows, np.int64)
-        self.cand_tail = np.zeros(rows, np.uint64)
-        self.cand_meta = np.zeros(rows, np.int64)
-
-    def grow(self) -> None:
-        """Double the room."""
-        for name, old in vars(self).items():
-            setattr(self, name, doubled(old))
-
-
-def padded(size: int) -> Words:
-    """Zeros that share no cache line with another worker's."""
-    return np.zeros(size + 32, np.int64)[16 : 16 + size]
-
-
-def doubled(array: npt.NDArray[Any]) -> npt.NDArray[Any]:
-    """An array with the same contents and twice the room."""
-    return np.concatenate([array, np.zeros_like(array)])
+            in_time = int(states * PROGRESS_SECONDS / max(seconds, 1e-6))
+            self.size = max(1, min(self.max_size, 4 * self.size, in_time))

@@ -1,403 +1,306 @@
-"""The loop of random walks, compiled with the generated program like `search_kernel.py`.
+"""The loop of seeded random walks. `explore/interpreted/random_walks.py` defines them.
 
-`model_check/explore/interpreted/random_walks.py` defines the walks.
-
-`row` has the current state. `path` has the number of the initial state, then the positions of the
-steps taken since. `draws` has the state of the random generator. `reached_before` has `reached` as
-it was at the beginning of the walk. So the interpreter can repeat the walk. `guide` is that of
-`model_check/explore/interpreted/walk_guide.py`; it is empty for uniform choices.
-`found` has two words for each new state: its fingerprint, and the number of its action plus 1.
+A step's word in the path is its position among the successors. So the interpreter can repeat a
+walk. An action is *moving* in a state if one of its steps changes that state.
 """
 
 from __future__ import annotations
 
-from ionian.model_check.explore.interpreted.walk_guide import (
-    note_actions,
-    note_value,
-    plan_walk,
-    planned,
-    tries,
-    visit_score,
-    weighted_action,
-)
+from collections.abc import Callable
+
+from ionian.model_check.explore.interpreted.walk_guide import MAX_PATH, MAX_SITUATIONS, TABLE_SLOTS
 from ionian.model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
-    FULL,
+    MAX_ACTIONS,
     NONE,
-    POSITION,
-    ROWS,
-    STATE_BAD,
-    STATE_PROPERTY,
-    STEP_BAD,
     STEP_PROPERTIES,
-    STEP_PROPERTY,
-    UNDEFINED,
-    WORDS,
-    check_state,
-    check_step,
     fingerprint_of,
-    note_witnesses,
-    same_rows,
-    seek_witnesses,
-    successors,
 )
-from ionian.model_check.explore.native.compiling.runtime import SALT, draw, place_of, tail_hash_of
-from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
-from ionian.model_check.explore.native.records import Heap
+from ionian.model_check.explore.native.compiling.runtime import (
+    SALT,
+    copy_words,
+    insert_fingerprint,
+    tail_hash_of,
+)
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
+from ionian.model_check.explore.native.records import (
+    Heap,
+    Items,
+    List,
+    Packed,
+    Record,
+    array_of,
+    copy_items,
+    inline,
+)
+from ionian.model_check.explore.search.program.walk_steps import (
+    Walk,
+    changes_state,
+    draw,
+    move_to,
+    violated_by,
+)
+from ionian.model_check.explore.search.program.workspace import (
+    action_of,
+    append_all_steps,
+    note_failure,
+    tail_at,
+    violated_in_state,
+)
+
+# The program has the text of the functions in `walk_guide.py`. There, the next five names replace
+# the plain classes of that module, which explains their fields.
+Numbers = Items[Word]
 
 
-class Tally(Heap):
-    """The walks begun, the steps taken, and the states known."""
+class Situation(Record):
+    """A value of an aspect, and the shortest known path to it."""
 
-    walks: Word
-    steps: Word
-    known: Word
+    mark: Word
+    visits: Word
     length: Word
-    """The steps of the current walk; NONE between walks."""
-    tail: Word
+    path: Numbers = inline(MAX_PATH)
 
 
-def arrive(
-    rows: Array[Word],
-    start: Word,
-    length: Word,
-    row: Array[Word],
-    table: Array[Hash],
-    notes: Array[Word],
-    tally: Tally,
-    seen: Array[Word],
-    reached: Array[Word],
-    found: Array[Hash],
-    action: Word,
-) -> None:
-    """Move to a state and check it. For an initial state, `action` is NONE."""
-    for j in range(length):
-        row[j] = rows[start + j]
-    tail = length - FIXED_WORDS
-    tally.tail = tail
+class Aspect(Record):
+    """The known values of a variable, or of the set of moving actions."""
+
+    known: Word
+    table: Items[Situation] = inline(TABLE_SLOTS)
+    situations: Packed[Situation] = inline(MAX_SITUATIONS * Situation.SIZE)
+
+
+class Guide(Record):
+    """What the walks of a batch have met."""
+
+    random: Word
+    action_count: Word
+    aspect_count: Word
+    goal: Situation
+    tries: Word
+    drawn: Numbers = inline(MAX_ACTIONS)
+    shares: Numbers = inline(MAX_ACTIONS)
+    aspects: Packed[Aspect] = inline()
+
+
+plan_walk: Callable[[Guide], None] = generated
+planned: Callable[[Guide, Word], Word] = generated
+note_actions: Callable[[Guide, Numbers, Numbers, Word], None] = generated
+note_value: Callable[[Guide, Word, Word, Numbers, Word], None] = generated
+visit_score: Callable[[Guide, Word, Word], Word] = generated
+weighted_action: Callable[[Guide, Numbers], Word] = generated
+
+
+class Visit(Record):
+    """The first visit of a batch to a state."""
+
+    fingerprint: Word
+    action: Word
+    """NONE for an initial state."""
+
+
+class SeededWalk(Walk):
+    """The current walk of a batch, and the counts of all. Between walks, `depth` is NONE."""
+
+    max_walks: Word
+    max_depth: Word
+    walk_count: Word
+    step_count: Word
+    guide: Guide
+    """NULL for uniform choices."""
+    watched: List[Word]
+    """For each variable of the guide, a mask of its bits in each fixed word."""
+    visits: Packed[Visit]
+    visit_count: Word
+    visit_room: Word
+    """The number of states that `visits` and the table can hold."""
+    moving: List[Word]
+    """For each action, its steps that change the current state."""
+    changing: List[Word]
+    """For each action, not 0 if it has ever been moving."""
+    enabled: List[Word]
+    taken: List[Word]
+    reached: List[Word]
+    """The least depth at which each witness was reached."""
+    reached_before: List[Word]
+    """The same before the current walk, for the interpreter to repeat it."""
+
+
+def seek_witnesses(walk: SeededWalk) -> None:
+    """Let the next checks skip the witnesses that were reached at this depth or earlier."""
+    for i in range(walk.seen.count):
+        walk.seen[i] = walk.reached[i] <= walk.depth
+
+
+def note_witnesses(walk: SeededWalk) -> None:
+    """Record the depth of each witness that a check has just reached."""
+    for i in range(walk.seen.count):
+        if walk.seen[i]:
+            walk.reached[i] = min(walk.reached[i], walk.depth)
+
+
+def arrive(walk: SeededWalk, table: Array[Hash], action: Word) -> None:
+    """Count and check the current state. For an initial state, `action` is NONE."""
+    row, tail = array_of(walk.row, walk.row.count), walk.tail
     mark = fingerprint_of(row, 0, tail, tail_hash_of(row, FIXED_WORDS, tail))
-    slot = place_of(table, 0, table.size, mark, Hash(0), 0)
-    if table[slot] != mark:
-        table[slot] = mark
-        found[2 * tally.known] = mark
-        found[2 * tally.known + 1] = Hash(action + 1)
-        tally.known += 1
-    bad = check_state(row, 0, tail, notes, seen)
-    note_witnesses(seen, reached, tally.length)
-    if bad != NONE:
-        notes[STATE_BAD] = 0
-        notes[STATE_PROPERTY] = bad
+    if insert_fingerprint(table, 0, table.size, mark, Hash(0), 0):
+        visit = walk.visits[walk.visit_count]
+        visit.fingerprint, visit.action = Word(mark), action
+        walk.visit_count += 1
+    note_failure(walk.bad_state, 0, violated_in_state(walk, row, 0, tail))
+    note_witnesses(walk)
 
 
-def add_states(found: Array[Hash], count: Word, table: Array[Hash], new: Array[Word]) -> None:
-    """Enter a batch's states into the table of all batches, and count the new ones by action."""
-    for i in range(count):
-        slot = place_of(table, 0, table.size, found[2 * i], Hash(0), 0)
-        if table[slot] != found[2 * i]:
-            table[slot] = found[2 * i]
-            new[Word(found[2 * i + 1])] += 1
+def add_states(heap: Array[Word], address: Word, table: Array[Hash], new: Array[Word]) -> None:
+    """Enter a batch's states into the table of all batches, and count the new ones.
+
+    `new` counts the initial states, then those of each action.
+    """
+    walk = SeededWalk(Heap(heap), address)
+    for visit in walk.visits[: walk.visit_count]:
+        if insert_fingerprint(table, 0, table.size, Hash(visit.fingerprint), Hash(0), 0):
+            new[1 + visit.action] += 1
 
 
-def mark_of_variable(masks: Array[Word], number: Word, rows: Array[Word], start: Word) -> Word:
-    """A hash of a watched variable. `masks` has the bits of each in all fixed words."""
-    mark = Hash(0)
+def mark_of_variable(walk: SeededWalk, number: Word, row: Items[Word]) -> Word:
+    """A hash of a watched variable's value in a state."""
+    masks, mark = walk.watched[number * FIXED_WORDS :], Hash(0)
     for j in range(FIXED_WORDS):
-        mark = (mark ^ Hash(rows[start + j] & masks[number * FIXED_WORDS + j])) * SALT
+        mark = (mark ^ Hash(row[j] & masks[j])) * SALT
         mark ^= mark >> Hash(32)
     return Word(mark >> Hash(1))
 
 
-def guided_step(
-    row: Array[Word],
-    cand: Array[Word],
-    cand_at: Array[Word],
-    cand_meta: Array[Word],
-    draws: Array[Hash],
-    moving: Array[Word],
-    guide: Array[Word],
-    masks: Array[Word],
-    path: Array[Word],
-    length: Word,
-) -> Word:
+def guided_step(walk: SeededWalk) -> Word:
     """The next step of the guide's plan, or else the best of a few drawn ones."""
+    guide, length = walk.guide, walk.depth + 1
     best = planned(guide, length)
     if best >= 0:
         return best
-    variables = masks.size // max(1, FIXED_WORDS)
+    variables = walk.watched.count // max(1, FIXED_WORDS)
     for number in range(variables):
-        note_value(guide, number, mark_of_variable(masks, number, row, 0), path, length)
-    note_actions(guide, moving, path, length)
+        note_value(guide, number, mark_of_variable(walk, number, walk.row), walk.path, length)
+    note_actions(guide, walk.moving, walk.path, length)
     least = 0
-    for _ in range(tries(guide)):
-        k = drawn_step(weighted_action(guide, moving), cand_meta, draws, moving)
-        total = 0
+    for _ in range(guide.tries):
+        k = drawn_step(walk, weighted_action(guide, walk.moving))
+        after, score = walk.steps.words[walk.steps.starts[k] :], 0
         for number in range(variables):
-            total += visit_score(guide, number, mark_of_variable(masks, number, cand, cand_at[k]))
-        if best < 0 or total < least:
-            best = k
-            least = total
+            score += visit_score(guide, number, mark_of_variable(walk, number, after))
+        if best < 0 or score < least:
+            best, least = k, score
     return best
 
 
-def choose(
-    row: Array[Word],
-    tail: Word,
-    cand: Array[Word],
-    cand_at: Array[Word],
-    cand_meta: Array[Word],
-    notes: Array[Word],
-    draws: Array[Hash],
-    enabled: Array[Word],
-    moving: Array[Word],
-    guide: Array[Word],
-    masks: Array[Word],
-    path: Array[Word],
-    length: Word,
-) -> Word:
-    """Choose a random step that changes the state.
+def choose(walk: SeededWalk) -> Word:
+    """Choose a moving action, then one of its steps that change the state.
 
-    First an action with such a step is chosen, and then one of these steps.
-
-    Returns the number of the step in the batch, or NONE if no step changes the state.
+    Returns the number of the step, or NONE. Steps that change nothing get the origin NONE.
     """
-    actions = 0
-    for j in range(moving.size):
-        moving[j] = 0
-    for k in range(notes[ROWS]):
-        action = cand_meta[k] & 255
-        enabled[action] += 1
-        if same_rows(row, 0, FIXED_WORDS + tail, cand, cand_at[k], cand_at[k + 1] - cand_at[k]):
-            cand_meta[k] = NONE
-        else:
+    moving, origins, actions = walk.moving, walk.steps.origins, 0
+    for action in range(moving.count):
+        moving[action] = 0
+    for k in range(walk.notes.rows):
+        action = action_of(origins[k])
+        walk.enabled[action] += 1
+        if changes_state(walk, k):
             actions += moving[action] == 0
             moving[action] += 1
+            walk.changing[action] = 1
+        else:
+            origins[k] = NONE
     if actions == 0:
         return NONE
-    if guide.size > 0:
-        return guided_step(row, cand, cand_at, cand_meta, draws, moving, guide, masks, path, length)
-    left = draw(draws, actions)
-    action = 0
+    if walk.guide:
+        return guided_step(walk)
+    action, left = 0, draw(walk, actions)
     while moving[action] == 0 or left > 0:
         left -= moving[action] != 0
         action += 1
-    return drawn_step(action, cand_meta, draws, moving)
+    return drawn_step(walk, action)
 
 
-def drawn_step(
-    action: Word, cand_meta: Array[Word], draws: Array[Hash], moving: Array[Word]
-) -> Word:
+def drawn_step(walk: SeededWalk, action: Word) -> Word:
     """One of an action's steps that change the state."""
-    left = draw(draws, moving[action])
-    k = 0
-    while cand_meta[k] == NONE or cand_meta[k] & 255 != action or left > 0:
-        left -= cand_meta[k] != NONE and cand_meta[k] & 255 == action
+    origins, k, left = walk.steps.origins, -1, draw(walk, walk.moving[action])
+    while left >= 0:
         k += 1
+        left -= origins[k] != NONE and origins[k] & 255 == action
     return k
 
 
-def begin(
-    first: Array[Word],
-    first_at: Array[Word],
-    row: Array[Word],
-    path: Array[Word],
-    table: Array[Hash],
-    notes: Array[Word],
-    tally: Tally,
-    draws: Array[Hash],
-    seen: Array[Word],
-    reached: Array[Word],
-    reached_before: Array[Word],
-    guide: Array[Word],
-    found: Array[Hash],
-) -> None:
-    """Begin a walk at a random initial state."""
-    tally.walks += 1
-    tally.length = 0
-    for i in range(reached.size):
-        reached_before[i] = reached[i]
-    number = -1
-    if guide.size > 0:
-        plan_walk(guide)
-        number = planned(guide, 0)
+def begin(walk: SeededWalk, first: Array[Word], first_at: Array[Word], table: Array[Hash]) -> None:
+    """Begin a walk at one of the initial states, whose rows and offsets are given."""
+    walk.walk_count += 1
+    copy_items(walk.reached_before, walk.reached, walk.reached.count)
+    number = NONE
+    if walk.guide:
+        plan_walk(walk.guide)
+        number = planned(walk.guide, 0)
     if number < 0:
-        number = draw(draws, first_at.size - 1)
-    path[0] = number
-    seek_witnesses(seen, reached, 0)
-    arrive(
-        first,
-        first_at[number],
-        first_at[number + 1] - first_at[number],
-        row,
-        table,
-        notes,
-        tally,
-        seen,
-        reached,
-        found,
-        NONE,
-    )
+        number = draw(walk, first_at.size - 1)
+    walk.depth, walk.path[0], walk.tail = 0, number, tail_at(first_at, number)
+    row = array_of(walk.row, walk.row.count)
+    copy_words(row, 0, first, first_at[number], FIXED_WORDS + walk.tail)
+    seek_witnesses(walk)
+    arrive(walk, table, NONE)
 
 
-def list_steps(
-    row: Array[Word],
-    tail: Word,
-    cand: Array[Word],
-    cand_at: Array[Word],
-    cand_tail: Array[Hash],
-    cand_meta: Array[Word],
-    notes: Array[Word],
-    evaluated: Array[Word],
-    saved: Array[Word],
-) -> None:
-    """Make the steps of the current state the batch.
-
-    If they do not fit, the work is repeated with larger buffers. So it must not count yet.
-    """
-    for j in range(evaluated.size):
-        saved[j] = evaluated[j]
-    notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
-    successors(row, 0, tail, Hash(0), 0, cand, cand_at, cand_tail, cand_meta, notes, evaluated)
-    if notes[UNDEFINED] == 0 and notes[FULL] != 0:
-        for j in range(evaluated.size):
-            evaluated[j] = saved[j]
+def list_steps(walk: SeededWalk) -> bool:
+    """Compute the steps of the current state. Returns whether they fit, and are all defined."""
+    walk.notes.rows = walk.notes.words = 0
+    row = array_of(walk.row, walk.row.count)
+    return append_all_steps(walk, row, 0, walk.tail, Hash(0), 0) and not walk.notes.undefined
 
 
-def take(
-    cand: Array[Word],
-    cand_at: Array[Word],
-    cand_meta: Array[Word],
-    k: Word,
-    row: Array[Word],
-    path: Array[Word],
-    table: Array[Hash],
-    notes: Array[Word],
-    tally: Tally,
-    found: Array[Hash],
-    seen: Array[Word],
-    reached: Array[Word],
-) -> None:
-    """Take a step of the batch. Check the step, then the state after it."""
-    tally.steps += 1
-    tally.length += 1
-    path[tally.length] = k
-    at, length = cand_at[k], cand_at[k + 1] - cand_at[k]
-    seek_witnesses(seen, reached, tally.length)
+def take(walk: SeededWalk, k: Word, table: Array[Hash]) -> None:
+    """Take step k. Check the step, then the state after it."""
+    action = action_of(walk.steps.origins[k])
+    walk.taken[action] += 1
+    walk.step_count += 1
+    walk.depth += 1
+    walk.path[walk.depth] = k
+    seek_witnesses(walk)
     if STEP_PROPERTIES:
-        bad = check_step(row, 0, tally.tail, cand, at, length - FIXED_WORDS, notes, seen)
-        note_witnesses(seen, reached, tally.length)
-        if notes[UNDEFINED] != 0:
+        note_failure(walk.bad_step, 0, violated_by(walk, k))
+        note_witnesses(walk)
+        if walk.notes.undefined or walk.bad_step.origin != NONE:
             return
-        if bad != NONE:
-            notes[STEP_BAD] = 0
-            notes[STEP_PROPERTY] = bad
-            return
-    arrive(cand, at, length, row, table, notes, tally, seen, reached, found, cand_meta[k] & 255)
+    move_to(walk, k)
+    arrive(walk, table, action)
 
 
 def run_walks(
+    heap: Array[Word],
+    address: Word,
     first: Array[Word],
     first_at: Array[Word],
-    row: Array[Word],
-    path: Array[Word],
-    cand: Array[Word],
-    cand_at: Array[Word],
-    cand_tail: Array[Hash],
-    cand_meta: Array[Word],
     table: Array[Hash],
-    room: Word,
-    notes: Array[Word],
-    tally_words: Array[Word],
-    draws: Array[Hash],
-    evaluated: Array[Word],
-    saved: Array[Word],
-    enabled: Array[Word],
-    moving: Array[Word],
-    found: Array[Hash],
-    seen: Array[Word],
-    reached: Array[Word],
-    reached_before: Array[Word],
-    guide: Array[Word],
-    masks: Array[Word],
-    taken: Array[Word],
-    changing: Array[Word],
-    steps: Word,
-    walks: Word,
     budget: Word,
 ) -> bool:
-    """Run `walks` random walks of at most `steps` steps each.
+    """Continue the walks of a batch. The next call continues where this one has stopped.
 
-    Returns False after `budget` steps, after the last walk, at a violation, or at an
-    undefined expression. Returns True if the buffers or the table are too small. `room` is the
-    number of states that the table can hold. The next call continues the current walk.
+    Returns True if a buffer or the table is too small. Returns False after `budget` steps, after
+    the last walk, at a violation, or at an undefined expression.
     """
-    tally = Tally(tally_words)
+    walk = SeededWalk(Heap(heap), address)
     for _ in range(budget):
-        if notes[STEP_BAD] != NONE or notes[STATE_BAD] != NONE:
+        if walk.notes.undefined or walk.bad_step.origin != NONE or walk.bad_state.origin != NONE:
             return False
-        if tally.length == steps:
-            tally.length = NONE
-        if tally.known + 1 > room or tally.length + 2 > path.size:
+        if walk.depth == walk.max_depth:
+            walk.depth = NONE
+        if walk.visit_count >= walk.visit_room or walk.depth + 2 > walk.path.count:
             return True
-        if tally.length == NONE:
-            if tally.walks == walks:
+        if walk.depth == NONE:
+            if walk.walk_count == walk.max_walks:
                 return False
-            begin(
-                first,
-                first_at,
-                row,
-                path,
-                table,
-                notes,
-                tally,
-                draws,
-                seen,
-                reached,
-                reached_before,
-                guide,
-                found,
-            )
-        else:
-            tail = tally.tail
-            list_steps(row, tail, cand, cand_at, cand_tail, cand_meta, notes, evaluated, saved)
-            if notes[UNDEFINED] != 0:
-                return False
-            if notes[FULL] != 0:
-                return True
-            k = choose(
-                row,
-                tail,
-                cand,
-                cand_at,
-                cand_meta,
-                notes,
-                draws,
-                enabled,
-                moving,
-                guide,
-                masks,
-                path,
-                tally.length + 1,
-            )
+            begin(walk, first, first_at, table)
+        elif list_steps(walk):
+            k = choose(walk)
             if k == NONE:
-                tally.length = NONE
+                walk.depth = NONE
             else:
-                for j in range(moving.size):
-                    changing[j] |= moving[j]
-                taken[cand_meta[k] & 255] += 1
-                take(
-                    cand,
-                    cand_at,
-                    cand_meta,
-                    k,
-                    row,
-                    path,
-                    table,
-                    notes,
-                    tally,
-                    found,
-                    seen,
-                    reached,
-                )
-        if notes[UNDEFINED] != 0:
-            return False
+                take(walk, k, table)
+        else:
+            return not walk.notes.undefined
     return False

@@ -63,6 +63,11 @@ class Table:
         """The fingerprints of all shards, with 0 in empty slots."""
         return self.places.hashes
 
+    @property
+    def arguments(self) -> tuple[Hashes, int, int]:
+        """The table as compiled code takes it."""
+        return self.hashes, self.shards, self.shard_size
+
     def room_for(
         self, more: int, run: Callable[[Callable[[int], None]], None] | None = None
     ) -> None:

@@ -12,7 +12,6 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.storing.chunks import FINGERPRINT, Fingerprints, Marks
 from ionian.model_check.explore.search.storing.saved import File
 from ionian.model_check.explore.search.storing.table import Table
@@ -33,41 +32,21 @@ class Visited(Table):
         super().__init__(shards, code, wide=True)
         self.part, self.parts = part, parts
         self.forgotten: list[File] = []
-        self.buffers = (
-            np.zeros(kernel.BATCH, np.int64),
-            np.zeros(kernel.BATCH, np.uint64),
-            np.zeros(kernel.NOTES, np.int64),
-        )
 
     def add(self, fingerprints: Fingerprints) -> Marks:
         """Enter fingerprints, in order. Returns which of them were known."""
         self.room_for(len(fingerprints))
         new = np.empty(len(fingerprints), np.bool_)
         for shard in range(self.shards):
-            self.code.claim(
-                fingerprints.view(np.uint32),
-                new,
-                len(new),
-                self.hashes,
-                shard,
-                self.shards,
-                self.shard_size,
-                *self.buffers,
-            )
+            self.code.claim(fingerprints.view(np.uint32), new, len(new), shard, *self.arguments)
         self.count += int(np.count_nonzero(new))
         return ~new
 
     def holds(self, fingerprints: Fingerprints) -> Marks:
         """Which of these fingerprints are in the table."""
         marks = np.zeros(len(fingerprints), np.bool_)
-        self.code.look_up(
-            fingerprints.view(np.uint32),
-            len(marks) if self.count else 0,
-            self.hashes,
-            self.shards,
-            self.shard_size,
-            marks,
-        )
+        count = len(marks) if self.count else 0
+        self.code.look_up(fingerprints.view(np.uint32), count, *self.arguments, marks)
         return marks
 
     def all(self) -> Fingerprints:

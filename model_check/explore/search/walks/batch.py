@@ -9,18 +9,19 @@ import numpy as np
 from ionian.model_check.explore.common.contract import Options, Violation
 from ionian.model_check.explore.interpreted.random_walks import Task, Walker
 from ionian.model_check.explore.interpreted.walk_guide import watched
-from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.search.program import walk_kernel
-from ionian.model_check.explore.search.program.engine import (
-    Batch,
-    BatchLimit,
-    Engine,
-    doubled,
-    padded,
-)
+from ionian.model_check.explore.native.compiling.kernel import NEVER, NONE
+from ionian.model_check.explore.native.records import Packed
+from ionian.model_check.explore.search.program.arena import Arena
+from ionian.model_check.explore.search.program.engine import BatchLimit, Engine
+from ionian.model_check.explore.search.program.walk_kernel import Aspect, Guide, SeededWalk, Visit
 from ionian.model_check.explore.search.storing.table import Table, Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol
+
+STEPS = 1 << 12
+"""The first size of the buffer for successors, which has 16 words for each."""
+_ROOM = 1 << 22
+"""The words of a usual batch, so that its heap seldom moves."""
 
 
 class WalkEngine(Engine):
@@ -36,41 +37,42 @@ class WalkEngine(Engine):
 
 
 class WalkBatch:
-    """The walks of one of `Task.batches`. Compiled code returns after `most_steps` at a time."""
+    """The walks of one of `Task.batches`. Compiled code returns after `max_steps` at a time."""
 
-    def __init__(self, engine: WalkEngine, task: Task, most_steps: int) -> None:
+    def __init__(self, engine: WalkEngine, task: Task, max_steps: int) -> None:
         self.engine, self.task = engine, task
         self.violation: Violation | None = None
-        actions, witnesses = len(engine.actions), len(engine.program.witnesses)
-        self.successors, self.table = Batch(1 << 16, 1 << 12), Table(1, engine.code)
-        while len(self.successors.cand) < len(engine.first):
-            self.successors.grow()
-        self.found = np.zeros(2 * self.table.limit, np.uint64)
-        self.row, self.path = np.zeros_like(self.successors.cand), padded(1 << 8)
-        self.call_size = BatchLimit(most_steps)
-        self.notes, self.tally_words = engine.notes_of_its_own(), padded(walk_kernel.Tally.SIZE)
-        self.tally = walk_kernel.Tally(self.tally_words)
-        self.draws = padded(1).view(np.uint64)
-        self.draws[0] = task.seed % (1 << 64)
-        self.guide = np.array(task.guide(engine.protocol), np.int64)
-        self.evaluated, self.saved = engine.tries_of_its_own(), engine.tries_of_its_own()
-        self.enabled, self.moving, self.taken, self.changing = (padded(actions) for _ in range(4))
-        self.seen, self.reached, self.reached_before = (padded(witnesses) for _ in range(3))
-        self.reached[:] = self.reached_before[:] = kernel.NEVER
-        engine.clear(self.notes)
-        self.tally.length = kernel.NONE
+        self.table, self.call_size = Table(1, engine.code), BatchLimit(max_steps)
+        self.arena = arena = Arena(_ROOM)
+        self.walk = walk = engine.new_worker(arena, SeededWalk)
+        walk.seed(task.seed)
+        walk.depth, walk.max_walks, walk.max_depth = NONE, task.walks, task.steps
+        for_actions = (arena.new_list(len(engine.actions)) for _ in range(4))
+        walk.enabled, walk.moving, walk.taken, walk.changing = for_actions
+        walk.reached, walk.reached_before = (arena.new_list(walk.seen.count) for _ in range(2))
+        arena.view(walk.reached)[:] = arena.view(walk.reached_before)[:] = NEVER
+        walk.path = arena.new_list(1 << 8)
+        walk.row = arena.new_list(max(16 * STEPS, len(engine.first)))
+        arena.give_room(walk.steps, walk.row.count, STEPS)
+        self._add_guide()
+        self._make_room()
+
+    def _add_guide(self) -> None:
+        """Give the walks the guide that the interpreter would begin with, as a record."""
+        arena, walk, model = self.arena, self.walk, self.task.guide(self.engine.protocol)
+        if model is not None:
+            guide = walk.guide = arena.new(Guide, model.aspect_count * Aspect.SIZE)
+            guide.random = model.random
+            guide.action_count, guide.aspect_count = model.action_count, model.aspect_count
+            walk.watched = arena.new_list(len(self.engine.watched))
+            arena.view(walk.watched)[:] = self.engine.watched
 
     def run_walks(self, steps: int) -> bool:
         """Take a limited number of steps. Returns whether a buffer is too small."""
-        engine, b = self.engine, self.successors
+        engine, walk = self.engine, self.walk
         lacks_room: bool = engine.code.run_walks(
-            engine.first, engine.first_at, self.row, self.path, b.cand, b.cand_at, b.cand_tail,
-            b.cand_meta, self.table.hashes, self.table.limit,
-            self.notes, self.tally_words, self.draws, self.evaluated, self.saved, self.enabled,
-            self.moving, self.found,
-            self.seen, self.reached, self.reached_before, self.guide, engine.watched, self.taken,
-            self.changing, self.task.steps, self.task.walks, steps,
-        )  # fmt: skip
+            self.arena.words, walk.address, engine.first, engine.first_at, self.table.hashes, steps
+        )
         return lacks_room
 
     def advance(self, seconds: float) -> None:
@@ -81,48 +83,49 @@ class WalkBatch:
             if self.run_walks(self.call_size.size):
                 self._make_room()
             self.call_size.took(self.call_size.size, time.perf_counter() - began)
-            bad = self.engine.bad(self.notes)
-            if bad is not None and not self.notes[kernel.UNDEFINED]:
-                self.violation = Violation(bad[1], self._path())
+            bad = self.engine.bad(self.walk)
+            if bad is not None and not self.walk.notes.undefined:
+                self.violation = Violation(bad[1], tuple(self.walk.taken_path()))
             if time.perf_counter() > until:
                 return
 
     @property
     def has_ended(self) -> bool:
         """Whether all walks are done, or one has met a violation or an undefined expression."""
-        walks, length = self.tally.walks, self.tally.length
-        is_done = walks == self.task.walks and length in (kernel.NONE, self.task.steps)
-        return bool(is_done or self.violation or self.notes[kernel.UNDEFINED])
+        walk = self.walk
+        is_done = walk.walk_count == walk.max_walks and walk.depth in (NONE, walk.max_depth)
+        return bool(is_done or self.violation or walk.notes.undefined)
 
     def _make_room(self) -> None:
-        if self.notes[kernel.FULL]:
-            self.successors.grow()
-            self.row = doubled(self.row)
-            self.notes[kernel.FULL] = 0
-        if self.tally.length + 2 > len(self.path):
-            self.path = doubled(self.path)
-        self.table.count = int(self.tally.known)
+        arena, walk = self.arena, self.walk
+        if walk.notes.is_full:
+            arena.give_room(walk.steps, 2 * walk.steps.word_room, 2 * walk.steps.row_room)
+            walk.row = arena.doubled(walk.row)
+            walk.notes.is_full = 0
+        if walk.depth + 2 > walk.path.count:
+            walk.path = arena.doubled(walk.path)
+        self.table.count = walk.visit_count
         self.table.room_for(1)
-        while len(self.found) < 2 * self.table.limit:
-            self.found = doubled(self.found)
+        if walk.visit_room < self.table.limit:
+            old, words = walk.visits, walk.visit_count * Visit.SIZE
+            walk.visit_room = self.table.limit
+            walk.visits = arena.new(Packed[Visit], walk.visit_room * Visit.SIZE)
+            arena.view(walk.visits, words)[:] = arena.view(old, words)
 
     def raise_undefined(self) -> None:
         """Raise the error for an undefined expression, if a walk has met one.
 
         The interpreter repeats the walk, and so produces the message.
         """
-        if not self.notes[kernel.UNDEFINED]:
+        if not self.walk.notes.undefined:
             return
         again = Walker(self.engine.protocol, self.task)
-        again.given = self._path()
-        again.met.witnesses = self.engine.witnesses(self.reached_before)
+        again.given = self.walk.taken_path()
+        again.met.witnesses = self.engine.witnesses(self.arena.view(self.walk.reached_before))
         again.walk()
-        raise self.engine.undefined(self.notes, self.engine.state_of(self.present_row()))
+        raise self.engine.undefined(self.walk.notes.undefined)
 
     def present_row(self) -> Words:
         """A copy of the state that the current walk has reached."""
-        return self.row[: self.engine.layout.fixed_words + self.tally.tail].copy()
-
-    def _path(self) -> tuple[int, ...]:
-        """The current walk: the number of its initial state, then the position of each step."""
-        return tuple(int(x) for x in self.path[: int(self.tally.length) + 1])
+        length = self.engine.layout.fixed_words + self.walk.tail
+        return self.arena.view(self.walk.row, length).copy()

@@ -15,17 +15,10 @@ from contextvars import copy_context
 import numpy as np
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.contract import (
-    Progress,
-    end_after,
-    ending_in_order,
-)
+from ionian.model_check.explore.common.contract import Progress, end_after, ending_in_order
 from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.search.program import walk_kernel
-from ionian.model_check.explore.search.program.engine import (
-    PROGRESS_SECONDS,
-)
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.storing.table import Table
 from ionian.model_check.explore.search.walks.batch import WalkBatch, WalkEngine
 from ionian.spec.language import Protocol
@@ -62,7 +55,7 @@ class CompiledWalks:
         self._open = deque([self.first_batch])
         """The batches that have begun, and are not yet counted."""
         self._table, actions = Table(1, self.engine.code), len(self.engine.actions)
-        self._evaluated = self.engine.tries_of_its_own()
+        self._evaluated = np.zeros(self.engine.evaluated_size, np.int64)
         self._enabled, self._taken, self._changing = np.zeros((3, actions), np.int64)
         self._new = np.zeros(1 + actions, np.int64)
         self._reached = np.full(len(self.engine.program.witnesses), kernel.NEVER)
@@ -114,35 +107,35 @@ class CompiledWalks:
 
     def _count(self, batch: WalkBatch) -> None:
         """Add a batch's statistics to those of the batches before it."""
+        walk, view = batch.walk, batch.arena.view
         self.met.violation = batch.violation
-        self.met.walks += int(batch.tally.walks)
-        self.met.steps += int(batch.tally.steps)
-        self._evaluated += batch.evaluated
-        self._enabled += batch.enabled
-        self._taken += batch.taken
-        self._changing |= batch.changing
-        self._reached = np.minimum(self._reached, batch.reached)
-        states = int(batch.tally.known)
+        self.met.walks += walk.walk_count
+        self.met.steps += walk.step_count
+        self._evaluated += view(walk.evaluated)
+        self._enabled += view(walk.enabled)
+        self._taken += view(walk.taken)
+        self._changing |= view(walk.changing)
+        self._reached = np.minimum(self._reached, view(walk.reached))
         self._table.count = int(self._new.sum())
-        self._table.room_for(states)
-        self.engine.code.add_states(batch.found, states, self._table.hashes, self._new)
+        self._table.room_for(walk.visit_count)
+        self.engine.code.add_states(batch.arena.words, walk.address, self._table.hashes, self._new)
 
     def _look(self) -> None:
         """Report progress, and stop at the time limit, or if the tables need too much memory."""
-        zeros = np.zeros(walk_kernel.Tally.SIZE, np.int64)
-        tally = walk_kernel.Tally(sum((batch.tally_words for batch in self._open), zeros))
-        walks = self.met.walks + int(tally.walks)
+        walks = self.met.walks + sum(batch.walk.walk_count for batch in self._open)
         if self.met.violation is not None or (walks == self.task.walks and not self._open):
             return
-        held, now, states = memory.held(), time.perf_counter(), int(tally.known)
+        held, now = memory.held(), time.perf_counter()
+        states = sum(batch.walk.visit_count for batch in self._open)
         memory.end_above(self.engine.memory_limit, held + self._table.growth_for(states))
         overtime = _OVERTIME if any(batch.violation for batch in self._open) else 0
         end_after(self.task.max_time and self.task.max_time + overtime, now - self._began)
         if self.task.progress and now - self._reported_at > PROGRESS_SECONDS:
             self._reported_at = now
-            steps = self.met.steps + int(tally.steps)
+            steps = self.met.steps + sum(batch.walk.step_count for batch in self._open)
             known = max(states, int(self._new.sum()))
-            busiest = self.engine.actions[int(np.argmax(self.first_batch.taken))]
+            taken = self.first_batch.arena.view(self.first_batch.walk.taken)
+            busiest = self.engine.actions[int(np.argmax(taken))]
             self.task.progress(Progress(walks, known, steps, now - self._began, held, 0, busiest))
 
     def _report(self) -> None:

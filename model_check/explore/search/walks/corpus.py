@@ -17,8 +17,10 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.generating.actions import BEFORE, define
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
+from ionian.model_check.explore.search.program import walk_steps, workspace
+from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
-from ionian.model_check.explore.search.program.engine import Batch, Engine, padded
+from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.walks import corpus_kernel
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.fairness import Fairness
@@ -34,7 +36,7 @@ _FIRST_RESTART = 50_000
 
 
 class _CorpusProgram(Program):
-    loops = (kernel, corpus_kernel)
+    loops = (kernel, workspace, walk_steps, corpus_kernel)
 
     def _actions(self, fairness: Fairness | None) -> None:
         super()._actions(fairness)
@@ -120,46 +122,42 @@ class CorpusWalker:
 
     def __init__(self, engine: CorpusEngine, seed: int) -> None:
         self.engine, self.walks = engine, 0
-        self._chance, self._draws = random.Random(seed), padded(1).view(np.uint64)
-        self._draws[0] = self._chance.getrandbits(64)
+        self._chance = random.Random(seed)
         longest = int(np.diff(engine.first_at).max())
         longest += corpus_kernel.LONGEST_TAIL if engine.layout.tagged else 0
-        features = max(1, len(_featured(engine.layout)))
         # The last run may begin at the limit.
-        room = 2 * longest + corpus_kernel.Run.SIZE + 1 + corpus_kernel.LONGEST_RUN
-        self._words = np.zeros(corpus_kernel.Corpus.SIZE + corpus_kernel.MAX_WORDS + room, np.int64)
-        self._corpus = corpus_kernel.Corpus(self._words)
-        self._corpus.row_room = longest
-        self._features = padded(2 * features).view(np.uint64)
-        self._weights, self._batch = padded(len(engine.actions)), Batch(_SUCCESSOR_WORDS, 1 << 13)
-        self._notes, self._tries = engine.notes_of_its_own(), engine.tries_of_its_own()
-        self._witnesses = np.ones(len(engine.program.witnesses), np.int64)  # none is wanted
+        last_run = corpus_kernel.Run.SIZE + 1 + corpus_kernel.LONGEST_RUN + longest
+        words = corpus_kernel.Corpus.SIZE + corpus_kernel.MAX_WORDS + last_run
+        self._arena = arena = Arena(words + 2 * _SUCCESSOR_WORDS)
+        arena.size, self._corpus = words, corpus_kernel.Corpus(arena)
+        self._walk = walk = engine.new_worker(arena, corpus_kernel.CorpusWalk)
+        walk.seed(self._chance.getrandbits(64))
+        walk.path, walk.row = arena.new_list(1 + corpus_kernel.LONGEST_RUN), arena.new_list(longest)
+        walk.weights = arena.new_list(len(engine.actions))
+        self._features = arena.new_list(2 * max(1, len(_featured(engine.layout))))
+        arena.give_room(walk.steps, _SUCCESSOR_WORDS, 1 << 13)
+        arena.view(walk.seen)[:] = 1  # no witness is wanted
         self._lifetime = self._restart_at = _FIRST_RESTART
-        engine.clear(self._notes)
 
     def walk(self, walks: int) -> list[int] | None:
-        """Take some walks. Returns the run of the first one that ends in a violation."""
+        """Take some walks. Returns the path of the first one that ends in a violation."""
+        heap, features = self._arena.words, self._arena.view(self._features).view(np.uint64)
         if self.walks >= self._restart_at:
-            self._words[: self._corpus.walk.address] = 0
+            heap[: self._corpus.runs.address] = 0
             self._lifetime += self._lifetime // 4
             self._restart_at = self.walks + self._lifetime
         self.walks += walks
         self._load_first_state()
-        b, depth = self._batch, corpus_kernel.LONGEST_RUN
+        depth = corpus_kernel.LONGEST_RUN
         if self.engine.options.max_depth is not None:
             depth = min(depth, self.engine.options.max_depth)
-        is_violated = self.engine.code.walk_from_corpus(
-            self._words, self._features, self._weights,
-            b.cand, b.cand_at, b.cand_tail, b.cand_meta, self._notes, self._tries,
-            self._witnesses, self._draws, depth, walks,
-        )  # fmt: skip
-        walk = self._corpus.walk
-        return list(map(int, walk.steps[: 1 + walk.depth])) if is_violated else None
+        if self.engine.code.walk_from_corpus(heap, self._walk.address, features, depth, walks):
+            return self._walk.taken_path()
+        return None
 
     def _load_first_state(self) -> None:
-        engine = self.engine
+        engine, walk = self.engine, self._walk
         number = self._chance.randrange(len(engine.first))
         row = engine.first_rows[engine.first_at[number] : engine.first_at[number + 1]]
-        walk = self._corpus.walk
-        walk.depth, walk.steps[0], walk.row_length = 0, number, len(row)
-        self._words[self._corpus.row.address :][: len(row)] = row
+        walk.depth, walk.path[0], walk.tail = 0, number, len(row) - engine.layout.fixed_words
+        self._arena.view(walk.row, len(row))[:] = row

@@ -175,19 +175,17 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
     "walks take steps that change nothing": (
         Program,
         "_text",
-        _text_with("if same_rows(row, 0,", "if False and same_rows(row, 0,"),
+        _text_with("if changes_state(walk, k):", "if True:"),
     ),
     "the first depth of a witness stays": (
         Program,
         "_text",
-        _text_with("reached[i] <= depth", "reached[i] < 1 << 62"),
+        _text_with("reached[i] <= walk.depth", "reached[i] < 1 << 62"),
     ),
     "a walk's bad step continues": (
         Program,
         "_text",
-        _text_with(
-            "notes[STEP_PROPERTY] = bad\n            return\n", "notes[STEP_PROPERTY] = bad\n"
-        ),
+        _text_with("undefined or walk.bad_step.origin != NONE:", "undefined:"),
     ),
     "messages are sent whenever": (
         Program,
@@ -199,8 +197,8 @@ _MUTANTS: dict[str, tuple[object, str, Any]] = {
         Program,
         "_text",
         _text_with(
-            "(fingerprint_at(recent, spot, WIDE) ^ mark)",
-            "np.uint64(fingerprint_at(recent, spot, WIDE) == 0)",
+            "(fingerprint_at(recent, slot, WIDE) ^ mark)",
+            "np.uint64(fingerprint_at(recent, slot, WIDE) == 0)",
         ),
     ),
 }

@@ -32,8 +32,8 @@ IN_THE_PROGRAM = {
         r"if True or cover_bit_count(kept, old)",
     ),
     "a worker overlooks a successor": (
-        r"range\(spans\[i\], ",
-        "range(spans[i], -int(spans[i + 1] > 1) + ",
+        r"range\(writer.first_row, ",
+        "range(writer.first_row, -int(writer.end_row > 1) + ",
     ),
     "an action is left out": (r"\n    act_1_read\(S.*", ""),
 }
