@@ -11,7 +11,7 @@ Engines rely on these rules:
   state would hold such a value is not enabled, so every state space is finite (`scope_bounds/`).
 - **An expression without a value is an error of the spec**: a field of None, a read past the end,
   `x - 1` at 0. CPython would silently propagate None where it is stored, put into a record or given
-  to a helper. There the parser requires a guard (`parsing/narrowing.py`).
+  to a helper. There the parser requires a guard (`parsing/environment.py`).
 - **A step is atomic and sequential.** Statements see what earlier ones have stored. A guard that
   fails anywhere undoes the whole step.
 - **Evaluation follows the source order**, and the IR keeps its order. Places in the source are for

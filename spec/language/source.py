@@ -185,6 +185,10 @@ class Source:
             found = self._in_written_terms(node, found)
         raise self.place(node).error(f"{found}; {instead}")
 
+    def refuse(self, node: ast.AST, problem: str, instead: str) -> NoReturn:
+        """An `error` that begins with the text of the node, as in "`x` has no length"."""
+        self.error(node, f"`{ast.unparse(node)}` {problem}", instead)
+
     def _in_written_terms(self, node: ast.AST, found: str) -> str:
         """A finding about a node that a rewrite has made. The reader has never seen its text."""
         written = ast.get_source_segment("".join(linecache.getlines(self.file)), node) or ""

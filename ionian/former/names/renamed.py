@@ -558,7 +558,6 @@ WITH_MAXIMA = (
     "model_check.traces.ionian.lines",
     "model_check.traces.ionian.restarts",
     "spec.language.execution.action_arguments",
-    "spec.language.parsing.expressions.elements",
     "spec.language.scope_bounds.headroom",
 )
 """The modules whose constants `MAX_...` were called `MOST_...`."""

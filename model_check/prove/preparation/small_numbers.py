@@ -15,7 +15,7 @@ from typing import Any
 from ionian.model_check.prove.encoding.min_max import ring_step
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.expressions.elements import (
+from ionian.spec.language.parsing.expressions.coercions import (
     MAX_STEPS,
     as_element,
     moved,

@@ -49,7 +49,7 @@ def conversion_to(type_: Type) -> Conversion:
 
 
 def conversion_of_range(sort: SortType, includes_bound: bool) -> Conversion:
-    """The conversion of a range to elements (`parsing/expressions/ranges.py`)."""
+    """The conversion of a range to elements (`parsing/expressions/binders.py`)."""
 
     def elements(numbers: range) -> list[Any]:
         if numbers.stop - includes_bound >= len(sort.cls):

@@ -242,6 +242,11 @@ class Binder:
     domain: Domain
     filters: tuple[Expr, ...] = ()
 
+    @property
+    def as_name(self) -> Name:
+        """The expression that reads the variable."""
+        return Name(type=self.type, name=self.name)
+
 
 class Quantifier(Expr):
     """`all` or `any` of a body over its binders."""

@@ -9,9 +9,9 @@ Each part imports only those below it:
 - `idioms/`: Python idioms whose meaning depends on types, such as `x.copy()`.
 - `context.py`: the interface through which a part has an inner expression or statement parsed.
 - `definitions.py`: the variables, helpers and rules of the class.
-- `environment.py`, `narrowing.py`: the visible names, and which of them cannot be None.
+- `environment.py`: the visible names, and which of them cannot be None.
 - `signatures.py`, `tuples.py`: parameters and arguments; the IR for tuples.
-- `super_calls.py`: finds the method that `super()` calls. `results.py` splits its result.
+- `results.py`: splits a result that has several parts, such as the two sides of a `@leads_to`.
 - `sharing/`: refuses a change in place that Python would show through another name.
 - `checks.py`: checks beyond types, such as that no guard reads history.
 """

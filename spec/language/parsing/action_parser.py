@@ -54,18 +54,12 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
             if definitions.errors[errors:]:
                 # The refused line may be the guard that gives the parameter its values.
                 raise definitions.errors[errors]
-            found = f"the parameter `{name}: {type_}` would range over every possible {type_}"
-            source.error(node, found, _instead_of_parameter(name, type_, body))
+            problem = f"the parameter `{name}: {type_}` would range over every possible {type_}"
+            source.error(node, problem, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
     _check_shared_maps(definitions, body)
-    action = ir.Action(
-        tree.name,
-        tuple(parameters),
-        tuple(body),
-        docstring(tree),
-        source.place(tree),
-        _caption(method),
-    )
+    doc, place = docstring(tree), source.place(tree)
+    action = ir.Action(tree.name, tuple(parameters), tuple(body), doc, place, _caption(method))
     refuse_members_beyond_scope(action, definitions.loops_over_sets)
     return action
 
@@ -75,8 +69,8 @@ def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Dom
     for part in closure([type_]):
         is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
         if is_wide_set or isinstance(part, SeqType | WindowType):
-            found = f"the parameter `{name}: {type_}` would range over every possible {part}"
-            source.error(node, found, "choose its parts as parameters, and build it from them")
+            problem = f"the parameter `{name}: {type_}` would range over every possible {part}"
+            source.error(node, problem, "choose its parts as parameters, and build it from them")
     return ir.TypeDomain(type_)
 
 
@@ -121,8 +115,8 @@ def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> No
         name = definitions.shared_maps.get(statement.place)
         if name and statement.variable in changed:
             copy_ = map_form(definitions.variables[statement.variable].type, name)
-            found = f"this step also changes an entry of `{statement.variable}`"
-            raise statement.place.error(f"{found}, so it needs a copy of `{name}`; write {copy_}")
+            problem = f"this step also changes an entry of `{statement.variable}`"
+            raise statement.place.error(f"{problem}, so it needs a copy of `{name}`; write {copy_}")
 
 
 def _caption(method: Definition) -> str:
@@ -164,9 +158,8 @@ def _implied_domain(body: list[ir.Statement], name: str, earlier: list[str]) -> 
             case ir.Require(condition=ir.Junction(operator="and", operands=tests), rule=""):
                 guards = [replace(statement, condition=test) for test in tests]
                 body[position : position + 1] = guards
-                return _membership_domain(body, name, earlier) or _implied_domain(
-                    body, name, earlier
-                )
+                direct = _membership_domain(body, name, earlier)
+                return direct or _implied_domain(body, name, earlier)
             case ir.Require(condition=ir.Member() as test):
                 wider = replace(test, set=_superset(test.set, locals_))
                 tried.append(replace(statement, condition=wider))
@@ -187,6 +180,6 @@ def _superset(members: ir.Expr, locals_: dict[str, ir.Expr]) -> ir.Expr:
         ) if name == only.name:
             return _superset(whole, locals_)
         case ir.Call(helper=helper):
-            found = _superset(helper.body, {})
-            return found if isinstance(found, ir.Read) and not found.keys else members
+            result = _superset(helper.body, {})
+            return result if isinstance(result, ir.Read) and not result.keys else members
     return members

@@ -12,7 +12,7 @@ from typing import Any, NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import name_after_super
-from ionian.spec.language.parsing.context import Fixed, Parser
+from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.definitions import Definitions
 from ionian.spec.language.parsing.environment import Closure, Environment
 from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
@@ -47,11 +47,11 @@ class BodyParser(Parser):
     def __init__(self, source: Source, definitions: Definitions, env: Environment) -> None:
         super().__init__(source, definitions, env)
         self.fixed = fixed = FixedValues(self)
-        self.operators = Operators(self, fixed)
+        operators = Operators(self, fixed)
         sequences = Sequences(self)
         names = Names(self, sequences)
         binders = Binders(self, fixed)
-        comparisons = Comparisons(self, fixed, self.operators, binders)
+        comparisons = Comparisons(self, fixed, operators, binders)
         arithmetic = Arithmetic(self, fixed, sequences, binders)
         maps = Maps(self, fixed, binders)
         extrema = Extrema(self, binders, comparisons)
@@ -60,9 +60,11 @@ class BodyParser(Parser):
         stores = Stores(self, self.local_names)
         self.inherited = Inherited(self)
         self.lines = Statements(self, binders, self.local_names, stores, self.inherited)
+        self.condition, self.find_fixed = operators.condition, fixed.find
+        self.statements = self.lines.statements
         self._forms: dict[type[ast.expr], Callable[[Any, Type | None], ir.Expr]] = {
-            ast.BoolOp: self.operators.boolean,
-            ast.IfExp: self.operators.conditional,
+            ast.BoolOp: operators.boolean,
+            ast.IfExp: operators.conditional,
             ast.List: sequences.literal,
             ast.Constant: names.literal,
             ast.Name: names.name,
@@ -95,30 +97,18 @@ class BodyParser(Parser):
         if method is None:
             self._refuse(node)
         fixed = self.fixed.find(node)
-        found = self.fixed.value(fixed, expected) if fixed else method(node, expected)
-        if found.place is ir.NOWHERE:
-            found = replace(found, place=self.source.place(node))
+        value = self.fixed.value(fixed, expected) if fixed else method(node, expected)
+        if value.place is ir.NOWHERE:
+            value = replace(value, place=self.source.place(node))
         if fixed and fixed.has(set, list, dict):
-            found = notes.noted_value(found, notes.FixedObject(fixed.name))
-        found = self._with_notes(node, found)
-        return found if expected is None else coerce(self, node, found, expected)
-
-    def condition(self, node: ast.expr) -> ir.Expr:
-        """See `Parser`."""
-        return self.operators.condition(node)
-
-    def find_fixed(self, node: ast.expr) -> Fixed | None:
-        """See `Parser`."""
-        return self.fixed.find(node)
-
-    def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
-        """See `Parser`."""
-        return self.lines.statements(nodes)
+            value = notes.noted_value(value, notes.FixedObject(fixed.name))
+        value = self._with_notes(node, value)
+        return value if expected is None else coerce(self, node, value, expected)
 
     def value_body(
         self, nodes: list[ast.stmt], expected: Type | None, whole: ast.AST, is_tested: bool = False
     ) -> ir.Expr:
-        """See `Parser`."""
+        """The value that the body of a helper or a property returns."""
         return HelperBody(self, self.lines, expected, whole, is_tested).value(nodes)
 
     def _call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
@@ -131,10 +121,10 @@ class BodyParser(Parser):
             return self.inherited.result(node)
         return self.calls.call(node, expected)
 
-    def _with_notes(self, node: ast.expr, found: ir.Expr) -> ir.Expr:
-        """A value with what its text says about Python's objects."""
-        if not notes.has_collection(found.type):
-            return found
+    def _with_notes(self, node: ast.expr, value: ir.Expr) -> ir.Expr:
+        """The value with a note for `sharing/`: whether Python makes a new collection here."""
+        if not notes.has_collection(value.type):
+            return value
         function = self.called(node.func) if isinstance(node, ast.Call) else None
         note = notes.note_for(node, function, self.source.place(node), self.env.states)
         origin = origin_of(node)
@@ -142,10 +132,9 @@ class BodyParser(Parser):
             note = self.local_names.change_of_name(origin.changed_by)
         if origin.default and (notes.makes_collection(node, note) or self.is_mutable_set(node)):
             note = notes.FixedObject(origin.default)  # Python evaluates a default only once
-        return rebuilt(found, lambda part: notes.noted_value(part, note)) if note else found
+        return rebuilt(value, lambda part: notes.noted_value(part, note)) if note else value
 
     def _refuse(self, node: ast.expr) -> NoReturn:
-        text = ast.unparse(node)
         instead = {
             "Lambda": "write a method of the protocol and call it",
             "GeneratorExp": "put it inside all(...), any(...) or first(...)",
@@ -155,4 +144,4 @@ class BodyParser(Parser):
             "Starred": "write the elements out, or combine sets with |",
         }
         hint = instead.get(type(node).__name__, REFERENCE)
-        self.source.error(node, f"`{text}` is not allowed in a spec", hint)
+        self.source.refuse(node, "is not allowed in a spec", hint)

@@ -6,6 +6,7 @@ Variables must have initial values, and history variables must influence nothing
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
@@ -35,34 +36,32 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
     if history:
         for action in protocol.actions:
             for binder in action.parameters:
-                if found := _reads(binder.domain, history, {}):
+                if read := _reads(binder.domain, history, {}):
                     raise action.place.error(
                         f"the parameter `{binder.name}` is taken from the history variable "
-                        f"`{found}`; {_ACTIONS}"
+                        f"`{read}`; {_ACTIONS}"
                     )
             _check_history(action.body, history, ghost=False, tainted={})
 
 
 def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
     """The variables that statements assign as a whole on every path."""
-    found: set[str] = set()
+    variables: set[str] = set()
     for statement in body:
         match statement:
             case ir.Store(variable=variable, keys=()):
-                found.add(variable)
+                variables.add(variable)
             case ir.If(then=then, otherwise=otherwise):
-                found |= _assigned(then) & _assigned(otherwise)
+                variables |= _assigned(then) & _assigned(otherwise)
             case ir.Perform(procedure=procedure):
-                found |= _assigned(procedure.body)
-    return found
+                variables |= _assigned(procedure.body)
+    return variables
 
 
-def _named(found: str) -> str:
-    """The part of an error message that says which name reads history.
-
-    If the statement reads none itself, it points to the `if` around it.
-    """
-    return f" (`{found}`)" if found else ", through the `if` around it"
+def _refuse_history(statement: ir.Statement, what: str, variable: str) -> NoReturn:
+    """Refuse a statement that reads a history variable. Without one, an `if` around it does."""
+    reason = f" (`{variable}`)" if variable else ", through the `if` around it"
+    raise statement.place.error(f"{what} depends on history{reason}; {_ACTIONS}")
 
 
 def _reads(node: object, history: set[str], tainted: dict[str, str]) -> str:
@@ -82,25 +81,16 @@ def _check_history(
     for statement in body:
         match statement:
             case ir.Let(name=name, value=value):
-                if found := _reads(value, history, tainted):
-                    tainted[name] = found
+                if read := _reads(value, history, tainted):
+                    tainted[name] = read
             case ir.Require(condition=condition):
-                found = _reads(condition, history, tainted)
-                if found or ghost:
-                    raise statement.place.error(
-                        f"this guard depends on history{_named(found)}; {_ACTIONS}"
-                    )
-            case (
-                ir.Store(variable=variable)
-                | ir.Insert(variable=variable)
-                | ir.Remove(variable=variable)
-            ):
-                found = _reads(statement, history, tainted)
-                if variable not in history and (found or ghost):
-                    raise statement.place.error(
-                        f"the new value of `{variable}` depends on history{_named(found)}; "
-                        f"{_ACTIONS}"
-                    )
+                read = _reads(condition, history, tainted)
+                if read or ghost:
+                    _refuse_history(statement, "this guard", read)
+            case ir.Store() | ir.Insert() | ir.Remove():
+                read = _reads(statement, history, tainted)
+                if statement.variable not in history and (read or ghost):
+                    _refuse_history(statement, f"the new value of `{statement.variable}`", read)
             case ir.If(condition=condition, then=then, otherwise=otherwise):
                 inner = ghost or bool(_reads(condition, history, tainted))
                 _check_history(then, history, inner, dict(tainted))
@@ -140,35 +130,23 @@ def accesses(
 
     Each has the positions in its key that hold the loop's element, whose names are `own`.
     """
-    for item in (found for node in nodes for found in ir.walk(node, into_helpers=False)):
+    for item in (part for node in nodes for part in ir.walk(node, into_helpers=False)):
         match item:
-            case (
-                ir.Read(keys=keys)
-                | ir.Store(keys=keys)
-                | ir.Insert(keys=keys)
-                | ir.Remove(keys=keys)
-            ):
-                yield (
-                    item,
-                    {
-                        i
-                        for i, key in enumerate(keys)
-                        if isinstance(key, ir.Name) and key.name in own
-                    },
-                )
-            case ir.Call(helper=helper, arguments=arguments):
-                yield from accesses((helper.body,), _passed_on(helper.parameters, arguments, own))
-            case ir.Perform(procedure=procedure, arguments=arguments):
-                yield from accesses(
-                    procedure.body, _passed_on(procedure.parameters, arguments, own)
-                )
+            case ir.Read() | ir.Store() | ir.Insert() | ir.Remove():
+                yield item, {i for i, key in enumerate(item.keys) if _is_among(key, own)}
+            case ir.Call(helper=helper):
+                yield from accesses((helper.body,), _passed_on(helper, item.arguments, own))
+            case ir.Perform(procedure=procedure):
+                yield from accesses(procedure.body, _passed_on(procedure, item.arguments, own))
 
 
 def _passed_on(
-    parameters: tuple[tuple[str, object], ...], arguments: tuple[ir.Expr, ...], own: frozenset[str]
+    callee: ir.Helper | ir.Procedure, arguments: tuple[ir.Expr, ...], own: frozenset[str]
 ) -> frozenset[str]:
-    return frozenset(
-        name
-        for (name, _), a in zip(parameters, arguments, strict=True)
-        if isinstance(a, ir.Name) and a.name in own
-    )
+    """The parameters that get the loop's element."""
+    pairs = zip(callee.parameters, arguments, strict=True)
+    return frozenset(name for (name, _), argument in pairs if _is_among(argument, own))
+
+
+def _is_among(value: ir.Expr, names: frozenset[str]) -> bool:
+    return isinstance(value, ir.Name) and value.name in names

@@ -11,8 +11,9 @@ import ast
 import builtins
 import inspect
 from abc import ABC, abstractmethod
+from collections.abc import Callable
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, NoReturn, dataclass_transform
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import conversion_to
@@ -20,6 +21,7 @@ from ionian.spec.language.introspection.functions import name_after_super
 from ionian.spec.language.parsing.definitions import Definitions
 from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.sharing import notes
+from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.parsing.tuples import rebuilt, split
 from ionian.spec.language.rewriting.conversions import REPLACED, Site
 from ionian.spec.language.rewriting.desugaring import Branch, Parsed
@@ -58,24 +60,19 @@ class Fixed:
 class Parser(ABC):
     """Reads the body of one method. `env` has the names that are visible at the current place."""
 
+    condition: Callable[[ast.expr], ir.Expr]
+    """The IR of an expression whose truth Python tests."""
+    find_fixed: Callable[[ast.expr], Fixed | None]
+    """The fixed value that an expression names. None for any other expression."""
+    statements: Callable[[list[ast.stmt]], list[ir.Statement]]
+    """The IR of statements in an action. Their local names stay visible."""
+
     def __init__(self, source: Source, definitions: Definitions, env: Environment) -> None:
         self.source, self.definitions, self.env = source, definitions, env
 
     @abstractmethod
     def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
         """The IR of an expression, coerced to the expected type if one is given."""
-
-    @abstractmethod
-    def condition(self, node: ast.expr) -> ir.Expr:
-        """The IR of an expression whose truth Python tests."""
-
-    @abstractmethod
-    def find_fixed(self, node: ast.expr) -> Fixed | None:
-        """The fixed value that an expression names. None for any other expression."""
-
-    @abstractmethod
-    def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
-        """The IR of statements in an action. Their local names stay visible."""
 
     @abstractmethod
     def value_body(
@@ -92,20 +89,23 @@ class Parser(ABC):
 
     def named(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
         """Parse a value that gets a local name. In an action, it cannot be a whole map variable."""
-        found = self.parse(node, expected)
-        if self.env.in_action and (shared := _shared_map(found)):
+        value = self.parse(node, expected)
+        if self.env.in_action and (shared := _shared_map(value)):
             # Under CPython the action could still change it.
-            text = f"self.{shared.variable}"
-            problem = f"`{text}` is a whole map, which an action must copy entry by entry"
-            self.source.error(node, problem, f"write {map_form(shared.type, text)}")
-        return found
+            self.refuse_whole_map(node, f"self.{shared.variable}", shared.type)
+        return value
+
+    def refuse_whole_map(self, node: ast.expr, text: str, type_: Type) -> NoReturn:
+        """Refuse a map that two names would share, and show how to copy it."""
+        problem = f"`{text}` is a whole map, which an action must copy entry by entry"
+        self.source.error(node, problem, f"write {map_form(type_, text)}")
 
     def kept(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
         """Parse a value that is stored or passed on. CPython freezes it if it is a mutable set."""
-        found = self.named(node, expected)
+        value = self.named(node, expected)
         if self.is_mutable_set(node):
-            self.convert(node, found.type)
-        return found
+            self.convert(node, value.type)
+        return value
 
     def is_mutable_set(self, node: ast.expr) -> bool:
         """Whether an expression gives one of Python's own mutable sets."""
@@ -125,12 +125,16 @@ class Parser(ABC):
         fixed = self.find_fixed(node)
         return fixed is not None and fixed.has(set)
 
-    def type_of(self, node: ast.expr, unwraps: bool = True) -> Type:
-        """The type of an expression, or of an Option's content. This uses up no name of the IR."""
+    def trial(self, node: ast.expr) -> ir.Expr:
+        """Parse an expression only to look at it. This uses up no name of the IR."""
         taken = set(self.env.taken)
-        found = (self.value(node) if unwraps else self.parse(node)).type
+        value = self.parse(node)
         self.env.forget_names_except(taken)
-        return found
+        return value
+
+    def type_of(self, node: ast.expr) -> Type:
+        """The type of an expression, or of an Option's content."""
+        return unwrap(self.trial(node)).type
 
     # --- what a name or a literal means
 
@@ -194,8 +198,8 @@ class Parser(ABC):
         The parser may read the line once for each branch, but CPython has one conversion for it.
         """
         if self.source.choices.setdefault(site, type_ == INT) != (type_ == INT):
-            found = "this is a plain number in one branch above, and an element in another"
-            self.source.error(node, found, "write an element in each branch, such as Term(0)")
+            problem = "this is a plain number in one branch above, and an element in another"
+            self.source.error(node, problem, "write an element in each branch, such as Term(0)")
 
     # --- IR that needs new names
 
@@ -213,7 +217,11 @@ class Parser(ABC):
 
     def key_binders(self, type_: MapType) -> tuple[ir.Binder, ...]:
         """New names that iterate over the keys of a map."""
-        return tuple(ir.Binder(self.env.unique("key"), of, ir.SortDomain(of)) for of in type_.keys)
+        return tuple(self.new_binder("key", of) for of in type_.keys)
+
+    def new_binder(self, name: str, sort: Type) -> ir.Binder:
+        """A new name that iterates over a sort."""
+        return ir.Binder(self.env.unique(name), sort, ir.SortDomain(sort))
 
     def evaluated_once(
         self, name: str, value: ir.Expr, place: ir.Place
@@ -230,28 +238,41 @@ class Parser(ABC):
         return lets, rebuilt(value, named)
 
 
+@dataclass_transform(eq_default=False)
+@dataclass(eq=False)
 class Part:
-    """Reads some forms of syntax for a parser. Its constructor names the parts that it uses."""
+    """Reads some forms of syntax. Each part is a dataclass whose fields are the parts it uses."""
 
-    def __init__(self, parser: Parser) -> None:
-        self.parser, self.source = parser, parser.source
-        self.definitions, self.env = parser.definitions, parser.env
+    parser: Parser
+
+    def __init_subclass__(cls) -> None:
+        dataclass(eq=False, repr=False)(cls)
+
+    def __post_init__(self) -> None:
+        self.source, self.env = self.parser.source, self.parser.env
+        self.definitions = self.parser.definitions
+
+    def arguments(self, node: ast.Call, number: int, what: str, example: str) -> list[ast.expr]:
+        """The arguments of a function that takes a fixed number of them, by position."""
+        if len(node.args) != number or node.keywords:
+            problem = f"`{ast.unparse(node.func)}` takes {what}, got {arguments_given(node)}"
+            self.source.error(node, problem, f"write {example}")
+        return node.args
 
 
-def unwrap(found: ir.Expr) -> ir.Expr:
+def unwrap(value: ir.Expr) -> ir.Expr:
     """The content of an Option, which is undefined for None. Any other value is unchanged."""
-    if isinstance(found, ir.Some):
-        return found.value
-    if isinstance(found.type, OptionType):
-        return ir.Unwrap(type=found.type.of, option=found, place=found.place)
-    return found
+    if isinstance(value, ir.Some):
+        return value.value
+    if isinstance(value.type, OptionType):
+        return ir.Unwrap(type=value.type.of, option=value, place=value.place)
+    return value
 
 
 def map_form(type_: Type | None, copied: str = "") -> str:
     """How to write a map of a type (any map where the type is unknown), or a copy of one."""
-    sorts = dict(
-        zip("klmnop", type_.keys if isinstance(type_, MapType) else ["Node"], strict=False)
-    )
+    keys = type_.keys if isinstance(type_, MapType) else ["Node"]
+    sorts = dict(zip("klmnop", keys, strict=False))
     key = ", ".join(sorts) if len(sorts) == 1 else f"({', '.join(sorts)})"
     value = f"{copied}[{', '.join(sorts)}]" if copied else "value"
     loops = " ".join(f"for {name} in {sort}" for name, sort in sorts.items())

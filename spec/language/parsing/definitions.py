@@ -92,22 +92,21 @@ class Definitions:
 
     def rule(self, source: Source, node: ast.expr) -> str:
         """Record a rule's name; returns its form on the command line."""
-        if not (
-            isinstance(node, ast.Constant) and isinstance(node.value, str) and node.value.strip()
-        ):
+        text = node.value if isinstance(node, ast.Constant) else None
+        if not isinstance(text, str) or not text.strip():
             instead = 'write it out: "vote once per term"'
             source.error(node, "the name of a rule must be a string literal", instead)
-        rule = rule_id(node.value)
+        rule = rule_id(text)
         # A subclass may have its own rule of that name, and saved searches depend on the order.
-        is_left = any(text.contains(source.place(node)) for text in self._left_behind.get(rule, ()))
-        (self.rules_of_parts if is_left else self.rules).setdefault(rule, node.value)
+        is_left = any(part.contains(source.place(node)) for part in self._left_behind.get(rule, ()))
+        (self.rules_of_parts if is_left else self.rules).setdefault(rule, text)
         return rule
 
     def element(self, type_: SortType, number: int, place: ir.Place) -> ir.Expr:
         """An element by its number. Every scope must have it."""
-        found = ir.Const(type=type_, value=number, place=place)
-        self.named_elements += [found] if number else []
-        return found
+        element = ir.Const(type=type_, value=number, place=place)
+        self.named_elements += [element] if number else []
+        return element
 
     def attribute(self, name: str) -> object:
         """The value of `self.LIMIT`, where the class has `LIMIT = 3` or another fixed value."""
@@ -205,7 +204,7 @@ class Definitions:
     def helpers(self) -> dict[str, ir.Helper]:
         """The parsed methods that return a value."""
         parsed = {name: self._parsed.get(method) for name, method in self.methods.items()}
-        return {name: found for name, found in parsed.items() if isinstance(found, ir.Helper)}
+        return {name: each for name, each in parsed.items() if isinstance(each, ir.Helper)}
 
     def values_with_changes(
         self, whole: ir.ProtocolIR

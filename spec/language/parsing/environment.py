@@ -1,18 +1,24 @@
-"""The names that are visible at a place of a spec, and what is known of their values there."""
+"""The names that are visible at a place of a spec, and which Options cannot be None there.
+
+CPython silently propagates None where it is stored, given to a helper, or put into a record or set.
+So the parser accepts an Option there only below a guard, and narrows its type as mypy does.
+"""
 
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.functions import Definition
-from ionian.spec.language.parsing.narrowing import Known
 from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import Type
+
+Known = frozenset[ir.Expr]
+"""Expressions of an Option type that are not None here."""
 
 
 @dataclass(frozen=True)
@@ -88,6 +94,12 @@ class Environment:
         inner.taken, inner.entries, inner.known = self.taken, self.entries, self.known
         return inner
 
+    @property
+    def tree(self) -> ast.FunctionDef:
+        """The syntax tree of the method."""
+        assert self.method is not None
+        return self.method.tree
+
     def bind(self, name: str, type_: Type) -> str:
         """Bind a name; returns its unique form in the IR."""
         self.locals[name] = (self.unique(name), type_)
@@ -112,9 +124,49 @@ class Environment:
 
     def unique(self, name: str) -> str:
         """A form of a name that nothing else in the definition has."""
-        found, count = name, 0
-        while found in self.taken:
+        form, count = name, 0
+        while form in self.taken:
             count += 1
-            found = f"{name}_{count}"
-        self.taken.add(found)
-        return found
+            form = f"{name}_{count}"
+        self.taken.add(form)
+        return form
+
+
+def shown(condition: ir.Expr, outcome: bool) -> Known:
+    """The Options that are not None wherever a condition has the given outcome."""
+    match condition:
+        case ir.IsNone(option=option) if not outcome:
+            return frozenset({option})
+        case ir.Not(operand=operand):
+            return shown(operand, not outcome)
+        case ir.Junction(operator=operator, operands=operands) if outcome == (operator == "and"):
+            return frozenset[ir.Expr]().union(*(shown(operand, outcome) for operand in operands))
+    return frozenset()
+
+
+def after(statements: Iterable[ir.Statement], known: Known) -> Known:
+    """What is known after statements, given what was known before them."""
+    for statement in statements:
+        match statement:
+            case ir.Require(condition=condition, rule=""):
+                # A named rule may be removed, and then shows nothing.
+                known |= shown(condition, True)
+            case ir.Let(name=name, value=value) if value in known:
+                known |= {ir.Name(type=value.type, name=name)}
+            case _:
+                known = unless_read(known, ir.written(statement)) | _stored(statement)
+    return known
+
+
+def _stored(statement: ir.Statement) -> Known:
+    """The content of an Option that was just assigned. It is used only where no Option fits."""
+    match statement:
+        case ir.Store(variable=name, keys=keys, value=ir.Some() as new) if not ir.reads(*keys):
+            option = ir.Read(type=new.type, variable=name, keys=keys)
+            return frozenset({ir.Unwrap(type=new.value.type, option=option)})
+    return frozenset()
+
+
+def unless_read(known: Known, variables: set[str]) -> Known:
+    """What is known without reading any of the variables."""
+    return frozenset(option for option in known if variables.isdisjoint(ir.reads(option)))

@@ -70,12 +70,11 @@ def _parse_helper(
     if tree.returns is None:
         instead = "add `-> bool` or another type, or `-> None` if it changes variables"
         source.error(tree, f"`{tree.name}` has no return type", instead)
+    parser = BodyParser(source, definitions, env)
     if is_procedure:
-        body = BodyParser(source, definitions, env).statements(without_jumps(tree.body, ast.Return))
+        body = parser.statements(without_jumps(tree.body, ast.Return))
         return ir.Procedure(name, tuple(parameters), tuple(body), doc, place)
-    expression = BodyParser(source, definitions, env).value_body(
-        tree.body, read_value_type(source, tree.returns), tree
-    )
+    expression = parser.value_body(tree.body, read_value_type(source, tree.returns), tree)
     return ir.Helper(name, tuple(parameters), expression, doc, place)
 
 
@@ -125,18 +124,18 @@ def read_protocol(cls: type, base: type) -> Reading:
     with _deeper_recursion():
         definitions = _definitions(cls, base)
         whole = _protocol(cls, definitions)
-    found = drop_switches(cls, whole)
-    types = _types(*found.variables, found.init, *found.actions, *found.properties)
-    found = with_sorts(found, types)
+    protocol = drop_switches(cls, whole)
+    types = _own_types(protocol)
+    protocol = with_sorts(protocol, types)
     if any(isinstance(type_, TupleType) for type_ in types):
-        refuse_unstorable((found.init, *found.actions, *found.properties))
-    check_protocol(found)
-    types += _types(*(value for mapping in found.refinements for _, value in mapping.assignments))
+        refuse_unstorable((protocol.init, *protocol.actions, *protocol.properties))
+    check_protocol(protocol)
+    types += _types(*(value for each in protocol.refinements for _, value in each.assignments))
     unused = definitions.unused()
     methods = {name: method for name, method in definitions.methods.items() if name not in unused}
     functions = list(definitions.functions.values())
     snapshots = tuple(definitions.snapshots.values())
-    reading = Reading(whole, found, methods, functions, definitions.numbers, types, snapshots)
+    reading = Reading(whole, protocol, methods, functions, definitions.numbers, types, snapshots)
     reading = replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
     try:
         reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
@@ -147,12 +146,12 @@ def read_protocol(cls: type, base: type) -> Reading:
     return reading
 
 
-def with_sorts(found: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:
+def with_sorts(protocol: ir.ProtocolIR, types: list[Type] | None = None) -> ir.ProtocolIR:
     """The IR with the sorts that it mentions. `types` are its types, if they are known."""
-    types = types or _types(*found.variables, found.init, *found.actions, *found.properties)
-    used = dict.fromkeys((*types, *(kind.sort for kind in found.quorum_kinds)))
+    types = types or _own_types(protocol)
+    used = dict.fromkeys((*types, *(kind.sort for kind in protocol.quorum_kinds)))
     sorts = sorted((t for t in used if isinstance(t, SortType)), key=lambda s: s.name)
-    return replace(found, sorts=tuple(sorts))
+    return replace(protocol, sorts=tuple(sorts))
 
 
 def _protocol(cls: type, definitions: Definitions) -> ir.ProtocolIR:
@@ -236,8 +235,7 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
                 case kind if kind in PROPERTY_KINDS:
                     marked.properties.append(parse_property(definitions, method))
                 case "liveness":
-                    theorem = parse_temporal(definitions, method)
-                    definitions.theorems.append(theorem)
+                    definitions.theorems.append(parse_temporal(definitions, method))
                 case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
                     definitions.method(method.source, method.tree, name)
     return marked
@@ -256,22 +254,17 @@ def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
     if not isinstance(names, tuple) or not all(
         isinstance(name, str) and (is_early or hasattr(cls, name)) for name in names
     ):
-        raise (
-            class_text(cls)
-            .place_of(attribute)
-            .error(f'`{attribute}` must list methods of the class; write {attribute} = ("name",)')
-        )
+        problem = f"`{attribute}` must list methods of the class"
+        raise class_text(cls).place_of(attribute).error(f'{problem}; write {attribute} = ("name",)')
     return names
 
 
 def _fact(definitions: Definitions, name: str) -> ir.Helper:
     text = class_text(definitions.members.cls)
-    found = definitions.method(text.source, text.tree, name)
-    if not isinstance(found, ir.Helper) or found.body.type != BOOL:
-        raise found.place.error(
-            f"the counting fact `{name}` must be true or false; write `-> bool`"
-        )
-    return found
+    fact = definitions.method(text.source, text.tree, name)
+    if not isinstance(fact, ir.Helper) or fact.body.type != BOOL:
+        raise fact.place.error(f"the counting fact `{name}` must be true or false; write `-> bool`")
+    return fact
 
 
 def _emptied(channels: ir.Variable) -> ir.Statement:
@@ -284,6 +277,11 @@ def _emptied(channels: ir.Variable) -> ir.Statement:
         type=channels.type, binders=binders, value=ir.EmptySeq(type=channels.value_type)
     )
     return ir.Store(variable=channels.name, keys=(), value=empty, place=channels.place)
+
+
+def _own_types(protocol: ir.ProtocolIR) -> list[Type]:
+    """The types of a protocol, without those that only its refinement mappings mention."""
+    return _types(*protocol.variables, protocol.init, *protocol.actions, *protocol.properties)
 
 
 def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> list[Type]:

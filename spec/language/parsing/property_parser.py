@@ -23,12 +23,9 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
     names, called = [a.arg for a in tree.args.args], f"the {kind.replace('_', ' ')} `{tree.name}`"
     on_step = len(names) == 2
     if len(names) not in (1, 2) or (kind == "action_property") != on_step and kind != "witness":
-        wanted = (
-            "self and `after`, the state after the step"
-            if kind == "action_property"
-            else "self only"
-        )
-        instead = f"it takes {wanted}"
+        instead = "it takes self only"
+        if kind == "action_property":
+            instead = "it takes self and `after`, the state after the step"
         source.error(tree, f"{called} has the parameters ({', '.join(names)})", instead)
     if tree.returns is not None and ast.unparse(tree.returns) != "bool":
         instead = "a property is true or false: write `-> bool`"
@@ -41,16 +38,9 @@ def parse_property(definitions: Definitions, method: Definition) -> ir.Property:
     if not isinstance(uses, tuple) or not all(isinstance(name, str) for name in uses):
         instead = 'write uses=("other_lemma",)'
         source.error(tree, f"`uses` of the lemma `{tree.name}` is not a tuple of names", instead)
-    return ir.Property(
-        tree.name,
-        "invariant" if kind == "lemma" else kind,
-        on_step,
-        capped(body),
-        docstring(tree),
-        source.place(tree),
-        topic,
-        uses=uses,
-    )
+    kind = "invariant" if kind == "lemma" else kind
+    doc, place = docstring(tree), source.place(tree)
+    return ir.Property(tree.name, kind, on_step, capped(body), doc, place, topic, uses=uses)
 
 
 def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
@@ -63,7 +53,7 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
         instead = f"with @{kind}, write `-> {wanted}`"
         source.error(tree.returns, f"`{tree.name}` returns {ast.unparse(tree.returns)}", instead)
     env = Environment({tree.args.args[0].arg: False}, in_action=False, method=method)
-    parameters = []
+    parser, parameters = BodyParser(source, definitions, env), []
     for argument in tree.args.args[1:]:
         type_, domain = parameter_type(source, annotation_of(source, argument), definitions.quorums)
         is_quorum = kind == "liveness" and isinstance(domain, ir.QuorumDomain)
@@ -75,9 +65,7 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
 
     def condition(statements: list[ast.stmt]) -> ir.Expr:
         with env.inner():
-            return BodyParser(source, definitions, env).value_body(
-                statements, BOOL, tree, is_tested=True
-            )
+            return parser.value_body(statements, BOOL, tree, is_tested=True)
 
     premise = condition(side_of(method, 0)) if is_pair else None
     body = condition(tree.body if premise is None else side_of(method, 1))
@@ -126,11 +114,9 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
     wanted = {v.name: v.type for v in target.ir.variables}
     call, given = mapped_by(method, wanted)
     if set(given) != set(wanted):
-        source.error(
-            call,
-            f"the mapping sets {', '.join(given) or 'nothing'}",
-            f"it must set every variable of {target.__name__}, and no others: {', '.join(wanted)}",
-        )
+        instead = f"it must set every variable of {target.__name__}, and no others"
+        problem = f"the mapping sets {', '.join(given) or 'nothing'}"
+        source.error(call, problem, f"{instead}: {', '.join(wanted)}")
     assignments = tuple((name, parser.kept(given[name], type_)) for name, type_ in wanted.items())
     for name, value in assignments:
         _refuse_sums(name, value)
@@ -140,7 +126,6 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
 def _refuse_sums(variable: str, value: ir.Expr) -> None:
     """Every state must have an abstract state within the scope."""
     for sum_ in ir.leaving_scope(value):
-        found = f"the value of `{variable}` in a refinement mapping may exceed the scope"
-        raise sum_.place.error(
-            f"{found}; compare plain numbers such as int(x) + 1, or use a variable"
-        )
+        problem = f"the value of `{variable}` in a refinement mapping may exceed the scope"
+        instead = "compare plain numbers such as int(x) + 1, or use a variable"
+        raise sum_.place.error(f"{problem}; {instead}")

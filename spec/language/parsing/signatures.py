@@ -17,11 +17,7 @@ def check_signature(
 ) -> None:
     """Refuse parameters that are not plain and positional."""
     given = tree.args
-    special = [
-        *given.posonlyargs,
-        *given.kwonlyargs,
-        *(a for a in (given.vararg, given.kwarg) if a),
-    ]
+    special = [*given.posonlyargs, *given.kwonlyargs, *filter(None, (given.vararg, given.kwarg))]
     if special:
         problem = f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`"
         source.error(special[0], problem, f"write {special[0].arg}: type")
@@ -56,16 +52,6 @@ def parameter_type(
     if isinstance(type_, SetType) and isinstance(type_.of, SortType):
         return type_, ir.SubsetDomain(type_.of)
     return type_, None
-
-
-def plain_arguments(
-    source: Source, node: ast.Call, number: int, what: str, example: str
-) -> list[ast.expr]:
-    """The arguments of a function that takes a fixed number of them, by position."""
-    if len(node.args) != number or node.keywords:
-        problem = f"`{ast.unparse(node.func)}` takes {what}, got {arguments_given(node)}"
-        source.error(node, problem, f"write {example}")
-    return node.args
 
 
 def arguments_given(node: ast.Call) -> str:

@@ -7,6 +7,7 @@ So is one for a tuple with a set or a sequence, whose record engines would have 
 
 from __future__ import annotations
 
+import ast
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
@@ -51,6 +52,11 @@ def parts(whole: ir.Expr) -> list[ir.Expr]:
     ]
 
 
+def written_parts(node: ast.expr) -> list[ast.expr]:
+    """The expressions in `(a, b)`. Any other expression is its own only part."""
+    return node.elts if isinstance(node, ast.Tuple) else [node]
+
+
 def is_split(type_: Type) -> bool:
     """Whether a type is that of a tuple whose values are named and passed one by one."""
     return isinstance(type_, TupleType) and not all(isinstance(t, _SMALL) for t in closure([type_]))
@@ -75,9 +81,9 @@ def refuse_unstorable(nodes: tuple[object, ...]) -> None:
     for node in ir.walk_once(nodes):
         if isinstance(node, ir.Expr) and isinstance(node.type, TupleType):
             for part in filter(_fits_no_record, node.type.parts):
-                found = f"a tuple inside another value cannot hold a value of type {part}"
+                problem = f"a tuple inside another value cannot hold a value of type {part}"
                 instead = "use an element of a sort in its place, such as log.last for len(log)"
-                raise node.place.error(f"{found}; {instead}")
+                raise node.place.error(f"{problem}; {instead}")
 
 
 def _fits_no_record(type_: Type) -> bool:

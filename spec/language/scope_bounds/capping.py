@@ -210,9 +210,6 @@ def all_parts_fit(e: ir.Expr, sorts: Sorts, names: Inliner) -> ir.Expr:
     def fits(part: ir.Expr) -> ir.Expr:
         return all_parts_fit(part, sorts, names)
 
-    def name_of(binder: ir.Binder) -> ir.Expr:
-        return ir.Name(type=binder.type, name=binder.name)
-
     match e.type:
         case _ if sorts.isdisjoint(sorts_of(e.type)):
             return TRUE
@@ -222,15 +219,15 @@ def all_parts_fit(e: ir.Expr, sorts: Sorts, names: Inliner) -> ir.Expr:
             return all_of(*(fits(ir.Field(type=t, record=e, name=name)) for name, t in fields))
         case SetType(of=of):
             member = ir.Binder(names.fresh("member"), of, ir.SetDomain(e))
-            return for_all((member,), fits(name_of(member)))
+            return for_all((member,), fits(member.as_name))
         case SeqType(index=index, of=of) | WindowType(index=index, of=of):
             position = ir.Binder(names.fresh("position"), index, ir.IndexDomain(e))
-            each = fits(ir.At(type=of, sequence=e, position=name_of(position)))
+            each = fits(ir.At(type=of, sequence=e, position=position.as_name))
             length = ir.Fits(type=BOOL, of=e) if index in sorts else TRUE
             return all_of(length, for_all((position,), each))
         case MapType(keys=types, value=of):
             binders = tuple(ir.Binder(names.fresh("key"), t, ir.SortDomain(t)) for t in types)
-            keys = tuple(map(name_of, binders))
+            keys = tuple(binder.as_name for binder in binders)
             if isinstance(e, ir.Read) and not e.keys:
                 return for_all(binders, fits(replace(e, type=of, keys=keys)))
             return for_all(binders, fits(ir.Entry(type=of, map=e, keys=keys)))

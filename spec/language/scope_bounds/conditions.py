@@ -23,16 +23,31 @@ def either(first: ir.Expr, second: ir.Expr) -> ir.Expr:
     return ir.Junction(type=BOOL, operator="or", operands=(first, second))
 
 
-def negated(condition: ir.Expr) -> ir.Expr:
+def negated(condition: ir.Expr, place: ir.Place = ir.NOWHERE) -> ir.Expr:
     """The negation."""
-    return ir.Not(type=BOOL, operand=condition)
+    return ir.Not(type=BOOL, operand=condition, place=place)
+
+
+def compare(
+    left: ir.Expr, operator: str, right: ir.Expr, place: ir.Place = ir.NOWHERE
+) -> ir.Compare:
+    """`left == right`, or the same with another operator."""
+    return ir.Compare(type=BOOL, operator=operator, left=left, right=right, place=place)
 
 
 def branch(condition: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
     """`then if condition else otherwise`."""
-    if then is otherwise:
-        return then
-    return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise)
+    return then if then is otherwise else choice(condition, then, otherwise)
+
+
+def choice(test: ir.Expr, then: ir.Expr, other: ir.Expr, place: ir.Place = ir.NOWHERE) -> ir.Expr:
+    """`then if test else other`. Unlike `branch`, it always evaluates the test."""
+    return ir.Conditional(type=then.type, condition=test, then=then, otherwise=other, place=place)
+
+
+def exists(binders: tuple[ir.Binder, ...], body: ir.Expr, place: ir.Place = ir.NOWHERE) -> ir.Expr:
+    """`any(body for ...)`."""
+    return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=body, place=place)
 
 
 def for_all(binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
@@ -40,6 +55,12 @@ def for_all(binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
     if body is TRUE:
         return body
     return ir.Quantifier(type=BOOL, operator="all", binders=binders, body=body)
+
+
+def where(binders: tuple[ir.Binder, ...], *conditions: ir.Expr) -> tuple[ir.Binder, ...]:
+    """The same `for ...` with further `if`s at its end."""
+    *outer, last = binders
+    return (*outer, replace(last, filters=(*last.filters, *conditions)))
 
 
 def below(local: ir.LetIn, value: ir.Expr, body: ir.Expr) -> ir.Expr:

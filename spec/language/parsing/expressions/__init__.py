@@ -5,7 +5,7 @@ Each of these modules imports only those below it:
 - `calls.py`: finds out what a call means.
 - `arithmetic.py`, `extrema.py`, `maps.py`: `+`, `|`, `len` and `sum`; `min` and `max`; new maps.
 - `comparisons.py`: `==`, `<` and `in`.
-- `binders.py`: sets, and the `for` of comprehensions.
+- `binders.py`: sets, and the `for` of comprehensions, with `range`, `zip` and `itertools`.
 - `names.py`: literals, names and fields.
 - `sequences.py`: lists, entries and slices.
 - `operators.py`: conditions, `and`, `or` and `if`.
@@ -13,9 +13,8 @@ Each of these modules imports only those below it:
 
 The others translate a construct into simpler IR, so that no engine needs a case for it:
 
-- `fixed_values.py`, `fixed_constants.py`: sets and tables that Python computes at import.
+- `fixed_values.py`: sets and tables that Python computes at import.
 - `enabled_actions.py`: `enabled`.
-- `elements.py`, `ranges.py`: numbers and ranges that mean elements of a sort.
 
 `usage.py` says how to use a function, when a spec uses it in another form.
 """

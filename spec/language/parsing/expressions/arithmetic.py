@@ -14,15 +14,14 @@ from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
-from ionian.spec.language.parsing.context import Parser, Part, unwrap
+from ionian.spec.language.parsing.context import Part, unwrap
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.coercions import as_number, coerce
-from ionian.spec.language.parsing.expressions.fixed_constants import number
-from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, number
 from ionian.spec.language.parsing.expressions.operators import size_of
 from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
 from ionian.spec.language.parsing.idioms.calls import simplified
-from ionian.spec.language.parsing.signatures import plain_arguments
+from ionian.spec.language.scope_bounds.conditions import choice, negated, where
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -40,16 +39,15 @@ from ionian.spec.language.types import (
 
 SET_OPERATORS = {ast.BitOr: "|", ast.BitAnd: "&", ast.Sub: "-", ast.BitXor: "^"}
 _ARITHMETIC = {ast.Add: "+", ast.Sub: "-", ast.Mult: "*", ast.FloorDiv: "//", ast.Mod: "%"}
+_NUMBER_OPERATORS = "numbers have only +, -, *, // and %"
 
 
 class Arithmetic(Part):
     """Turns arithmetic into IR."""
 
-    def __init__(
-        self, parser: Parser, fixed: FixedValues, sequences: Sequences, binders: Binders
-    ) -> None:
-        super().__init__(parser)
-        self.fixed, self.sequences, self.binders = fixed, sequences, binders
+    fixed: FixedValues
+    sequences: Sequences
+    binders: Binders
 
     def binary(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         """An operator between two numbers, elements, sets or sequences."""
@@ -57,9 +55,8 @@ class Arithmetic(Part):
             return self._set_operation(node, expected)
         if isinstance(node.left, ast.List) and isinstance(node.op, ast.Add):
             rest = self.parser.parse(node.right, expected and content_of(expected))
-            return ir.Concat(
-                type=rest.type, left=self.parser.parse(node.left, rest.type), right=rest
-            )
+            front = self.parser.parse(node.left, rest.type)
+            return ir.Concat(type=rest.type, left=front, right=rest)
         left = empty_sequence(self.parser, node.left, expected) or self.parser.value(node.left)
         if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
             return self._joined(node, left, left.type)
@@ -71,14 +68,12 @@ class Arithmetic(Part):
         if is_ordered(left.type) and operator in ("+", "-"):
             if is_ordered(by.type) and by.type != left.type:
                 instead = f"write int({ast.unparse(node.right)}) if you mean its number"
-                problem = f"`{ast.unparse(node)}` combines {left.type} and {by.type}"
-                self.source.error(node, problem, instead)
+                self.source.refuse(node, f"combines {left.type} and {by.type}", instead)
             return self._shifted(left, operator, right)
         if operator in ("//", "%"):
             self._check_divisor(node, right)
-        return ir.Arithmetic(
-            type=INT, operator=operator, left=as_number(self.parser, node.left, left), right=right
-        )
+        left = as_number(self.parser, node.left, left)
+        return ir.Arithmetic(type=INT, operator=operator, left=left, right=right)
 
     def _set_operation(self, node: ast.BinOp, expected: Type | None) -> ir.Expr:
         operator = SET_OPERATORS.get(type(node.op))
@@ -88,12 +83,12 @@ class Arithmetic(Part):
             self._refuse_operator(node, left.type)
         right = self.parser.parse(node.right, None if is_undecided(left.type) else left.type)
         left = coerce(self.parser, node.left, left, right.type)
-        found = ir.SetOperation(type=left.type, operator=operator, left=left, right=right)
+        whole = ir.SetOperation(type=left.type, operator=operator, left=left, right=right)
         if operator != "^":
-            return found
-        only_left = replace(found, operator="-")
+            return whole
+        only_left = replace(whole, operator="-")
         only_right = replace(only_left, left=right, right=left)
-        return replace(found, operator="|", left=only_left, right=only_right)
+        return replace(whole, operator="|", left=only_left, right=only_right)
 
     def _refuse_operator(self, node: ast.BinOp, type_: Type) -> NoReturn:
         """Refuse an operator that values of a type lack, and name those that they have."""
@@ -107,14 +102,10 @@ class Arithmetic(Part):
         if isinstance(type_, SetType):
             instead = "sets have only |, &, - and ^"
         elif type_ == INT or is_ordered(type_):
-            self._refuse_arithmetic(node)
+            instead = _NUMBER_OPERATORS
         elif type_ == BOOL and type(node.op) in of_bools:
             instead = f"write {ast.unparse(of_bools[type(node.op)])}"
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
-
-    def _refuse_arithmetic(self, node: ast.expr) -> NoReturn:
-        instead = "numbers have only +, -, *, // and %"
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
+        self.source.refuse(node, "is not allowed in a spec", instead)
 
     def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
         """The concatenation of two sequences."""
@@ -126,11 +117,11 @@ class Arithmetic(Part):
     def unary(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
         """`not x` or `-x`."""
         if isinstance(node.op, ast.Not):
-            return ir.Not(type=BOOL, operand=self.parser.condition(node.operand))
+            return negated(self.parser.condition(node.operand))
         if not isinstance(node.op, ast.USub):
-            self._refuse_arithmetic(node)
-        negated = as_number(self.parser, node.operand, self.parser.parse(node.operand))
-        return ir.Arithmetic(type=INT, operator="-", left=number(0), right=negated)
+            self.source.refuse(node, "is not allowed in a spec", _NUMBER_OPERATORS)
+        operand = as_number(self.parser, node.operand, self.parser.parse(node.operand))
+        return ir.Arithmetic(type=INT, operator="-", left=number(0), right=operand)
 
     @staticmethod
     def _shifted(of: ir.Expr, operator: str, by: ir.Expr) -> ir.Expr:
@@ -141,19 +132,16 @@ class Arithmetic(Part):
 
     def _check_divisor(self, node: ast.BinOp, right: ir.Expr) -> None:
         """Refuse a divisor that may be 0."""
-        if not (
-            isinstance(right, ir.SortSize)
-            or (isinstance(right, ir.Const) and isinstance(right.value, int) and right.value > 0)
-        ):
+        is_positive = isinstance(right, ir.Const) and (right.value or 0) > 0
+        if not is_positive and not isinstance(right, ir.SortSize):
             text = ast.unparse(node.right)
             instead = "divide by a positive literal, by a constant of the module, or by len(Node)"
             self.source.error(node.right, f"the divisor `{text}` may be 0", instead)
 
     def in_ring(self, node: ast.Call, operator: str) -> ir.Expr:
         """`next_in_ring(n)` is `Node(0) + (int(n) + 1) % len(Node)`."""
-        (argument,) = plain_arguments(
-            self.source, node, 1, "an element of an ordered sort", f"{ast.unparse(node.func)}(n)"
-        )
+        example = f"{ast.unparse(node.func)}(n)"
+        (argument,) = self.arguments(node, 1, "an element of an ordered sort", example)
         of, place = self.parser.value(argument), self.source.place(node)
         if not is_ordered(of.type):
             instead = "a ring needs an ordered sort: `class Node(Ordered)`"
@@ -167,9 +155,7 @@ class Arithmetic(Part):
 
     def length(self, node: ast.Call) -> ir.Expr:
         """`len(x)`."""
-        (argument,) = plain_arguments(
-            self.source, node, 1, "a set, a sequence or a sort", "len(self.votes)"
-        )
+        (argument,) = self.arguments(node, 1, "a set, a sequence or a sort", "len(self.votes)")
         if isinstance(cls := self.parser.global_value(argument), type):
             sort = type_of_class(self.source, argument, cls)
             if isinstance(sort, EnumType):
@@ -187,25 +173,22 @@ class Arithmetic(Part):
                 one = self.parser.after_evaluating([self.parser.parse(argument.elt)], number(1))
             return ir.Total(type=INT, binders=binders, body=one)
         of = self.parser.value(argument)
-        if (
-            isinstance(argument, ast.Name)
-            and isinstance(of, ir.Name)
-            and of.name in self.env.lengths
-        ):
+        is_local = isinstance(argument, ast.Name)
+        if is_local and isinstance(of, ir.Name) and of.name in self.env.lengths:
             return self.env.lengths[of.name]
         if isinstance(of.type, TupleType):
             return self.parser.after_evaluating([of], ir.Const(type=INT, value=len(of.type.parts)))
         if not isinstance(of.type, (SetType, SeqType, WindowType)):
-            problem = f"`{ast.unparse(argument)}` has type {of.type}, so it has no length"
-            self.source.error(argument, problem, "use len on a set, a sequence or a sort")
+            problem = f"has type {of.type}, so it has no length"
+            self.source.refuse(argument, problem, "use len on a set, a sequence or a sort")
         return size_of(of, self.source.place(node))
 
     def integer(self, node: ast.expr) -> ir.Expr:
         """A plain number for `int`, which counts True as 1."""
-        found = self.parser.parse(node)
-        if found.type != BOOL:
-            return as_number(self.parser, node, found)
-        return ir.Conditional(type=INT, condition=found, then=number(1), otherwise=number(0))
+        value = self.parser.parse(node)
+        if value.type != BOOL:
+            return as_number(self.parser, node, value)
+        return choice(value, number(1), number(0))
 
     def total(self, generator: ast.GeneratorExp | ast.ListComp) -> ir.Expr:
         """`sum(... for ...)`."""
@@ -214,8 +197,6 @@ class Arithmetic(Part):
             body = self.parser.parse(generator.elt)
             if body.type == BOOL:
                 # As a filter, the reductions can see that the sum rises with the condition.
-                *outer, last = binders
-                binders = (*outer, replace(last, filters=(*last.filters, body)))
-                body = number(1)
+                binders, body = where(binders, body), number(1)
             body = as_number(self.parser, generator.elt, body)
         return ir.Total(type=INT, binders=binders, body=body)

@@ -3,20 +3,23 @@
 from __future__ import annotations
 
 import ast
+import itertools
 from dataclasses import replace
-from typing import NoReturn
+from typing import NamedTuple, NoReturn
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type, type_of_class
+from ionian.spec.language.execution.plain_values import conversion_of_range
 from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.environment import Environment, shown
+from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.names import entry_of, unpacked
-from ionian.spec.language.parsing.expressions.ranges import range_binder
 from ionian.spec.language.parsing.idioms.calls import simplified
-from ionian.spec.language.parsing.idioms.pairs import Iterations, iterations_of
-from ionian.spec.language.parsing.narrowing import shown
 from ionian.spec.language.parsing.sharing.notes import Iterated, Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
+from ionian.spec.language.rewriting.conversions import Site
+from ionian.spec.language.scope_bounds.conditions import TRUE, compare, defined_if, exists
 from ionian.spec.language.types import (
     INT,
     MapType,
@@ -32,12 +35,17 @@ from ionian.spec.language.types import (
 )
 
 
+class Iterations(NamedTuple):
+    """Some bound variables, and the values that a `for` gives to its names."""
+
+    binders: list[ir.Binder]
+    values: list[ir.Expr]
+
+
 class Binders(Part):
     """Turns sets and bound variables into IR."""
 
-    def __init__(self, parser: Parser, fixed: FixedValues) -> None:
-        super().__init__(parser)
-        self.fixed = fixed
+    fixed: FixedValues
 
     def set_literal(self, node: ast.Set, expected: Type | None) -> ir.Expr:
         """`{a, b}`."""
@@ -54,24 +62,22 @@ class Binders(Part):
         with self.env.inner():
             binders = self.bind(node.generators)
             element = self._element(node.elt, wanted)
-            found = ir.SetComprehension(
-                type=SetType(element.type), element=element, binders=binders
-            )
+            members = set_of(element, binders)
             if element in self.env.known:
-                self.env.without_none.add(found)
-        return noted(found, Listed()) if isinstance(node, ast.ListComp) else found
+                self.env.without_none.add(members)
+        return noted(members, Listed()) if isinstance(node, ast.ListComp) else members
 
     def list_comprehension(self, node: ast.ListComp, expected: Type | None) -> ir.Expr:
         """A selection from a set or a sort has no order and no repetitions, so it is a set."""
         if isinstance(expected, SeqType):
             self.refuse_as_sequence(node)
-        found = self.set_comprehension(node, expected)
-        match found:
+        selection = self.set_comprehension(node, expected)
+        match selection:
             case ir.SetComprehension(element=ir.Name(name=name), binders=[only]) if (
                 name == only.name
             ):
-                self.parser.convert(node, found.type)
-                return found
+                self.parser.convert(node, selection.type)
+                return selection
         members = ast.unparse(ast.SetComp(node.elt, node.generators))
         instead = f"put it directly inside len or sum, or write {members} if a set will do"
         self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
@@ -89,61 +95,54 @@ class Binders(Part):
         node = simplified(self.parser, node)
         if isinstance(node, ast.GeneratorExp | ast.ListComp):
             return node
-        each = ast.Name("each")
-        each.lineno, each.col_offset = node.lineno, node.col_offset
+        each = ast.Name("each", lineno=node.lineno, col_offset=node.col_offset)
         return ast.GeneratorExp(each, [ast.comprehension(each, node, [], 0)])
 
     def _element(self, node: ast.expr, wanted: Type | None) -> ir.Expr:
         """An element of a new set."""
-        found = self.parser.kept(node, wanted)
-        if found.type == INT:
+        element = self.parser.kept(node, wanted)
+        if element.type == INT:
             problem = f"a set cannot hold the plain number `{ast.unparse(node)}`"
             self.source.error(node, problem, "write x in (1, 2), or use elements: Term(1)")
-        return found
+        return element
 
     # --- binders
 
     def bind(self, generators: list[ast.comprehension]) -> tuple[ir.Binder, ...]:
         """Bind the variables of `for ... in ... if ...` in the environment's innermost block."""
-        found: list[ir.Binder] = []
+        binders: list[ir.Binder] = []
         for generator in generators:
-            *outer, last = self._targets(generator)
+            *outer, last = self._targets(generator.target, generator.iter)
             filters = list(last.filters)
             for test in generator.ifs:
                 filters.append(self.parser.condition(test))
                 self.env.known |= shown(filters[-1], True)
-            found += [*outer, replace(last, filters=tuple(filters))]
-        return tuple(found)
+            binders += [*outer, replace(last, filters=tuple(filters))]
+        return tuple(binders)
 
-    def _targets(self, generator: ast.comprehension) -> list[ir.Binder]:
+    def _targets(self, target: ast.expr, iterable: ast.expr) -> list[ir.Binder]:
         """Bind the names between `for` and `in`."""
-        match generator.iter:
+        match iterable:
             case ast.Call(function, [inner], []) if self._only_lists(function, inner):
-                self.parser.replace(generator.iter, inner)
-                return self._targets(ast.comprehension(generator.target, inner, [], 0))
-            case ast.Call() as call if iterations := iterations_of(
-                self.parser, call, self._product
-            ):
-                if not isinstance(generator.target, ast.Tuple):
-                    self.source.error(generator.target, "each value needs a name", "write a, b")
-                self._bind_parts(generator.target, tuple_of(iterations.values))
+                self.parser.replace(iterable, inner)
+                return self._targets(target, inner)
+            case ast.Call() as call if iterations := iterations_of(self, call):
+                if not isinstance(target, ast.Tuple):
+                    self.source.error(target, "each value needs a name", "write a, b")
+                self._bind_parts(target, tuple_of(iterations.values))
                 return iterations.binders
-        if isinstance(generator.target, ast.Tuple) and (
-            pairs := self.fixed.collection(generator.iter)
-        ):
-            return self.fixed.binders(pairs, generator.target)
-        if self.parser.called_on_value(generator.iter) in ("items", "values"):
-            return self._through_map(generator.target, generator.iter)
-        match generator.target, generator.iter:
-            case ast.Name(id=name), ast.Call(args=[_, *_], keywords=[]) as call if (
-                self.parser.global_value(call.func) is range
-            ):
-                return [range_binder(self.parser, name, call)]
-        domain, type_ = self.domain(generator.iter)
-        target = generator.target
+        if isinstance(target, ast.Tuple) and (pairs := self.fixed.collection(iterable)):
+            return self.fixed.binders(pairs, target)
+        if self.parser.called_on_value(iterable) in ("items", "values"):
+            return self._through_map(target, iterable)
+        match target, iterable:
+            case ast.Name(id=name), ast.Call(args=[_, *_], keywords=[]) as call:
+                if self.parser.global_value(call.func) is range:
+                    return [range_binder(self.parser, name, call)]
+        domain, type_ = self.domain(iterable)
         is_name = isinstance(target, ast.Name)
         name = self.env.bind(ast.unparse(target), type_) if is_name else self.env.unique("each")
-        value = self._visited(generator.iter, domain, ir.Name(type=type_, name=name))
+        value = self._visited(iterable, domain, ir.Name(type=type_, name=name))
         if isinstance(value, ir.At):
             self.env.entries[name] = value
         if isinstance(domain, ir.SetDomain) and self._has_no_none(domain.set):
@@ -152,18 +151,18 @@ class Binders(Part):
             self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
 
-    def _product(self, collections: list[ast.expr]) -> Iterations:
-        found = Iterations([], [])
+    def product(self, collections: list[ast.expr]) -> Iterations:
+        """The iterations over all combinations of the members of some collections."""
+        iterations = Iterations([], [])
         for node in collections:
             if self.fixed.find(node):
-                text = ast.unparse(node)
-                instead = f"write a `for` of its own: for x in {text}"
-                self.source.error(node, f"`{text}` is fixed", instead)
+                instead = f"write a `for` of its own: for x in {ast.unparse(node)}"
+                self.source.refuse(node, "is fixed", instead)
             domain, type_ = self.domain(node)
             name = ir.Name(type=type_, name=self.env.unique("each"))
-            found.binders.append(ir.Binder(name.name, type_, domain))
-            found.values.append(self._visited(node, domain, name))
-        return found
+            iterations.binders.append(ir.Binder(name.name, type_, domain))
+            iterations.values.append(self._visited(node, domain, name))
+        return iterations
 
     def _only_lists(self, function: ast.expr, given: ast.expr) -> bool:
         """Whether a call lists the same values. No accepted `for` depends on their order."""
@@ -185,8 +184,8 @@ class Binders(Part):
     def _bind_parts(self, target: ast.expr, value: ir.Expr) -> None:
         may_be_none = isinstance(value.type, OptionType) and value not in self.env.known
         if isinstance(target, ast.Tuple) and may_be_none:
-            found = f"`{ast.unparse(target)}` cannot unpack a value that may be None"
-            self.source.error(target, found, "use one name, and check that it is not None")
+            problem = "cannot unpack a value that may be None"
+            self.source.refuse(target, problem, "use one name, and check that it is not None")
         for name, part in unpacked(self.source, target, value):
             if not isinstance(name, ast.Name):
                 self.source.error(name, f"`for` cannot set `{ast.unparse(name)}`", "use a new name")
@@ -200,10 +199,10 @@ class Binders(Part):
             self.parser.parse(call)  # raises the error that says how to use a table
         whole = self.parser.value(call.func.value)
         if not isinstance(whole.type, MapType):
-            found = f"a value of type {whole.type} has no `.{call.func.attr}()`"
-            self.source.error(call, found, f"write {ast.unparse(call.func.value)}")
+            problem = f"a value of type {whole.type} has no `.{call.func.attr}()`"
+            self.source.error(call, problem, f"write {ast.unparse(call.func.value)}")
         binders = self.parser.key_binders(whole.type)
-        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
+        keys = tuple(binder.as_name for binder in binders)
         value = entry_of(noted(whole, Iterated(binders[0].name)), keys)
         if call.func.attr == "items":
             if not isinstance(target, ast.Tuple) or (keys[1:] and ast.Name is type(target.elts[0])):
@@ -217,12 +216,9 @@ class Binders(Part):
         """What a bound variable ranges over, and its type."""
         if fixed := self.fixed.collection(node):
             return self.fixed.domain(fixed)
-        if (
-            isinstance(node, ast.Name)
-            and node.id in self.source.names
-            and self.parser.global_value(node) is not None
-        ):
-            type_ = type_of_class(self.source, node, self.source.names[node.id])
+        named = self.parser.global_value(node)
+        if isinstance(node, ast.Name) and node.id in self.source.names and named is not None:
+            type_ = type_of_class(self.source, node, named)
             if isinstance(type_, RecordType):
                 problem = f"`for ... in {type_}` would iterate over all possible records"
                 self.source.error(node, problem, "iterate over a set of them: `for m in self.sent`")
@@ -237,7 +233,7 @@ class Binders(Part):
             self.source.error(node, f"`for` cannot iterate over `{ast.unparse(node)}`", instead)
         members = self.parser.value(node)
         if members.type == SetType(NoneType()):
-            self.source.error(node, f"`{ast.unparse(node)}` is always empty", "remove the `for`")
+            self.source.refuse(node, "is always empty", "remove the `for`")
         if isinstance(members.type, MapType):
             instead = f"write {members.type.keys[0]} for its keys, or {ast.unparse(node)}.values()"
             self.source.error(node, "`for` cannot iterate over a map", instead)
@@ -251,28 +247,30 @@ class Binders(Part):
 
     def _called_domain(self, node: ast.Call) -> tuple[ir.Domain, Type] | None:
         """The domain of `quorums`, `subsets` or `indices`. None for another call."""
-        if self.parser.global_value(node.func) is values.quorums:
-            if len(node.args) != 1 or node.keywords:
-                self.source.error(node, "`quorums` takes one sort", "write quorums(Node)")
+        function = self.parser.global_value(node.func)
+        if function in (values.quorums, values.subsets) and (len(node.args) != 1 or node.keywords):
+            name = function.__name__
+            self.source.error(node, f"`{name}` takes one sort", f"write {name}(Node)")
+        if function is values.quorums:
             quorums = self.definitions.quorums.domain(self.source, node.args[0])
             return quorums, SetType(quorums.sort)
-        if self.parser.global_value(node.func) is values.subsets:
-            if len(node.args) != 1 or node.keywords:
-                self.source.error(node, "`subsets` takes one sort", "write subsets(Node)")
+        if function is values.subsets:
             of = read_type(self.source, node.args[0])
             if not isinstance(of, SortType):
-                self.source.error(
-                    node,
-                    f"`{of}` is not a sort",
-                    "write subsets(Node), and filter them: "
-                    "`for q in subsets(Node) if q <= self.members`",
-                )
+                loop = "for q in subsets(Node) if q <= self.members"
+                instead = f"write subsets(Node), and filter them: `{loop}`"
+                self.source.error(node, f"`{of}` is not a sort", instead)
             return ir.SubsetDomain(of), SetType(of)
         if isinstance(node.func, ast.Attribute) and node.func.attr == "indices":
             sequence = self.parser.value(node.func.value)
             if isinstance(sequence.type, (SeqType, WindowType)):
                 return ir.IndexDomain(sequence), sequence.type.index
         return None
+
+
+def set_of(element: ir.Expr, binders: tuple[ir.Binder, ...]) -> ir.SetComprehension:
+    """`{element for ...}`."""
+    return ir.SetComprehension(type=SetType(element.type), element=element, binders=binders)
 
 
 def _member_of(expected: Type | None) -> Type | None:
@@ -282,3 +280,93 @@ def _member_of(expected: Type | None) -> Type | None:
 
 def _asks_for_indices(node: ast.expr) -> bool:
     return isinstance(node, ast.Call) and ast.unparse(node.func).endswith(".indices")
+
+
+def iterations_of(binders: Binders, call: ast.Call) -> Iterations | None:
+    """The iterations of a `for` over `zip`, `enumerate` or `itertools`. None for other calls."""
+    function = binders.parser.called(call.func)
+    options = {keyword.arg: ast.unparse(keyword.value) for keyword in call.keywords}
+    others = [*map(ast.unparse, call.args[1:]), *options.values()]
+    if not call.args:
+        return None
+    if function is zip and len(call.args) == 2 and options in ({}, {"strict": "False"}):
+        return _side_by_side(binders, *call.args)
+    if function is enumerate and others == ["1"]:
+        (binder,), (entry,) = binders.product(call.args[:1])
+        if isinstance(entry, ir.At) and isinstance(entry.sequence.type, SeqType):
+            return Iterations([binder], [ir.Ordinal(type=INT, of=entry.position), entry])
+    if function is itertools.product and options in ({}, {"repeat": "2"}):
+        return binders.product(call.args * (2 if options else 1))
+    if function in (itertools.permutations, itertools.combinations) and others == ["2"]:
+        (first, second), pair = binders.product(call.args[:1] * 2)
+        operator = "!=" if function is itertools.permutations else "<"
+        if operator == "!=" or isinstance(first.domain, ir.IndexDomain):
+            test = compare(first.as_name, operator, second.as_name)
+            return Iterations([first, replace(second, filters=(test,))], pair)
+    return None
+
+
+def _side_by_side(binders: Binders, left: ast.expr, right: ast.expr) -> Iterations | None:
+    (binder, other), (a, b) = binders.product([left, right])
+    if not (isinstance(a, ir.At) and isinstance(b, ir.At) and binder.type == other.type):
+        return None
+    if not all(isinstance(entry.sequence.type, SeqType) for entry in (a, b)):
+        return None
+    last = ir.Bound(type=binder.type, sequence=b.sequence, which="last")
+    domain = ir.IndexDomain(binders.parser.after_evaluating([b.sequence], a.sequence))
+    binder = replace(binder, domain=domain, filters=(compare(a.position, "<=", last),))
+    return Iterations([binder], [a, replace(b, position=a.position)])
+
+
+def range_binder(parser: Parser, name: str, call: ast.Call) -> ir.Binder:
+    """Bind the `i` of `for i in range(first, last + 1)`. It iterates over the sort of the bounds.
+
+    A range is undefined if its bound x or x + 1 has an x beyond the scope.
+    """
+    source, place = parser.source, parser.source.place(call)
+    *starts, stop = (as_number(parser, bound, parser.parse(bound)) for bound in call.args)
+    sort = sort_of_number(stop, parser.env)
+    if starts[1:] or sort is None or not all(map(ir.never_negative, starts)):
+        problem = "`range` needs bounds that are elements of an ordered sort, and takes no step"
+        source.error(call, problem, "iterate over the sort: `for i in Index if i <= last`")
+    if sort.position and not (starts and parser.written_number(call.args[0]) != 0):
+        problem = "begins at 0, but positions count from 1"
+        source.refuse(call, problem, f"write range(1, {ast.unparse(call.args[-1])} + 1)")
+    last = _before(stop)
+    source.edits[Site.of(call)] = conversion_of_range(sort, includes_bound=last is not None)
+
+    def compared(element: str, operator: str, bound: ir.Expr) -> ir.Expr:
+        number = ir.Ordinal(type=INT, of=ir.Name(type=sort, name=element), place=place)
+        return compare(number, operator, bound, place)
+
+    some = parser.new_binder("each", sort)
+    fits = exists((some,), compared(some.name, ">=", last or stop), place)
+    own = parser.env.bind(name, sort)
+    is_below = compared(own, "<=" if last else "<", last or stop)
+    filters = [parser.after_evaluating([*starts, defined_if(fits, TRUE, place)], is_below)]
+    filters += [compared(own, ">=", start) for start in starts]
+    return ir.Binder(own, sort, ir.SortDomain(sort), tuple(filters))
+
+
+def _before(number: ir.Expr) -> ir.Expr | None:
+    """The x of `x + 1`."""
+    match number:
+        case ir.Arithmetic(operator="+", right=ir.Const(value=1)):
+            return number.left
+        case ir.Ordinal(of=ir.Neighbour(of=element, by=1)):
+            return ir.Ordinal(type=INT, of=element, place=number.place)
+    return None
+
+
+def sort_of_number(number: ir.Expr, env: Environment) -> SortType | None:
+    """The sort in which a number counts, such as that of the positions for `len(log) + 1`."""
+    match number:
+        case ir.Ordinal(of=ir.Expr(type=SortType() as sort)):
+            return sort
+        case ir.Size(of=ir.Expr(type=SeqType(index=sort))):
+            return sort
+        case ir.Name(name=name) if name in env.values:
+            return sort_of_number(env.values[name], env)
+        case ir.Arithmetic(left=left, right=right) | ir.Extremum(left=left, right=right):
+            return sort_of_number(left, env) or sort_of_number(right, env)
+    return None

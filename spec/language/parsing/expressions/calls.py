@@ -3,24 +3,26 @@
 from __future__ import annotations
 
 import ast
+import builtins
 import dataclasses
 import inspect
-from typing import NoReturn
+from types import FunctionType
+from typing import Any, NoReturn
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.action_arguments import enabled
-from ionian.spec.language.parsing.context import SET_METHODS, Fixed, Parser, Part
+from ionian.spec.language.parsing.context import SET_METHODS, Fixed, Part
 from ionian.spec.language.parsing.expressions.arithmetic import Arithmetic
-from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.parsing.expressions.binders import Binders, set_of
 from ionian.spec.language.parsing.expressions.coercions import element_for
 from ionian.spec.language.parsing.expressions.enabled_actions import Enabling
 from ionian.spec.language.parsing.expressions.extrema import Extrema
-from ionian.spec.language.parsing.expressions.fixed_constants import NAMED_ELEMENTS
-from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.fixed_values import NAMED_ELEMENTS, FixedValues
 from ionian.spec.language.parsing.expressions.helper_calls import helper_call
 from ionian.spec.language.parsing.expressions.maps import Maps
+from ionian.spec.language.parsing.expressions.names import refuse_unknown
 from ionian.spec.language.parsing.expressions.operators import size_of
 from ionian.spec.language.parsing.expressions.sequences import Sequences
 from ionian.spec.language.parsing.expressions.usage import (
@@ -31,10 +33,11 @@ from ionian.spec.language.parsing.expressions.usage import (
     usage_of_method,
 )
 from ionian.spec.language.parsing.idioms.calls import simplified, with_defaults
-from ionian.spec.language.parsing.signatures import arguments_given, plain_arguments
+from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.rewriting.templates import names_in
+from ionian.spec.language.scope_bounds.conditions import choice, compare, where
 from ionian.spec.language.source import Source, class_text, count
 from ionian.spec.language.types import (
     BOOL,
@@ -56,93 +59,78 @@ from ionian.spec.language.types import (
 _FIRST = "write first(i for i in log.indices() if condition)"
 _OF_PYTHON = ("all", "any", "min", "max", "len", "sum")
 _CALLABLE = (*_OF_PYTHON, "first", "is_quorum", "is_majority", "in_force", "enabled")
+_Generator = ast.GeneratorExp | ast.ListComp
 
 
 class Calls(Part):
     """Turns calls into IR, or hands them to the part for their function."""
 
-    def __init__(
-        self,
-        parser: Parser,
-        fixed: FixedValues,
-        sequences: Sequences,
-        binders: Binders,
-        arithmetic: Arithmetic,
-        maps: Maps,
-        extrema: Extrema,
-    ) -> None:
-        super().__init__(parser)
-        self.fixed, self.sequences, self.binders = fixed, sequences, binders
-        self.arithmetic, self.maps, self.extrema = arithmetic, maps, extrema
+    fixed: FixedValues
+    sequences: Sequences
+    binders: Binders
+    arithmetic: Arithmetic
+    maps: Maps
+    extrema: Extrema
 
     def call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         """A call of a function, a class or a method."""
         if self.source.value_of(node.func) is dataclasses.replace:
             return self._changed_record(node)
         if isinstance(node.func, ast.Attribute) and not self.parser.called(node.func):
-            if (
-                node.func.attr == "filled"
-                and self.parser.global_value(node.func.value) is values.Map
-            ):
+            owner, name = node.func.value, node.func.attr
+            if name == "filled" and self.parser.global_value(owner) is values.Map:
                 return self.maps.filled(node, expected)
             return self._method(node, node.func)
         function = self.parser.global_value(node.func)
-        if function in (all, any):
-            return self._quantifier(node, "all" if function is all else "any")
-        if function in (min, max):
-            extreme = self.extrema.extremum(node, "min" if function is min else "max")
-            self.parser.note_choice(node, Site.of(node), extreme.type)
-            return extreme
-        if function is len:
-            return self.arithmetic.length(node)
-        if function is int:
-            (given,) = plain_arguments(
-                self.source, node, 1, "an element of an ordered sort", "int(self.term[n])"
-            )
-            return self.arithmetic.integer(given)
-        if function is bool:
-            (tested,) = plain_arguments(
-                self.source, node, 1, "a set or a sequence", "bool(self.votes)"
-            )
-            return self.parser.condition(tested)
-        if function is enabled:
-            return self._enabled(node)
-        if function is sum:
-            return self.arithmetic.total(self._generator(node))
-        if function in (values.next_in_ring, values.previous_in_ring):
-            return self.arithmetic.in_ring(node, "+" if function is values.next_in_ring else "-")
-        if function is values.first:
-            return self._first(node)
-        if function is values.is_quorum:
-            return self._is_quorum(node)
-        if function is values.is_majority:
-            return self._is_majority(node)
-        if function is values.in_force:
-            (rule,) = plain_arguments(
-                self.source, node, 1, "one rule", 'in_force("vote once per term")'
-            )
-            return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
-        if function in (set, frozenset):
-            return self._set_call(node, expected)
-        if function is values.Map:
-            return self.maps.map_call(node, expected)
-        if (
-            isinstance(function, type)
-            and function.__module__ != "itertools"
-            and function is not range
-        ):
-            return self._construct(node, function)
-        if inspect.isfunction(function) and not function.__globals__.get("__name__", "").startswith(
-            "ionian.spec.language"
-        ):
+        if value := self._of_language(node, function, expected):
+            return value
+        if isinstance(function, type):
+            if function is not range and function.__module__ != "itertools":
+                return self._construct(node, function)
+        elif inspect.isfunction(function) and not _belongs_to_language(function):
             return helper_call(self.parser, node, self.definitions.function(function), primed=False)
-        if (
-            isinstance(expected, SeqType)
-            and self.parser.called(node.func) in (list, sorted)
-            and node.args
-        ):
+        is_list = self.parser.called(node.func) in (list, sorted)
+        if is_list and node.args and isinstance(expected, SeqType):
             self.binders.refuse_as_sequence(node)
         self._refuse_function(node)
+
+    def _of_language(self, node: ast.Call, function: Any, expected: Type | None) -> ir.Expr | None:
+        """A call of a function that the language defines. None for any other function."""
+        match function:
+            case builtins.all | builtins.any:
+                return self._quantifier(node, function.__name__)
+            case builtins.min | builtins.max:
+                extreme = self.extrema.extremum(node, function.__name__)
+                self.parser.note_choice(node, Site.of(node), extreme.type)
+                return extreme
+            case builtins.len:
+                return self.arithmetic.length(node)
+            case builtins.sum:
+                return self.arithmetic.total(self._generator(node))
+            case builtins.int:
+                what = "an element of an ordered sort"
+                return self.arithmetic.integer(*self.arguments(node, 1, what, "int(self.term[n])"))
+            case builtins.bool:
+                (tested,) = self.arguments(node, 1, "a set or a sequence", "bool(self.votes)")
+                return self.parser.condition(tested)
+            case builtins.set | builtins.frozenset:
+                return self._set_call(node, expected)
+            case values.Map:
+                return self.maps.map_call(node, expected)
+            case values.next_in_ring:
+                return self.arithmetic.in_ring(node, "+")
+            case values.previous_in_ring:
+                return self.arithmetic.in_ring(node, "-")
+            case values.first:
+                return self._first(node)
+            case values.is_quorum:
+                return self._is_quorum(node)
+            case values.is_majority:
+                return self._is_majority(node)
+            case values.in_force:
+                (rule,) = self.arguments(node, 1, "one rule", 'in_force("vote once per term")')
+                return ir.InForce(type=BOOL, rule=self.definitions.rule(self.source, rule))
+        return self._enabled(node) if function is enabled else None
 
     def _refuse_function(self, node: ast.Call) -> NoReturn:
         if usage := usage_of(node):
@@ -165,56 +153,45 @@ class Calls(Part):
         self.source.error(node, f"a spec cannot call `{called}`", instead)
 
     def _is_quorum(self, node: ast.Call) -> ir.Expr:
-        members, of = plain_arguments(
-            self.source, node, 2, "a set and its sort", "is_quorum(members, Node)"
-        )
+        members, of = self.arguments(node, 2, "a set and its sort", "is_quorum(members, Node)")
         if names_in(of) & {*self.env.locals, *self.env.states}:
             instead = f"write is_majority({ast.unparse(members)}, {ast.unparse(of)})"
-            self.source.error(node, f"`{ast.unparse(node)}` needs a sort, not a set", instead)
+            self.source.refuse(node, "needs a sort, not a set", instead)
         quorums = self.definitions.quorums.domain(self.source, of)
         tested = self.parser.parse(members, SetType(quorums.sort))
         if quorums.sort.ordered:
             # A sum may have put a member beyond the scope into the set.
-            each = ir.Name(type=quorums.sort, name=self.env.unique("each"))
-            is_member = ir.Member(type=BOOL, element=each, set=tested)
-            binder = ir.Binder(each.name, each.type, ir.SortDomain(each.type), (is_member,))
-            tested = ir.SetComprehension(type=tested.type, element=each, binders=(binder,))
+            each = self.parser.new_binder("each", quorums.sort)
+            is_member = ir.Member(type=BOOL, element=each.as_name, set=tested)
+            tested = set_of(each.as_name, where((each,), is_member))
         return ir.IsQuorum(type=BOOL, members=tested, sort=quorums.sort, kind=quorums.kind)
 
     def _is_majority(self, node: ast.Call) -> ir.Expr:
-        members, whole = plain_arguments(
-            self.source, node, 2, "two sets", "is_majority(members, of)"
-        )
+        members, whole = self.arguments(node, 2, "two sets", "is_majority(members, of)")
         if isinstance(self.parser.global_value(whole), type):
             instead = f"write is_quorum({ast.unparse(members)}, {ast.unparse(whole)})"
-            self.source.error(node, f"`{ast.unparse(node)}` needs a set, not a sort", instead)
+            self.source.refuse(node, "needs a set, not a sort", instead)
         of = self.parser.parse(whole)
         if not isinstance(of.type, SetType) or not isinstance(of.type.of, SortType):
-            found = f"`{ast.unparse(whole)}` has type {of.type}"
-            self.source.error(whole, found, "`is_majority` needs a set of a sort's elements here")
+            instead = "`is_majority` needs a set of a sort's elements here"
+            self.source.refuse(whole, f"has type {of.type}", instead)
         tested, place = self.parser.parse(members, of.type), self.source.place(node)
         if not of.type.of.ordered:
             return ir.IsMajority(type=BOOL, members=tested, of=of)
         both = ir.SetOperation(type=of.type, operator="&", left=tested, right=of)
         two, size = ir.Const(type=INT, value=2), size_of(both, place)
         twice = ir.Arithmetic(type=INT, operator="*", left=two, right=size, place=place)
-        return ir.Compare(type=BOOL, operator=">", left=twice, right=size_of(of, place))
+        return compare(twice, ">", size_of(of, place))
 
-    def _generator(self, node: ast.Call) -> ast.GeneratorExp | ast.ListComp:
+    def _generator(self, node: ast.Call) -> _Generator:
         """The `for` inside a call of `all`, `any`, `sum` or `first`."""
-        name = ast.unparse(node.func)
+        name, is_first = ast.unparse(node.func), self.parser.global_value(node.func) is values.first
         match node:
             case ast.Call(args=[ast.GeneratorExp() as generator], keywords=[]):
                 return generator
-            case ast.Call(args=[given], keywords=[]) if (
-                self.parser.global_value(node.func) is not values.first
-            ):
-                is_of_map = self.parser.called_on_value(given) == "values"
-                if (
-                    name == "sum"
-                    or is_of_map
-                    or isinstance(simplified(self.parser, given), ast.ListComp | ast.GeneratorExp)
-                ):
+            case ast.Call(args=[given], keywords=[]) if not is_first:
+                has_values = name == "sum" or self.parser.called_on_value(given) == "values"
+                if has_values or isinstance(simplified(self.parser, given), _Generator):
                     return self.binders.generator_over(given)
         inside = "value" if name == "sum" else "condition"
         instead = _FIRST if name == "first" else f"write {name}({inside} for x in some_set)"
@@ -225,23 +202,13 @@ class Calls(Part):
         with self.env.inner():
             binders = self.binders.bind(generator.generators)
             body = self.parser.condition(generator.elt)
-        found = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
+        test = ir.Quantifier(type=BOOL, operator=operator, binders=binders, body=body)
         if isinstance(generator, ast.ListComp):
             # Python builds the whole list, even if its first entry decides.
             each = self.parser.after_evaluating([body], ir.Const(type=BOOL, value=True))
-            whole = dataclasses.replace(found, operator="all", body=each)
-            return self.parser.after_evaluating([whole], found)
-        return found
-
-    def _refuse_fixed_order(
-        self, generator: ast.GeneratorExp | ast.ListComp, reason: str, kind: type
-    ) -> None:
-        """Refuse an order-dependent loop over a fixed value. Python's order is not ascending."""
-        for loop in generator.generators:
-            if (fixed := self.fixed.find(loop.iter)) and fixed.has(kind):
-                found = f"the result depends on the order of `{fixed.name}`, because {reason}"
-                test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
-                self.source.error(loop.iter, found, f"iterate over the sort, with `if {test}`")
+            whole = dataclasses.replace(test, operator="all", body=each)
+            return self.parser.after_evaluating([whole], test)
+        return test
 
     def _enabled(self, node: ast.Call) -> ir.Expr:
         match node:
@@ -254,13 +221,12 @@ class Calls(Part):
                 problem = "`enabled` takes an action, and then its arguments"
                 self.source.error(node, problem, instead)
         if action is None:
-            return self.parser.after_evaluating(
-                [*map(self.parser.parse, given)], ir.Const(type=BOOL, value=False)
-            )
+            never = ir.Const(type=BOOL, value=False)
+            return self.parser.after_evaluating([*map(self.parser.parse, given)], never)
         if len(given) > len(action.parameters):
-            found = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
-            instead = "remove the extra ones"
-            self.source.error(node, f"{found}, got {count(len(given), 'argument')}", instead)
+            problem = f"`{action.name}` has {count(len(action.parameters), 'parameter')}"
+            problem += f", got {count(len(given), 'argument')}"
+            self.source.error(node, problem, "remove the extra ones")
         variables, place = self.definitions.variables, self.source.place(node)
         helper = Enabling(action, variables, self.definitions.generated, place).helper(len(given))
         self.definitions.enabling.add(helper.name)
@@ -272,15 +238,19 @@ class Calls(Part):
         generator = self._generator(node)
         with self.env.inner():
             (binder, *more) = self.binders.bind(generator.generators)
-            same = (
-                isinstance(generator.elt, ast.Name)
-                and self.env.locals.get(generator.elt.id, ("",))[0] == binder.name
-            )
-            self._refuse_fixed_order(generator, "`first` does not sort a list", list)
+            name = generator.elt.id if isinstance(generator.elt, ast.Name) else ""
+            same = self.env.locals.get(name, ("",))[0] == binder.name
+            for loop in generator.generators:
+                if (fixed := self.fixed.find(loop.iter)) and fixed.has(list):
+                    test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
+                    problem = f"the result depends on the order of `{fixed.name}`"
+                    problem += ", because `first` does not sort a list"
+                    instead = f"iterate over the sort, with `if {test}`"
+                    self.source.error(loop.iter, problem, instead)
         has_order = is_ordered(binder.type) or isinstance(binder.type, EnumType)
         if more or not same or not has_order or binder.name in self.env.entries:
-            found = "`first` finds the least element of an ordered sort or an enumeration"
-            self.source.error(node, f"{found}, and nothing else", _FIRST)
+            problem = "`first` finds the least element of an ordered sort or an enumeration"
+            self.source.error(node, f"{problem}, and nothing else", _FIRST)
         if isinstance(binder.type, EnumType):
             return _first_member(binder, binder.type)
         return ir.First(type=OptionType(binder.type), binder=binder)
@@ -294,14 +264,12 @@ class Calls(Part):
             return ir.SetExpr(type=type_, elements=())
         if isinstance(self.parser.global_value(node.args[0]), type):
             domain, of = self.binders.domain(node.args[0])
-            each = ir.Name(type=of, name=self.env.unique("each"))
-            return ir.SetComprehension(
-                type=SetType(of), element=each, binders=(ir.Binder(each.name, of, domain),)
-            )
+            each = ir.Binder(self.env.unique("each"), of, domain)
+            return set_of(each.as_name, (each,))
         if fixed := self.fixed.collection(node.args[0]):
             return self.fixed.as_set(fixed, expected)
         given = simplified(self.parser, node.args[0])
-        if isinstance(given, ast.GeneratorExp | ast.ListComp):
+        if isinstance(given, _Generator):
             return self.binders.set_comprehension(given, expected)
         if isinstance(given, ast.List | ast.Tuple) and given.elts:
             return self.binders.set_literal(ast.Set(given.elts), expected)
@@ -309,16 +277,16 @@ class Calls(Part):
             return self.binders.set_comprehension(self.binders.generator_over(given), None)
         is_read = isinstance(given, ast.Name | ast.Attribute | ast.Subscript)
         if is_read and not self.fixed.find(given):
-            found = self.parser.value(given)
+            members = self.parser.value(given)
         else:
-            found = self.parser.parse(given, expected if isinstance(expected, SetType) else None)
-        if isinstance(found.type, SeqType | WindowType):
+            members = self.parser.parse(given, expected if isinstance(expected, SetType) else None)
+        if isinstance(members.type, SeqType | WindowType):
             return self.binders.set_comprehension(self.binders.generator_over(given), None)
-        if not isinstance(found.type, SetType):
+        if not isinstance(members.type, SetType):
             text = ast.unparse(node.args[0])
-            problem = f"`Set` takes a set, got `{text}` of type {found.type}"
+            problem = f"`Set` takes a set, got `{text}` of type {members.type}"
             self.source.error(node, problem, f"write Set({{{text}}})")
-        return found
+        return members
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
         type_ = type_of_class(self.source, node, cls)
@@ -329,23 +297,19 @@ class Calls(Part):
             defaults = {ast.unparse(line.target): line.value for line in fields}
             return self._record(with_defaults(self.parser, node, defaults, text.source), type_)
         if isinstance(type_, EnumType):
-            problem = f"`{ast.unparse(node)}` does not name a member of {type_}"
-            self.source.error(node, problem, f"write {type_}.{type_.members[0]}")
+            problem = f"does not name a member of {type_}"
+            self.source.refuse(node, problem, f"write {type_}.{type_.members[0]}")
         if not (isinstance(type_, SortType) and type_.ordered):
-            found = f"a spec cannot name the element `{ast.unparse(node)}`"
+            problem = f"a spec cannot name the element `{ast.unparse(node)}`"
             instead = f"the elements of {type_} are interchangeable: use a parameter or a variable"
-            self.source.error(node, found, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
-        (argument,) = plain_arguments(self.source, node, 1, "one number", f"{type_}(0)")
+            self.source.error(node, problem, f"{instead}; {NAMED_ELEMENTS.format(type_)}")
+        (argument,) = self.arguments(node, 1, "one number", f"{type_}(0)")
         number = self.parser.written_number(argument)
-        if (
-            number is None
-            and isinstance(constant := self.parser.parse(argument), ir.Constant)
-            and constant.type == INT
-        ):
-            self.definitions.named_elements.append(
-                ir.Constant(type=type_, name=constant.name, place=place)
-            )
-            return self.definitions.named_elements[-1]
+        given = self.parser.parse(argument) if number is None else None
+        if isinstance(given, ir.Constant) and given.type == INT:
+            element = ir.Constant(type=type_, name=given.name, place=place)
+            self.definitions.named_elements.append(element)
+            return element
         if number is None or number < 0:
             self.parser.convert(node, type_)
             return element_for(self.parser, argument, self.arithmetic.integer(argument), type_)
@@ -356,8 +320,7 @@ class Calls(Part):
         given = dict(zip(names, node.args, strict=False))
         given.update({k.arg: k.value for k in node.keywords if k.arg})
         for unknown in (name for name in given if name not in names):
-            instead = nearest_or(unknown, names, f"it has {', '.join(names)}")
-            self.source.error(node, f"{type_} has no field `{unknown}`", instead)
+            refuse_unknown(self.source, node, type_, unknown)
         if len(given) != len(names) or len(node.args) + len(node.keywords) != len(names):
             problem = f"{type_} has {count(len(names), 'field')}, got {arguments_given(node)}"
             self.source.error(node, problem, f"write {type_}({', '.join(names)})")
@@ -384,117 +347,89 @@ class Calls(Part):
             if owner.id in self.env.states:
                 member = inspect.getattr_static(self.definitions.members.cls, func.attr, None)
                 if type(member) is staticmethod and inspect.isfunction(member.__func__):
-                    return helper_call(
-                        self.parser, node, self.definitions.function(member.__func__), False
-                    )
+                    helper = self.definitions.function(member.__func__)
+                    return helper_call(self.parser, node, helper, primed=False)
                 helper = self.definitions.method(self.source, node, func.attr)
                 return helper_call(self.parser, node, helper, primed=self.env.states[owner.id])
             if self.source.names.get(owner.id) is values.Seq and func.attr == "empty":
                 instead = "assign it to a variable or a record's field, whose type is declared"
                 self.source.error(node, "the entry type of this empty sequence is unknown", instead)
-        if (
-            func.attr in ("send", "receive")
-            and isinstance(owner, ast.Subscript)
-            and are_channels(self.parser.parse(owner.value).type)
-        ):
-            owner = owner.value
+        if func.attr in ("send", "receive") and isinstance(owner, ast.Subscript):
+            owner = owner.value if are_channels(self.parser.parse(owner.value).type) else owner
         if fixed := self.fixed.find(owner):
             self._refuse_method_of_table(node, func.attr, fixed)
-        sequence = self.parser.value(owner)
-        if type(sequence.type) is RecordType:
-            member = vars(sequence.type.cls).get(func.attr)
+        receiver = self.parser.value(owner)
+        if type(receiver.type) is RecordType:
+            member = vars(receiver.type.cls).get(func.attr)
             if inspect.isfunction(member):
-                helper = self.definitions.function(member, sequence.type)
-                return helper_call(self.parser, node, helper, False, sequence)
-        if isinstance(sequence.type, SeqType):
-            return self._sequence_operation(node, func.attr, sequence, sequence.type)
-        if isinstance(sequence.type, SetType) and (written := _with_operators(node, func)):
+                helper = self.definitions.function(member, receiver.type)
+                return helper_call(self.parser, node, helper, False, receiver)
+        if isinstance(receiver.type, SeqType):
+            return self._sequence_operation(node, func.attr, receiver, receiver.type)
+        if isinstance(receiver.type, SetType) and (written := _with_operators(node, func)):
             return self.parser.parse(written)
-        if are_channels(sequence.type):
-            refuse_use_of_channels(self.source, node, owner, sequence.type)
+        if are_channels(receiver.type):
+            refuse_use_of_channels(self.source, node, owner, receiver.type)
         instead = "write a method of the protocol that takes the value as a parameter"
-        if isinstance(sequence.type, SetType):
+        if isinstance(receiver.type, SetType):
             instead = "combine sets with |, &, - and ^"
-        if isinstance(sequence.type, MapType):
+        if isinstance(receiver.type, MapType):
             key = ast.unparse(node.args[0]) if node.args else "key"
             instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
             if func.attr in ("keys", "values", "items"):
-                instead = f"iterate over the keys: for k in {sequence.type.keys[0]}"
-        found = f"a value of type {sequence.type} has no `.{func.attr}(...)`"
-        if has_method(sequence.type, func.attr):
-            found = other_form(node)
-        self.source.error(node, found, instead)
-
-    def refuse_use_of_channels(self, node: ast.Call, owner: ast.expr, type_: Type) -> NoReturn:
-        """Refuse a call on channels, and say which methods they have."""
-        assert isinstance(type_, MapType)
-        name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
-        instead = (
-            f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
-            "line of its own"
-        )
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
+                instead = f"iterate over the keys: for k in {receiver.type.keys[0]}"
+        problem = f"a value of type {receiver.type} has no `.{func.attr}(...)`"
+        if has_method(receiver.type, func.attr):
+            problem = other_form(node)
+        self.source.error(node, problem, instead)
 
     def _refuse_method_of_table(self, node: ast.Call, name: str, fixed: Fixed) -> None:
         if fixed.has(dict, values.Map):
-            found = f"a spec cannot call `.{name}(...)` of a table"
+            problem = f"a spec cannot call `.{name}(...)` of a table"
             instead = "a dictionary also has `in`, `for` and .get(key, default)"
-            found = other_form(node) if name in METHODS[MapType] else found
-            self.source.error(node, found, f"write {fixed.name}[key]; {instead}")
+            problem = other_form(node) if name in METHODS[MapType] else problem
+            self.source.error(node, problem, f"write {fixed.name}[key]; {instead}")
         if fixed.has(tuple, list) and name in METHODS[SeqType]:
             self.source.error(node, other_form(node), "use it with `in`, `for` or [key]")
 
     def _sequence_operation(
         self, node: ast.Call, name: str, sequence: ir.Expr, type_: SeqType
     ) -> ir.Expr:
-        window = WindowType(type_.index, type_.of)
+        parse, index = self.parser.parse, type_.index
+        window = WindowType(index, type_.of)
         match name, node.args:
             case "append", [entry]:
-                return ir.Append(
-                    type=type_, sequence=sequence, entry=self.parser.kept(entry, type_.of)
-                )
+                added = self.parser.kept(entry, type_.of)
+                return ir.Append(type=type_, sequence=sequence, entry=added)
             case "window", [after, last]:
-                return ir.Slice(
-                    type=window,
-                    sequence=sequence,
-                    after=self.parser.parse(after, type_.index),
-                    last=self.parser.parse(last, type_.index),
-                )
+                start, end = parse(after, index), parse(last, index)
+                return ir.Slice(type=window, sequence=sequence, after=start, last=end)
             case "part", [first, last]:
-                return ir.Part(
-                    type=type_,
-                    sequence=sequence,
-                    first=self.sequences.position(first, type_.index),
-                    last=self.sequences.position(last, type_.index, least=0),
-                )
+                start = self.sequences.position(first, index)
+                end = self.sequences.position(last, index, least=0)
+                return ir.Part(type=type_, sequence=sequence, first=start, last=end)
             case "splice", [at, other]:
-                return ir.Splice(
-                    type=type_,
-                    sequence=sequence,
-                    at=self.parser.parse(at, type_.index),
-                    window=self.parser.parse(other, window),
-                )
+                start, entries = parse(at, index), parse(other, window)
+                return ir.Splice(type=type_, sequence=sequence, at=start, window=entries)
             case "extend", [other]:
-                return ir.Extend(
-                    type=type_, sequence=sequence, window=self.parser.parse(other, window)
-                )
+                return ir.Extend(type=type_, sequence=sequence, window=parse(other, window))
             case "pop", [] | [ast.Constant(0)]:
                 instead = f"write entry = {ast.unparse(node)} on a line of its own"
                 self.source.error(node, "an expression cannot change a sequence", instead)
             case "index", [entry] if isinstance(node.func, ast.Attribute):
                 whole, value = ast.unparse(node.func.value), ast.unparse(entry)
-                found = f"`{ast.unparse(node)}` would count from 0, but positions count from 1"
+                problem = "would count from 0, but positions count from 1"
                 least = f"min(at for at in {whole}.indices() if {whole}[at] == {value})"
-                self.source.error(node, found, f"write {least}")
-            case _:
-                if has_method(type_, name):
-                    self.source.error(node, other_form(node), usage_of_method(name))
-                self.source.error(
-                    node,
-                    f"a sequence has no `.{name}(...)` with {arguments_given(node)}",
-                    "it has append(entry), part(first, last), window(after, last), splice(at, "
-                    "window), extend(window), indices()",
-                )
+                self.source.refuse(node, problem, f"write {least}")
+        if has_method(type_, name):
+            self.source.error(node, other_form(node), usage_of_method(name))
+        problem = f"a sequence has no `.{name}(...)` with {arguments_given(node)}"
+        methods = "append(entry), part(first, last), window(after, last), splice(at, window)"
+        self.source.error(node, problem, f"it has {methods}, extend(window), indices()")
+
+
+def _belongs_to_language(function: FunctionType) -> bool:
+    return str(function.__globals__.get("__name__")).startswith("ionian.spec.language")
 
 
 def _with_operators(call: ast.Call, method: ast.Attribute) -> ast.expr | None:
@@ -511,18 +446,17 @@ def _with_operators(call: ast.Call, method: ast.Attribute) -> ast.expr | None:
 
 def _first_member(binder: ir.Binder, type_: EnumType) -> ir.Expr:
     """`first` of an enumeration tries its members in turn. They have no order in an export."""
-    option, name = OptionType(type_), ir.Name(type=type_, name=binder.name)
+    option, name = OptionType(type_), binder.as_name
     tests = list(binder.filters) or [ir.Const(type=BOOL, value=True)]
     if isinstance(binder.domain, ir.SetDomain):
         tests.insert(0, ir.Member(type=BOOL, element=name, set=binder.domain.set))
     passes = ir.Junction(type=BOOL, operator="and", operands=tuple(tests))
-    found: ir.Expr = ir.Const(type=option, value=None)
+    least: ir.Expr = ir.Const(type=option, value=None)
     for number in reversed(range(len(type_.members))):
         member = ir.Const(type=type_, value=number)
         test = ir.LetIn(type=BOOL, name=binder.name, value=member, body=passes)
-        some = ir.Some(type=option, value=member)
-        found = ir.Conditional(type=option, condition=test, then=some, otherwise=found)
-    return found
+        least = choice(test, ir.Some(type=option, value=member), least)
+    return least
 
 
 def refuse_use_of_channels(
@@ -535,4 +469,4 @@ def refuse_use_of_channels(
         f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
         "line of its own"
     )
-    source.error(node, f"`{ast.unparse(node)}` is not allowed here", instead)
+    source.refuse(node, "is not allowed here", instead)

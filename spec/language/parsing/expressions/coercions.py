@@ -8,7 +8,6 @@ from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.context import Parser
-from ionian.spec.language.parsing.expressions.elements import as_element
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import (
@@ -27,90 +26,89 @@ from ionian.spec.language.types import (
     is_undecided,
 )
 
+MAX_STEPS = 4
+"""A number up to this one is written as a chain of successors."""
 
-def coerce(parser: Parser, node: ast.expr, found: ir.Expr, expected: Type) -> ir.Expr:
+
+def coerce(parser: Parser, node: ast.expr, given: ir.Expr, expected: Type) -> ir.Expr:
     """The expression as one of the expected type; SpecError where it cannot be."""
-    if found.type == expected:
-        return found
-    if isinstance(found, ir.SetExpr) and not found.elements and isinstance(expected, SetType):
-        return replace(found, type=expected)
-    if isinstance(expected, OptionType) and isinstance(found.type, NoneType):
-        return ir.Const(type=expected, value=None, place=found.place)
-    if isinstance(found.type, OptionType) and found.type.of == expected:
-        content = ir.Unwrap(type=expected, option=found, place=found.place)
-        if parser.env.known.isdisjoint((found, content)):
+    if given.type == expected:
+        return given
+    if isinstance(given, ir.SetExpr) and not given.elements and isinstance(expected, SetType):
+        return replace(given, type=expected)
+    if isinstance(expected, OptionType) and isinstance(given.type, NoneType):
+        return ir.Const(type=expected, value=None, place=given.place)
+    if isinstance(given.type, OptionType) and given.type.of == expected:
+        content = ir.Unwrap(type=expected, option=given, place=given.place)
+        if parser.env.known.isdisjoint((given, content)):
             _refuse_none(parser, node, expected)
         return content
-    value = _converted(parser, node, found, content_of(expected))
+    value = _converted(parser, node, given, content_of(expected))
     if value is None:
-        _refuse_type(parser, node, found, expected)
+        _refuse_type(parser, node, given.type, expected)
     if isinstance(expected, OptionType):
-        return ir.Some(type=expected, value=value, place=found.place)
+        return ir.Some(type=expected, value=value, place=given.place)
     return value
 
 
-def _converted(parser: Parser, node: ast.expr, found: ir.Expr, wanted: Type) -> ir.Expr | None:
+def _converted(parser: Parser, node: ast.expr, given: ir.Expr, wanted: Type) -> ir.Expr | None:
     """The equal value of another type, such as the term for a number. None if there is none."""
-    if found.type == wanted or (is_undecided(found.type) and isinstance(wanted, SetType)):
-        return None if found.type == NoneType() else replace(found, type=wanted)
-    if found.type == INT and isinstance(wanted, SortType) and wanted.ordered:
-        value = element_for(parser, node, found, wanted)
-    elif wanted == INT and is_ordered(found.type):
-        value = as_number(parser, node, found)
-    elif isinstance(wanted, TupleType) and _are_alike_tuples(found.type, wanted):
-        pairs = zip(parts(found), wanted.parts, strict=True)
-        value = tuple_of((coerce(parser, Parsed(e, node), e, t) for e, t in pairs), found.place)
+    if given.type == wanted or (is_undecided(given.type) and isinstance(wanted, SetType)):
+        return None if given.type == NoneType() else replace(given, type=wanted)
+    if given.type == INT and isinstance(wanted, SortType) and wanted.ordered:
+        value = element_for(parser, node, given, wanted)
+    elif wanted == INT and is_ordered(given.type):
+        value = as_number(parser, node, given)
+    elif isinstance(wanted, TupleType) and _are_alike_tuples(given.type, wanted):
+        pairs = zip(parts(given), wanted.parts, strict=True)
+        value = tuple_of((coerce(parser, Parsed(e, node), e, t) for e, t in pairs), given.place)
     else:
         return None
     parser.convert(node, wanted)
     return value
 
 
-def element_for(parser: Parser, node: ast.expr, found: ir.Expr, sort: SortType) -> ir.Expr:
+def element_for(parser: Parser, node: ast.expr, number: ir.Expr, sort: SortType) -> ir.Expr:
     """The element of an ordered sort that a plain number means."""
     if (parser.signed_number(node) or 0) < 0:
         instead = f"for no value, declare it as Option[{sort}], and write None"
         parser.source.error(node, f"the elements of {sort} begin at 0", instead)
-    if isinstance(found, ir.Const) and found.value is not None and found.value >= 0:
-        element = parser.definitions.element(sort, found.value, parser.source.place(node))
-        return replace(element, notes=found.notes)
-    return as_element(found, sort)
+    if isinstance(number, ir.Const) and number.value is not None and number.value >= 0:
+        element = parser.definitions.element(sort, number.value, parser.source.place(node))
+        return replace(element, notes=number.notes)
+    return as_element(number, sort)
 
 
-def _refuse_type(parser: Parser, node: ast.expr, found: ir.Expr, expected: Type) -> NoReturn:
+def _refuse_type(parser: Parser, node: ast.expr, given: Type, expected: Type) -> NoReturn:
     """Say how to turn an expression into one of the expected type."""
-    text = ast.unparse(node)
-    wanted = expected.of if isinstance(expected, OptionType) else expected
-    if isinstance(found.type, WindowType) and isinstance(expected, SeqType):
+    text, wanted = ast.unparse(node), content_of(expected)
+    problem, instead = f"has type {given}", f"a value of type {expected} is needed here"
+    if isinstance(given, WindowType) and isinstance(expected, SeqType):
+        problem = f"is a window, which keeps its positions, but {instead}"
         instead = "write .part(first, last) for a sequence with new positions"
-        parser.source.error(
-            node,
-            f"`{text}` is a window, which keeps its positions, but a value of type {expected} "
-            "is needed here",
-            instead,
-        )
-    if is_ordered(wanted) and is_ordered(found.type) and str(found.type) != str(wanted):
-        needed = f"a value of type {wanted} is needed here"
+    elif is_ordered(wanted) and is_ordered(given) and str(given) != str(wanted):
+        problem += f", but a value of type {wanted} is needed here"
         instead = f"write int({text}) if you mean its number"
-        parser.source.error(node, f"`{text}` has type {found.type}, but {needed}", instead)
-    if str(found.type) in (str(expected), str(wanted)):
-        problem = f"`{text}` has a different class named {found.type} than the one needed here"
-        parser.source.error(node, problem, "define it once, and import it")
-    if expected == BOOL and isinstance(found.type, SetType | SeqType | WindowType):
-        instead = f"a bool is needed here: write bool({text})"
-        parser.source.error(node, f"`{text}` has type {found.type}", instead)
-    if expected == BOOL and isinstance(found.type, OptionType):
-        instead = f"a bool is needed here: write `{text} is not None`"
-        parser.source.error(node, f"`{text}` has type {found.type}", instead)
-    is_computed = not isinstance(node, ast.Constant)
-    if expected == BOOL and is_computed and (is_ordered(found.type) or found.type == INT):
-        instead = f"a bool is needed here: write `{text} != 0`"
-        parser.source.error(node, f"`{text}` has type {found.type}", instead)
-    if isinstance(found.type, SeqType) and wanted == SetType(found.type.of):
-        parser.source.error(node, f"`{text}` is a sequence, not a set", f"write set({text})")
-    is_number = found.type == INT
-    problem = f"`{text}` is a plain number" if is_number else f"`{text}` has type {found.type}"
-    parser.source.error(node, problem, f"a value of type {expected} is needed here")
+    elif str(given) in (str(expected), str(wanted)):
+        problem = f"has a different class named {given} than the one needed here"
+        instead = "define it once, and import it"
+    elif expected == BOOL and (test := _as_test(node, given)):
+        instead = f"a bool is needed here: write {test}"
+    elif isinstance(given, SeqType) and wanted == SetType(given.of):
+        problem, instead = "is a sequence, not a set", f"write set({text})"
+    elif given == INT:
+        problem = "is a plain number"
+    parser.source.refuse(node, problem, instead)
+
+
+def _as_test(node: ast.expr, type_: Type) -> str:
+    """The condition that a value probably means where a bool is needed. Empty if none fits."""
+    if isinstance(type_, SetType | SeqType | WindowType):
+        return f"bool({ast.unparse(node)})"
+    if isinstance(type_, OptionType):
+        return f"`{ast.unparse(node)} is not None`"
+    is_number = is_ordered(type_) or type_ == INT
+    return f"`{ast.unparse(node)} != 0`" if is_number and not isinstance(node, ast.Constant) else ""
 
 
 def _refuse_none(parser: Parser, node: ast.expr, needed: Type) -> NoReturn:
@@ -121,19 +119,19 @@ def _refuse_none(parser: Parser, node: ast.expr, needed: Type) -> NoReturn:
     parser.source.error(node, problem, f"first check that `{text} is not None`")
 
 
-def as_number(parser: Parser, node: ast.expr, found: ir.Expr) -> ir.Expr:
+def as_number(parser: Parser, node: ast.expr, value: ir.Expr) -> ir.Expr:
     """An expression as a plain number.
 
     An element of an ordered sort is accepted, because Python gives a number for it here.
     """
-    if isinstance(found.type, OptionType) and is_ordered(found.type.of):
-        found = coerce(parser, node, found, found.type.of)
-    if is_ordered(found.type):
-        return ir.Ordinal(type=INT, of=found, place=found.place)
-    if found.type != INT:
+    if isinstance(value.type, OptionType) and is_ordered(value.type.of):
+        value = coerce(parser, node, value, value.type.of)
+    if is_ordered(value.type):
+        return ir.Ordinal(type=INT, of=value, place=value.place)
+    if value.type != INT:
         instead = "a number, or an element of an ordered sort, is needed here"
-        parser.source.error(node, f"`{ast.unparse(node)}` has type {found.type}", instead)
-    return found
+        parser.source.refuse(node, f"has type {value.type}", instead)
+    return value
 
 
 def common_type(a: ir.Expr, b: ir.Expr) -> Type:
@@ -154,3 +152,50 @@ def common_type(a: ir.Expr, b: ir.Expr) -> Type:
 
 def _are_alike_tuples(a: Type, b: Type) -> bool:
     return isinstance(a, TupleType) and isinstance(b, TupleType) and len(a.parts) == len(b.parts)
+
+
+def as_element(number: ir.Expr, sort: Type) -> ir.Expr:
+    """The element with a number. It is undefined below 0, and may be beyond the scope.
+
+    `Term(0) + number` would always work. But the prover models only the order of a sort, so a form
+    without numbers is preferred: `len(log) + 1` is `log.last + 1`.
+    """
+    zero = ir.Const(type=sort, value=0, place=number.place)
+    counted = ir.Shift(type=sort, of=zero, operator="+", by=number, place=number.place)
+    return without_counting(number, sort) or counted
+
+
+def without_counting(number: ir.Expr, sort: Type) -> ir.Expr | None:
+    """The element with a number, from the sort's order alone. None if there is no such form."""
+    match number:
+        case ir.Const(value=int(value)) if 0 <= value <= MAX_STEPS:
+            return moved(replace(number, type=sort, value=0), value)
+        case ir.Ordinal(of=of) if of.type == sort:
+            return of
+        case ir.Size(of=ir.Expr(type=SeqType(index=index)) as sequence) if index == sort:
+            return ir.Bound(type=sort, sequence=sequence, which="last", place=number.place)
+        case (
+            ir.Arithmetic(operator="+" | "-", left=start, right=ir.Const(value=int(steps)))
+            | ir.Arithmetic(operator="+", left=ir.Const(value=int(steps)), right=start)
+        ) if ir.never_negative(start) and 0 <= steps <= MAX_STEPS:
+            element = without_counting(start, sort)
+            return element and moved(element, steps if number.operator == "+" else -steps)
+        case ir.Extremum() if ir.never_negative(number):
+            left, right = without_counting(number.left, sort), without_counting(number.right, sort)
+            return left and right and replace(number, type=sort, left=left, right=right)
+        case ir.Conditional():
+            then = without_counting(number.then, sort)
+            otherwise = without_counting(number.otherwise, sort)
+            return then and otherwise and replace(number, type=sort, then=then, otherwise=otherwise)
+        case ir.LetIn() | ir.ExtremumOver() if ir.never_negative(number.body):
+            body = without_counting(number.body, sort)
+            return body and replace(number, type=sort, body=body)
+    return None
+
+
+def moved(element: ir.Expr, steps: int) -> ir.Expr:
+    """The element that is some steps later, or earlier if their number is negative."""
+    for _ in range(abs(steps)):
+        by = 1 if steps > 0 else -1
+        element = ir.Neighbour(type=element.type, of=element, by=by, place=element.place)
+    return element

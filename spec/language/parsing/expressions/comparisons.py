@@ -16,6 +16,7 @@ from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.operators import Operators, is_untyped
 from ionian.spec.language.parsing.tuples import parts
 from ionian.spec.language.rewriting.desugaring import Parsed
+from ionian.spec.language.scope_bounds.conditions import all_of, choice, compare, exists, negated
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -41,82 +42,58 @@ _COMPARE = {ast.Eq: "==", ast.NotEq: "!=", ast.Lt: "<", ast.LtE: "<=", ast.Gt: "
 class Comparisons(Part):
     """Turns comparisons into IR."""
 
-    def __init__(
-        self, parser: Parser, fixed: FixedValues, operators: Operators, binders: Binders
-    ) -> None:
-        super().__init__(parser)
-        self.fixed, self.operators, self.binders = fixed, operators, binders
+    fixed: FixedValues
+    operators: Operators
+    binders: Binders
 
     def chain(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
         """`a < b`, or `a < b <= c`."""
         lefts = [node.left, *node.comparators[:-1]]
-        tests = tuple(
-            self.comparison(node, left, op, right)
-            for left, op, right in zip(lefts, node.ops, node.comparators, strict=True)
-        )
-        return (
-            tests[0] if len(tests) == 1 else ir.Junction(type=BOOL, operator="and", operands=tests)
-        )
+        links = zip(lefts, node.ops, node.comparators, strict=True)
+        return all_of(*(self.comparison(node, *link) for link in links))
 
     def comparison(self, node: ast.expr, left: ast.expr, op: ast.cmpop, right: ast.expr) -> ir.Expr:
         """One comparison. Errors point at `node`."""
         place = self.source.place(node)
         if isinstance(op, (ast.Is, ast.IsNot)):
             test = self._identity(node, left, right)
-            return test if isinstance(op, ast.Is) else ir.Not(type=BOOL, operand=test, place=place)
+            return test if isinstance(op, ast.Is) else negated(test, place)
         if isinstance(op, (ast.In, ast.NotIn)):
             test = self._membership(left, right, place)
-            return test if isinstance(op, ast.In) else ir.Not(type=BOOL, operand=test, place=place)
+            return test if isinstance(op, ast.In) else negated(test, place)
         if isinstance(left, ast.Tuple) and isinstance(right, ast.Tuple):
             return self._tuples(node, left.elts, op, right.elts)
         operator = _COMPARE[type(op)]
         a, b = self._compared(left, right)
-        kinds, is_order = (
-            {listed_as(self.parser, left), listed_as(self.parser, right)},
-            operator[0] in "<>",
-        )
+        kinds = {listed_as(self.parser, left), listed_as(self.parser, right)}
+        is_order = operator not in ("==", "!=")
         is_unlike = isinstance(a.type, SetType) and any(kinds) and (is_order or len(kinds) > 1)
         if is_unlike or kinds == {"list", "tuple"}:
-            found = f"`{ast.unparse(node)}` compares a list by its order or its type"
-            self.source.error(node, found, "put set(...) around both sides to compare the members")
-        if operator not in ("==", "!="):
+            instead = "put set(...) around both sides to compare the members"
+            self.source.refuse(node, "compares a list by its order or its type", instead)
+        if is_order:
             a, b = unwrap(a), unwrap(b)
         if isinstance(a.type, TupleType):
-            lefts, rights = parts(a), parts(b)
-            return self._tuples(
-                node, [Parsed(e, left) for e in lefts], op, [Parsed(e, right) for e in rights]
-            )
-        if a.type == NoneType() and operator in ("==", "!="):
+            lefts: list[ast.expr] = [Parsed(part, left) for part in parts(a)]
+            return self._tuples(node, lefts, op, [Parsed(part, right) for part in parts(b)])
+        if is_order:
+            return self._order(node, compare(a, operator, b, place))
+        if a.type == NoneType():
             return ir.Const(type=BOOL, value=operator == "==", place=place)
-        if operator not in ("==", "!="):
-            return self._order(node, ir.Compare(type=BOOL, operator=operator, left=a, right=b))
         if ir.is_variable(a) or ir.is_variable(b):
             assert isinstance(a.type, MapType)
-            self.source.error(
-                node,
-                "a spec cannot compare whole maps",
-                f"compare their entries: all(self.x[k] == self.y[k] for k in {a.type.keys[0]})",
-            )
-        return ir.Compare(type=BOOL, operator=operator, left=a, right=b, place=place)
-
-    def listed_as(self, node: ast.expr) -> str:
-        """`list` or `tuple` if Python makes one for a value that is a set or a sequence here."""
-        match node:
-            case ast.ListComp():
-                return "list"
-            case ast.Call(func=function) if self.parser.called(function) in (list, tuple):
-                return ast.unparse(function)
-            case ast.Name(id=name) if name in self.env.locals:
-                return self.env.listed.get(name, "")
-        return ""
+            each = f"all(self.x[k] == self.y[k] for k in {a.type.keys[0]})"
+            instead = f"compare their entries: {each}"
+            self.source.error(node, "a spec cannot compare whole maps", instead)
+        return compare(a, operator, b, place)
 
     def _identity(self, node: ast.expr, left: ast.expr, right: ast.expr) -> ir.Expr:
         """`x is None`, or `role is Role.LEADER`."""
         if not (isinstance(right, ast.Constant) and right.value is None):
             type_ = content_of(self.parser.parse(right).type)
             if type_ != BOOL and not isinstance(type_, EnumType):
-                found = f"`is` cannot compare values of type {type_}"
-                self.source.error(node, found, "write == instead")
+                problem = f"`is` cannot compare values of type {type_}"
+                self.source.error(node, problem, "write == instead")
             return self.comparison(node, left, ast.Eq(), right)
         option = self.parser.parse(left)
         if option.type == NoneType():
@@ -128,7 +105,6 @@ class Comparisons(Part):
 
     def _order(self, node: ast.expr, test: ir.Compare) -> ir.Expr:
         """A comparison with `<`, `<=`, `>` or `>=`."""
-        test = replace(test, place=self.source.place(node))
         a, b = test.left, test.right
         if isinstance(a.type, SetType):
             if test.operator in ("<=", ">="):
@@ -142,51 +118,33 @@ class Comparisons(Part):
         ):
             return self.parser.after_evaluating([a, b], _order_of_members(test.ascending, a.type))
         if a.type != INT and not is_ordered(a.type):
-            found = f"values of type {a.type} have no order"
-            self.source.error(node, found, instead_of_order(a.type))
+            problem = f"values of type {a.type} have no order"
+            self.source.error(node, problem, instead_of_order(a.type))
         if any(isinstance(x, ir.Const) and x.value and is_ordered(x.type) for x in (a, b)):
             # The number may be beyond the scope.
-            return replace(test, left=self._plain(a), right=self._plain(b))
+            return replace(test, left=_number_of(a), right=_number_of(b))
         return test
-
-    @staticmethod
-    def instead_of_order(type_: Type) -> str:
-        """How to compare values of a type that has no order."""
-        if isinstance(type_, SortType):
-            return f"declare `class {type_}(Ordered)`"
-        if isinstance(type_, RecordType):
-            fields = [f"x.{name}" for name, of in type_.fields if is_ordered(of)]
-            if fields:
-                return f"compare their fields: ({', '.join(fields)})"
-        return "only numbers, elements of an Ordered sort and tuples of these are ordered"
 
     def _compared(self, left: ast.expr, right: ast.expr) -> tuple[ir.Expr, ir.Expr]:
         """Both sides of a comparison.
 
         Only here may a number represent an element of an ordered sort.
         """
-        if (
-            self.parser.written_number(left) is not None
-            and self.parser.written_number(right) is None
-        ):
+        number = self.parser.written_number(right)
+        if number is None and self.parser.written_number(left) is not None:
             b, a = self._compared(right, left)
             return a, b
-        number = self.parser.written_number(right)
         if number is None or number < 0:
             return self.operators.alike(left, right, None, compared=True)
         a = self.parser.parse(left)
         if a.type == INT:
             return a, self.parser.parse(right)
-        type_ = a.type.of if isinstance(a.type, OptionType) else a.type
+        type_ = content_of(a.type)
         if not is_ordered(type_):
             problem = f"the number {number} is compared with a value of type {a.type}"
             self.source.error(right, problem, "only values of an ordered sort compare with numbers")
-        return a, coerce(
-            self.parser,
-            right,
-            ir.Const(type=type_, value=number, place=self.source.place(right)),
-            a.type,
-        )
+        element = ir.Const(type=type_, value=number, place=self.source.place(right))
+        return a, coerce(self.parser, right, element, a.type)
 
     def _tuples(
         self, node: ast.expr, left: list[ast.expr], op: ast.cmpop, right: list[ast.expr]
@@ -195,34 +153,17 @@ class Comparisons(Part):
         if len(left) != len(right):
             instead = "compare tuples of equal length: (a, b) < (c, d)"
             self.source.error(node, f"the tuples have {len(left)} and {len(right)} values", instead)
-        found: ir.Expr = ir.Const(
-            type=BOOL,
-            value=isinstance(op, (ast.Eq, ast.LtE, ast.GtE)),
-            place=self.source.place(node),
-        )
+        if_equal, place = isinstance(op, (ast.Eq, ast.LtE, ast.GtE)), self.source.place(node)
+        test: ir.Expr = ir.Const(type=BOOL, value=if_equal, place=place)
         for a, b in reversed(list(zip(left, right, strict=True))):
-            equal, decided = (
-                self.comparison(node, a, ast.Eq(), b),
-                self.comparison(node, a, op, b),
-            )
-            found = ir.Conditional(
-                type=BOOL, condition=equal, then=found, otherwise=decided, place=found.place
-            )
+            same = self.comparison(node, a, ast.Eq(), b)
+            other = self.comparison(node, a, op, b)
+            test = choice(same, test, other, place)
         # Python evaluates all values before it compares the first.
-        for part in reversed(
-            [part for part in (*left, *right) if not is_untyped(self.parser, part)]
-        ):
-            found = self.parser.after_evaluating([self.parser.parse(part)], found)
-        return found
-
-    @staticmethod
-    def _plain(e: ir.Expr) -> ir.Expr:
-        """The number of an element."""
-        return (
-            ir.Const(type=INT, value=e.value, place=e.place)
-            if isinstance(e, ir.Const)
-            else ir.Ordinal(type=INT, of=e, place=e.place)
-        )
+        for part in reversed((*left, *right)):
+            if not is_untyped(self.parser, part):
+                test = self.parser.after_evaluating([self.parser.parse(part)], test)
+        return test
 
     def _membership(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         if fixed := self.fixed.collection(right):
@@ -237,9 +178,8 @@ class Comparisons(Part):
             members = self.parser.value(right)
         except SpecError:
             # No set of the language holds plain numbers, but the test is the same as for a tuple.
-            if isinstance(right, ast.Set) and any(
-                self.parser.parse(e).type == INT for e in right.elts
-            ):
+            parse = self.parser.parse
+            if isinstance(right, ast.Set) and any(parse(e).type == INT for e in right.elts):
                 return self._among(left, right, place)
             raise
         if isinstance(members.type, SeqType | WindowType):
@@ -255,21 +195,17 @@ class Comparisons(Part):
             self.source.error(right, problem, instead)
         if not self._is_element(left, members.type.of):
             return self._among_entries(left, right)
-        return ir.Member(
-            type=BOOL, element=self.parser.parse(left, members.type.of), set=members, place=place
-        )
+        element = self.parser.parse(left, members.type.of)
+        return ir.Member(type=BOOL, element=element, set=members, place=place)
 
     def _is_element(self, node: ast.expr, type_: Type) -> bool:
         """False for a value that Python can test for membership, but that may have another type."""
         if is_untyped(self.parser, node) or not isinstance(type_, SortType | EnumType | TupleType):
             return True
-        # This is only a trial, so it must not use up names.
-        taken = set(self.env.taken)
-        found = self.parser.parse(node)
-        self.env.forget_names_except(taken)
-        if isinstance(found.type, OptionType):
-            return found in self.env.known
-        return INT not in closure([found.type])
+        value = self.parser.trial(node)
+        if isinstance(value.type, OptionType):
+            return value in self.env.known
+        return INT not in closure([value.type])
 
     def _among_entries(self, left: ast.expr, right: ast.expr) -> ir.Expr:
         """`x in s` as `any(x == each for each in s)`."""
@@ -279,8 +215,7 @@ class Comparisons(Part):
             binders = self.binders.bind([ast.comprehension(each, right, [], 0)])
             entry = Parsed(self.parser.parse(each), right)
             same = self.comparison(left, entry, ast.Eq(), Parsed(value, left))
-        found = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same)
-        return self.parser.after_evaluating([value], found)
+        return self.parser.after_evaluating([value], exists(binders, same))
 
     def _of_sort(self, left: ast.expr, right: ast.expr, place: ir.Place) -> ir.Expr:
         """`n in Node`, which is true unless n is a sum beyond the last element."""
@@ -291,13 +226,10 @@ class Comparisons(Part):
             return self._among_entries(left, right)
         element = self.parser.parse(left, type_)
         if not type_.ordered:
-            return self.parser.after_evaluating(
-                [element], ir.Const(type=BOOL, value=True, place=place)
-            )
-        each = ir.Name(type=type_, name=self.env.unique("each"))
-        same = ir.Compare(type=BOOL, operator="==", left=element, right=each, place=place)
-        binders = (ir.Binder(each.name, type_, ir.SortDomain(type_)),)
-        return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same, place=place)
+            true = ir.Const(type=BOOL, value=True, place=place)
+            return self.parser.after_evaluating([element], true)
+        each = self.parser.new_binder("each", type_)
+        return exists((each,), compare(element, "==", each.as_name, place), place)
 
     def _among(
         self, left: ast.expr, right: ast.Tuple | ast.List | ast.Set, place: ir.Place
@@ -305,21 +237,19 @@ class Comparisons(Part):
         """`x in (a, b)`."""
         if not right.elts:
             self.source.error(right, "`in ()` is always false", "write the values: x in (a, b)")
-        pairs = [self._compared(left, choice) for choice in right.elts]
+        pairs = [self._compared(left, member) for member in right.elts]
         if any(isinstance(a.type, TupleType) for a, _ in pairs):
-            equal = tuple(self.comparison(left, left, ast.Eq(), choice) for choice in right.elts)
+            equal = tuple(self.comparison(left, left, ast.Eq(), member) for member in right.elts)
             some = ir.Junction(type=BOOL, operator="or", operands=equal, place=place)
-            return self.parser.after_evaluating([choice for _, choice in pairs], some)
-        later = [choice for _, choice in pairs[1:]]
+            return self.parser.after_evaluating([member for _, member in pairs], some)
+        later = [member for _, member in pairs[1:]]
         partial = ir.may_lack_value(*later) or ir.may_leave_scope(*later)
-        if ir.may_lack_value(*later) and all(choice.type != INT for _, choice in pairs):
+        if ir.may_lack_value(*later) and all(member.type != INT for _, member in pairs):
             return self._among_all(pairs, place)
-        tests = [
-            ir.Compare(type=BOOL, operator="==", left=a, right=b, place=place) for a, b in pairs
-        ]
-        found = ir.Junction(type=BOOL, operator="or", operands=tuple(tests), place=place)
+        tests = tuple(compare(a, "==", b, place) for a, b in pairs)
+        some = ir.Junction(type=BOOL, operator="or", operands=tests, place=place)
         # No set holds plain numbers. Local names evaluate them all before the first comparison.
-        return self.parser.after_evaluating([*pairs[0], *later] if partial else [], found)
+        return self.parser.after_evaluating([*pairs[0], *later] if partial else [], some)
 
     @staticmethod
     def _among_all(pairs: list[tuple[ir.Expr, ir.Expr]], place: ir.Place) -> ir.Expr:
@@ -332,26 +262,25 @@ class Comparisons(Part):
             e if e.type == type_ else ir.Some(type=type_, value=e, place=e.place)
             for e in (pairs[0][0], *(b for _, b in pairs))
         )
-        return ir.Member(
-            type=BOOL,
-            element=element,
-            set=ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place),
-            place=place,
-        )
+        members = ir.SetExpr(type=SetType(type_), elements=tuple(choices), place=place)
+        return ir.Member(type=BOOL, element=element, set=members, place=place)
+
+
+def _number_of(element: ir.Expr) -> ir.Expr:
+    if isinstance(element, ir.Const):
+        return ir.Const(type=INT, value=element.value, place=element.place)
+    return ir.Ordinal(type=INT, of=element, place=element.place)
 
 
 def _order_of_members(test: ir.Compare, type_: EnumType) -> ir.Expr:
     """`a < b` or `a <= b` for an IntEnum, as a list of the pairs for which it holds."""
 
     def is_member(value: ir.Expr, index: int) -> ir.Expr:
-        member = ir.Const(type=type_, value=index)
-        return ir.Compare(type=BOOL, operator="==", left=value, right=member)
+        return compare(value, "==", ir.Const(type=type_, value=index))
 
     numbers = [getattr(type_.cls, name).value for name in type_.members]
-    cases = tuple(
-        ir.Junction(
-            type=BOOL, operator="and", operands=(is_member(test.left, i), is_member(test.right, j))
-        )
+    cases = (
+        all_of(is_member(test.left, i), is_member(test.right, j))
         for i, low in enumerate(numbers)
         for j, high in enumerate(numbers)
         if low < high or (low == high and test.operator == "<=")

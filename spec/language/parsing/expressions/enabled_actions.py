@@ -16,10 +16,18 @@ from dataclasses import dataclass, field, replace
 from typing import NoReturn
 
 from ionian.spec.language import ir
+from ionian.spec.language.scope_bounds.conditions import (
+    TRUE,
+    all_of,
+    choice,
+    compare,
+    either,
+    exists,
+    negated,
+)
 from ionian.spec.language.scope_bounds.lookups import may_lack_entry
 from ionian.spec.language.types import BOOL
 
-_TRUE = ir.Const(type=BOOL, value=True)
 Register = Callable[[ir.Helper], ir.Helper]
 """Gives a new helper a name that no other one has."""
 
@@ -61,10 +69,10 @@ class Enabling:
         action = self.action
         body = self._block(action.body, _Before())
         if others := action.parameters[given:]:
-            body = ir.Quantifier(type=BOOL, operator="any", binders=others, body=body)
+            body = exists(others, body)
         fixed = action.parameters[:given]
         taken = {binder.name for binder in action.parameters}
-        body = _all(*(_in_domain(binder, taken) for binder in fixed), body)
+        body = all_of(*(_in_domain(binder, taken) for binder in fixed), body)
         parameters = tuple((binder.name, binder.type) for binder in fixed)
         doc = f"Whether the guards of `{action.name}` allow a step."
         return self.register(ir.Helper(f"{action.name}_enabled", parameters, body, doc, self.asked))
@@ -81,20 +89,18 @@ class Enabling:
             elif variable := self._stale(statement.value, before):
                 before.stale[statement.name] = variable
             else:
-                return _all(*parts, _with(statement, self._block(body[position + 1 :], before)))
-        return _all(*parts)
+                return all_of(*parts, _with(statement, self._block(body[position + 1 :], before)))
+        return all_of(*parts)
 
     def _statement(self, statement: ir.Statement, before: _Before) -> ir.Expr:
         if not any(isinstance(item, ir.Require) for item in ir.walk(statement)):
             before.sum = before.sum or next(iter(ir.leaving_scope(statement)), None)
-            return _TRUE
+            return TRUE
         match statement:
             case ir.Require(condition=condition, rule=rule):
                 self._check(condition, before)
-                if not rule:
-                    return condition
-                removed = ir.Not(type=BOOL, operand=ir.InForce(type=BOOL, rule=rule))
-                return ir.Junction(type=BOOL, operator="or", operands=(condition, removed))
+                removed = negated(ir.InForce(type=BOOL, rule=rule))
+                return either(condition, removed) if rule else condition
             case ir.If():
                 return self._branches(statement, before)
             case ir.ForEach(binder=binder, body=body):
@@ -112,9 +118,7 @@ class Enabling:
         then, otherwise = self._block(statement.then, one), self._block(statement.otherwise, other)
         before.include(one)
         before.include(other)
-        return ir.Conditional(
-            type=BOOL, condition=statement.condition, then=then, otherwise=otherwise
-        )
+        return choice(statement.condition, then, otherwise)
 
     def _procedure(self, statement: ir.Perform, before: _Before) -> ir.Expr:
         procedure, inner = statement.procedure, replace(before.copy(), stale={})
@@ -143,13 +147,13 @@ class Enabling:
         """Refuse a condition of a guard that the state before the step does not decide."""
         line = condition.place.line
         if before.sum is not None and self._may_lack_entry:
-            found = f"line {before.sum.place.line} may leave the scope before the guard"
+            problem = f"line {before.sum.place.line} may leave the scope before the guard"
             instead = "put the guards first, and write `int(x) + 1` in them in place of `x + 1`"
-            self._refuse(f"{found} in line {line} is decided; {instead}")
+            self._refuse(f"{problem} in line {line} is decided; {instead}")
         # A guard that reads history has a message of its own (`parsing/checks.py`).
         if (variable := self._stale(condition, before)) and variable not in self.history:
-            found = f"the guard in line {line} depends on `{variable}` after a change"
-            self._refuse(f"{found}; put the guards before the changes")
+            problem = f"the guard in line {line} depends on `{variable}` after a change"
+            self._refuse(f"{problem}; put the guards before the changes")
 
     def _refuse(self, reason: str) -> NoReturn:
         raise self.asked.error(f"`enabled` cannot be used for `{self.action.name}`: {reason}")
@@ -157,29 +161,18 @@ class Enabling:
 
 def _in_domain(binder: ir.Binder, taken: set[str]) -> ir.Expr:
     """The condition that a given argument is one that the state offers."""
-    argument = ir.Name(type=binder.type, name=binder.name)
+    argument = binder.as_name
     if isinstance(binder.domain, ir.SetDomain):
         return ir.Member(type=BOOL, element=argument, set=binder.domain.set)
     if not isinstance(binder.domain, ir.QuorumDomain):
-        return _TRUE
+        return TRUE
     name = "quorum"
     while name in taken:
         name += "_"
-    quorum = ir.Name(type=binder.type, name=name)
-    same = ir.Compare(type=BOOL, operator="==", left=quorum, right=argument)
-    binders = (replace(binder, name=quorum.name),)
-    return ir.Quantifier(type=BOOL, operator="any", binders=binders, body=same)
+    quorum = replace(binder, name=name)
+    return exists((quorum,), compare(quorum.as_name, "==", argument))
 
 
 def _with(local: ir.Let, body: ir.Expr) -> ir.Expr:
     """A condition below a local name. If no guard follows, nothing evaluates the name."""
-    if body is _TRUE:
-        return body
-    return ir.LetIn(type=BOOL, name=local.name, value=local.value, body=body, place=local.place)
-
-
-def _all(*parts: ir.Expr) -> ir.Expr:
-    kept = tuple(part for part in parts if part is not _TRUE)
-    if len(kept) > 1:
-        return ir.Junction(type=BOOL, operator="and", operands=kept)
-    return kept[0] if kept else _TRUE
+    return body if body is TRUE else ir.below([local], body)

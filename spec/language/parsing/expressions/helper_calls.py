@@ -58,29 +58,25 @@ def procedure_call(
 def refuse_unused_result(source: Source, call: ast.Call) -> NoReturn:
     """Refuse a call on a line of its own if the method returns a value."""
     assert isinstance(call.func, ast.Attribute)
-    found = f"the result of `{call.func.attr}` is not used"
-    source.error(call, found, "use it in a guard or an assignment, or remove the call")
+    problem = f"the result of `{call.func.attr}` is not used"
+    source.error(call, problem, "use it in a guard or an assignment, or remove the call")
 
 
 def property_value(parser: Parser, node: ast.Attribute, record: ir.Expr | None) -> ir.Expr | None:
     """The value of a `@property` of a record, or of the protocol. None for another member."""
-    type_ = record.type if record else None
-    if type_ is None and node.attr in (
-        *parser.definitions.variables,
-        *parser.definitions.constants,
-    ):
+    definitions, type_ = parser.definitions, record.type if record else None
+    if type_ is None and (node.attr in definitions.variables or node.attr in definitions.constants):
         return None
-    members = parser.definitions.members
-    cls = type_.cls if isinstance(type_, RecordType) else members.cls
+    cls = type_.cls if isinstance(type_, RecordType) else definitions.members.cls
     member = inspect.getattr_static(cls, node.attr, None)
-    is_own = type(member) is property and member is not vars(members.base).get(node.attr)
+    of_base = vars(definitions.members.base).get(node.attr)
+    is_own = type(member) is property and member is not of_base
     if not is_own or not inspect.isfunction(function := unwrapped(member)):
         return None
-    helper = parser.definitions.function(function, type_, method=record is None)
+    helper = definitions.function(function, type_, method=record is None)
     primed = record is None and parser.env.states[ast.unparse(node.value)]
-    return helper_call(
-        parser, ast.copy_location(ast.Call(node, [], []), node), helper, primed, record
-    )
+    call = ast.copy_location(ast.Call(node, [], []), node)
+    return helper_call(parser, call, helper, primed, record)
 
 
 def _arguments(
@@ -95,5 +91,5 @@ def _arguments(
     given |= {keyword.arg or "": keyword.value for keyword in node.keywords}
     if given.keys() != parameters.keys() or len(node.args + node.keywords) != len(given):
         check_arguments(parser.source, node, name, list(parameters))
-    values_ = (parser.kept(given[parameter], type_) for parameter, type_ in parameters.items())
-    return tuple(part for value in (*own, *values_) for part in split(value))
+    values = (parser.kept(given[parameter], type_) for parameter, type_ in parameters.items())
+    return tuple(part for value in (*own, *values) for part in split(value))

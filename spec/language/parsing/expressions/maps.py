@@ -5,21 +5,19 @@ from __future__ import annotations
 import ast
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.context import Parser, Part, map_form
+from ionian.spec.language.parsing.context import Part, map_form
 from ionian.spec.language.parsing.expressions.binders import Binders
-from ionian.spec.language.parsing.expressions.fixed_constants import numbers
-from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, numbers
 from ionian.spec.language.parsing.expressions.names import map_keys
-from ionian.spec.language.parsing.signatures import plain_arguments
+from ionian.spec.language.parsing.tuples import written_parts
 from ionian.spec.language.types import KeyType, MapType, SetType, SortType, Type
 
 
 class Maps(Part):
     """Turns the calls of `Map` into IR."""
 
-    def __init__(self, parser: Parser, fixed: FixedValues, binders: Binders) -> None:
-        super().__init__(parser)
-        self.fixed, self.binders = fixed, binders
+    fixed: FixedValues
+    binders: Binders
 
     def dictionary(self, node: ast.DictComp | ast.Dict, expected: Type | None) -> ir.Expr:
         """`{k: value for k in Node}` or `{Node(0): a}`, without `Map` around it."""
@@ -27,9 +25,9 @@ class Maps(Part):
             form = "set()" if isinstance(expected, SetType) else map_form(expected)
             self.source.error(node, "`{}` is a dictionary without keys", f"write {form}")
         call = ast.copy_location(ast.Call(ast.Name("Map"), [node], []), node)
-        found = self.map_call(call, expected)
-        self.parser.convert(node, found.type)
-        return found
+        value = self.map_call(call, expected)
+        self.parser.convert(node, value.type)
+        return value
 
     def map_call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         """`Map(...)` of a comprehension, a literal or a fixed table."""
@@ -48,11 +46,7 @@ class Maps(Part):
         with self.env.inner():
             binders = self.binders.bind(comprehension.generators)
             value = self.parser.kept(comprehension.value, wanted)
-            keys = (
-                comprehension.key.elts
-                if isinstance(comprehension.key, ast.Tuple)
-                else [comprehension.key]
-            )
+            keys = written_parts(comprehension.key)
             used = [self.parser.parse(k) if isinstance(k, ast.Name) else None for k in keys]
         names = [key.name if isinstance(key, ir.Name) else "" for key in used]
         total = all(isinstance(b.domain, ir.SortDomain) and not b.filters for b in binders)
@@ -66,25 +60,18 @@ class Maps(Part):
     def filled(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         """`Map.filled(sorts, value)`."""
         form = "Map.filled((Term, Index), value)"
-        sorts, given = plain_arguments(
-            self.source, node, 2, "the sorts of the keys, and a value", form
-        )
+        sorts, given = self.arguments(node, 2, "the sorts of the keys, and a value", form)
         binders = []
         for sort in sorts.elts if isinstance(sorts, ast.Tuple) else ():
             domain, of = self.binders.domain(sort)
             binders.append(ir.Binder(self.env.unique("key"), of, domain))
-        keys = tuple(
-            b.type
-            for b in binders
-            if isinstance(b.type, SortType) and isinstance(b.domain, ir.SortDomain)
-        )
+        whole = [binder.type for binder in binders if isinstance(binder.domain, ir.SortDomain)]
+        keys = tuple(of for of in whole if isinstance(of, SortType))
         if not keys or len(keys) < len(binders):
-            instead = f"write {form}"
-            self.source.error(sorts, f"`{ast.unparse(sorts)}` is not a tuple of sorts", instead)
+            self.source.refuse(sorts, "is not a tuple of sorts", f"write {form}")
         value = self.parser.kept(given, expected.value if isinstance(expected, MapType) else None)
-        return ir.MapComprehension(
-            type=MapType(keys, value.type), binders=tuple(binders), value=value
-        )
+        type_ = MapType(keys, value.type)
+        return ir.MapComprehension(type=type_, binders=tuple(binders), value=value)
 
     def _literal_map(self, node: ast.Dict, expected: Type | None) -> ir.Expr:
         wanted = expected if isinstance(expected, MapType) else None
@@ -103,15 +90,12 @@ class Maps(Part):
         return self.fixed.listed_map("this map", node, wanted, ascending)
 
     def _literal_keys(self, node: ast.expr, wanted: MapType | None) -> tuple[ir.Expr, ...]:
-        parts = node.elts if isinstance(node, ast.Tuple) else [node]
-        keys = (
-            map_keys(self.parser, node, wanted, node)
-            if wanted
-            else tuple(map(self.parser.parse, parts))
-        )
-        if not keys or not all(
-            isinstance(k, ir.Const) and isinstance(k.type, KeyType) for k in keys
-        ):
+        if wanted:
+            keys = map_keys(self.parser, node, wanted, node)
+        else:
+            keys = tuple(map(self.parser.parse, written_parts(node)))
+        are_fixed = all(isinstance(key, ir.Const) and isinstance(key.type, KeyType) for key in keys)
+        if not keys or not are_fixed:
             instead = f"write an element such as Node(0) or Role.IDLE, or {map_form(wanted)}"
             problem = f"the key `{ast.unparse(node)}` is not a fixed element"
             self.source.error(node, problem, instead)

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import ast
 import enum
+from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.execution.plain_values import TUPLE
 from ionian.spec.language.parsing.context import Parser, Part, unwrap
-from ionian.spec.language.parsing.expressions.fixed_constants import number
+from ionian.spec.language.parsing.expressions.fixed_values import number
 from ionian.spec.language.parsing.expressions.helper_calls import property_value
 from ionian.spec.language.parsing.expressions.sequences import Sequences, end_of
-from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.parsing.tuples import parts, tuple_of, written_parts
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.source import Source, count
 from ionian.spec.language.types import (
@@ -36,9 +37,7 @@ from ionian.spec.language.values.tuples import FIELDS
 class Names(Part):
     """Turns whatever reads a value into IR."""
 
-    def __init__(self, parser: Parser, sequences: Sequences) -> None:
-        super().__init__(parser)
-        self.sequences = sequences
+    sequences: Sequences
 
     def literal(self, node: ast.Constant, expected: Type | None) -> ir.Expr:
         """A bool, a number or None."""
@@ -49,7 +48,7 @@ class Names(Part):
         if isinstance(node.value, int):
             return ir.Const(type=INT, value=node.value)
         instead = "use an enumeration or an element of a sort"
-        self.source.error(node, f"`{ast.unparse(node)}` is not allowed in a spec", instead)
+        self.source.refuse(node, "is not allowed in a spec", instead)
 
     def name(self, node: ast.Name, expected: Type | None) -> ir.Expr:
         """A local name, or a number of the module."""
@@ -60,41 +59,31 @@ class Names(Part):
             raise self.env.refused[node.id]
         if node.id in self.env.states:
             instead = f"name a variable: {node.id}.x"
-            self.source.error(node, f"`{node.id}` is the whole state, not a value", instead)
-        if fixed := self._fixed_number(node):
-            return fixed
-        if node.id in self.definitions.constants:
-            instead = f"write self.{node.id}, in a method"
-            self.source.error(node, f"`{node.id}` is a constant of the protocol", instead)
-        if node.id == "self":
+            self.source.refuse(node, "is the whole state, not a value", instead)
+        return self._fixed_number(node) or self._refuse_name(node)
+
+    def _refuse_name(self, node: ast.Name) -> NoReturn:
+        name, value = node.id, self.parser.global_value(node)
+        if name in self.definitions.constants:
+            instead = f"write self.{name}, in a method"
+            self.source.refuse(node, "is a constant of the protocol", instead)
+        if name == "self":
             instead = "write it as a method of the protocol"
             self.source.error(node, "a function outside the class has no `self`", instead)
-        if any(
-            self.parser.global_value(node) is owner for owner in self.definitions.members.owners
-        ):
+        if any(value is owner for owner in self.definitions.members.owners):
             instead = "write self.name for a member, or super().name(...) for an inherited method"
-            self.source.error(node, f"`{node.id}` is a class, not a state", instead)
-        if isinstance(sort := self.parser.global_value(node), type) and issubclass(
-            sort, Sort | Ordered
-        ):
-            instead = f"write set({node.id}) for all its elements"
-            self.source.error(node, f"`{node.id}` is a sort, not a value", instead)
-        if node.id in self.source.local and node.id not in self.source.names:
-            found = f"`{node.id}` is valid only within the `if` or `for` that sets it"
+            self.source.refuse(node, "is a class, not a state", instead)
+        if isinstance(value, type) and issubclass(value, Sort | Ordered):
+            instead = f"write set({name}) for all its elements"
+            self.source.refuse(node, "is a sort, not a value", instead)
+        if name in self.source.local and name not in self.source.names:
             instead = "set it above, or in each branch of the `if`"
-            self.source.error(node, found, instead)
-        instead = nearest_or(
-            node.id,
-            (*self.env.locals, *self.env.states),
-            "use a parameter, a local name, or a variable: self.x",
-        )
-        self.source.error(
-            node,
-            f"`{node.id}` is not a value"
-            if node.id in self.source.names
-            else f"unknown name `{node.id}`",
-            instead,
-        )
+            self.source.refuse(node, "is valid only within the `if` or `for` that sets it", instead)
+        visible = (*self.env.locals, *self.env.states)
+        instead = nearest_or(name, visible, "use a parameter, a local name, or a variable: self.x")
+        if name in self.source.names:
+            self.source.refuse(node, "is not a value", instead)
+        self.source.error(node, f"unknown name `{name}`", instead)
 
     def _fixed_number(self, node: ast.expr) -> ir.Expr | None:
         """A number or a truth value that the module or the class sets."""
@@ -115,55 +104,23 @@ class Names(Part):
                 type_ = type_of_class(self.source, node, owner)
                 assert isinstance(type_, EnumType)
                 if node.attr not in type_.members:
-                    self.source.error(
-                        node,
-                        f"{type_} has no member `{node.attr}`",
-                        nearest_or(node.attr, type_.members, f"it has {', '.join(type_.members)}"),
-                    )
+                    refuse_unknown(self.source, node, type_, node.attr)
                 return ir.Const(type=type_, value=type_.members.index(node.attr))
-        owner_expr = self.parser.value(node.value)
-        if isinstance(owner_expr.type, TupleType):
+        whole = self.parser.value(node.value)
+        if isinstance(whole.type, TupleType):
             instead = f"write {ast.unparse(node.value)}[0] for its first value"
             self.source.error(node, f"a tuple has no field `{node.attr}`", instead)
-        if isinstance(owner_expr.type, RecordType):
-            field_type = owner_expr.type.field_type(node.attr)
-            if field_type is None:
-                if computed := property_value(self.parser, node, owner_expr):
-                    return computed
-                fields = [name for name, _ in owner_expr.type.fields]
-                instead = nearest_or(node.attr, fields, f"it has {', '.join(fields)}")
-                self.source.error(node, f"{owner_expr.type} has no field `{node.attr}`", instead)
-            return ir.Field(type=field_type, record=owner_expr, name=node.attr)
-        if isinstance(owner_expr.type, (SeqType, WindowType)) and node.attr in ("last", "after"):
-            return ir.Bound(type=owner_expr.type.index, sequence=owner_expr, which=node.attr)
-        if isinstance(owner_expr.type, SeqType) and node.attr in ("head", "tail"):
-            return end_of(owner_expr, owner_expr.type, node.attr, self.source.place(node))
+        if isinstance(whole.type, RecordType):
+            if field_type := whole.type.field_type(node.attr):
+                return ir.Field(type=field_type, record=whole, name=node.attr)
+            computed = property_value(self.parser, node, whole)
+            return computed or refuse_unknown(self.source, node, whole.type, node.attr)
+        if isinstance(whole.type, (SeqType, WindowType)) and node.attr in ("last", "after"):
+            return ir.Bound(type=whole.type.index, sequence=whole, which=node.attr)
+        if isinstance(whole.type, SeqType) and node.attr in ("head", "tail"):
+            return end_of(whole, whole.type, node.attr, self.source.place(node))
         instead = "only records have fields; a sequence has .last, .head, .tail and .indices()"
-        self.source.error(node, f"a value of type {owner_expr.type} has no `.{node.attr}`", instead)
-
-    def _variable(self, node: ast.Attribute, primed: bool) -> ir.Expr:
-        if node.attr in self.definitions.refused:
-            raise self.definitions.refused[node.attr]
-        if node.attr in self.definitions.constants:
-            return ir.Constant(
-                type=BOOL if node.attr in self.definitions.switches else INT, name=node.attr
-            )
-        variable = self.definitions.variables.get(node.attr)
-        if variable is None:
-            known = [*self.definitions.variables, *self.definitions.constants]
-            instead = nearest_or(
-                node.attr,
-                known,
-                f"declare it in the class body, which has {', '.join(known) or 'none'}",
-            )
-            if node.attr in self.definitions.methods:
-                instead = f"it is a method: call it, self.{node.attr}(...)"
-                if self.definitions.methods[node.attr].mark:
-                    instead = (
-                        f"to ask whether an action is enabled, write enabled({ast.unparse(node)})"
-                    )
-            self.source.error(node, f"unknown variable `{node.attr}`", instead)
-        return ir.Read(type=variable.type, variable=node.attr, primed=primed)
+        self.source.error(node, f"a value of type {whole.type} has no `.{node.attr}`", instead)
 
     def subscript(self, node: ast.Subscript, expected: Type | None) -> ir.Expr:
         """An entry of a map, a sequence or a tuple."""
@@ -177,23 +134,14 @@ class Names(Part):
         problem = f"`{ast.unparse(node.value)}` has type {base.type}, so it has no entries"
         self.source.error(node, problem, "only maps and sequences have entries: self.x[k]")
 
-    @staticmethod
-    def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
-        """The entry of a map at some keys."""
-        assert isinstance(whole.type, MapType)
-        type_ = whole.type.value
-        if not isinstance(whole, ir.Read) or whole.keys:
-            return ir.Entry(type=type_, map=whole, keys=keys)
-        return ir.Read(type=type_, variable=whole.variable, keys=keys, primed=whole.primed)
-
     def tuple_literal(self, node: ast.Tuple, expected: Type | None) -> ir.Expr:
         """`(a, b)`, which is a sequence where one is expected."""
         wanted = expected and content_of(expected)
         if isinstance(wanted, SeqType):
             return self.sequences.literal(node, wanted)
         if not 0 < len(node.elts) <= len(FIELDS):
-            found = f"a tuple has 1 to {len(FIELDS)} values, got {len(node.elts)}"
-            self.source.error(node, found, "use a @record")
+            problem = f"a tuple has 1 to {len(FIELDS)} values, got {len(node.elts)}"
+            self.source.error(node, problem, "use a @record")
         if isinstance(wanted, TupleType) and len(wanted.parts) == len(node.elts):
             whole = tuple_of(map(self.parser.kept, node.elts, wanted.parts))
         else:
@@ -204,66 +152,37 @@ class Names(Part):
     def _item(self, node: ast.Subscript, whole: ir.Expr, index: int | None) -> ir.Expr:
         values = parts(whole)
         if index is None or not -len(values) <= index < len(values):
-            found = f"`{ast.unparse(node.value)}` is a tuple of {count(len(values), 'value')}"
-            self.source.error(node.slice, found, f"write a number from 0 to {len(values) - 1}")
+            problem = f"`{ast.unparse(node.value)}` is a tuple of {count(len(values), 'value')}"
+            self.source.error(node.slice, problem, f"write a number from 0 to {len(values) - 1}")
         chosen = values.pop(index)
         is_field = isinstance(chosen, ir.Field) and chosen.record is whole
         return chosen if is_field else self.parser.after_evaluating(values, chosen)
 
-    def unpacked(self, target: ast.expr, value: ir.Expr) -> list[tuple[ast.expr, ir.Expr]]:
-        """Each simple target within one such as `a, (b, c)`, with its part of a value."""
-        if not isinstance(target, ast.Tuple):
-            return [(target, value)]
-        value, text = unwrap(value), ast.unparse(target)
-        if not isinstance(value.type, TupleType):
-            instead = "use one name"
-            if isinstance(value.type, RecordType):
-                instead += f", then read its fields: m.{value.type.fields[0][0]}"
-            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
-        values = parts(value)
-        if len(values) != len(target.elts) or any(isinstance(e, ast.Starred) for e in target.elts):
-            instead = f"write {count(len(values), 'name')}, with _ for a value that is not needed"
-            self.source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
-        return [pair for pairs in map(self.unpacked, target.elts, values) for pair in pairs]
 
-    def keys(self, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
-        """The keys between the brackets of a map read or store."""
-        given = node.elts if isinstance(node, ast.Tuple) else [node]
-        if len(given) == 1 < len(type_.keys) and isinstance(
-            self.parser.parse(node).type, TupleType
-        ):
-            return tuple(parts(self.parser.parse(node, TupleType.of(type_.keys))))
-        if len(given) != len(type_.keys):
-            keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
-            problem = f"`{ast.unparse(whole)}` has {count(len(given), 'key')}"
-            self.source.error(whole, problem, f"this map takes {keys}, separated by commas")
-        return tuple(
-            self.parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True)
-        )
+def refuse_unknown(source: Source, at: ast.AST, of: EnumType | RecordType, name: str) -> NoReturn:
+    """Refuse a member that an enumeration lacks, or a field that a record lacks."""
+    kind, known = ("member", of.members) if isinstance(of, EnumType) else ("field", dict(of.fields))
+    instead = nearest_or(name, known, f"it has {', '.join(known)}")
+    source.error(at, f"{of} has no {kind} `{name}`", instead)
 
 
 def variable_read(parser: Parser, node: ast.Attribute, primed: bool) -> ir.Expr:
     """`self.x` for a variable or a constant of the scope. `primed` means the next state."""
-    if node.attr in parser.definitions.refused:
-        raise parser.definitions.refused[node.attr]
-    if node.attr in parser.definitions.constants:
-        return ir.Constant(
-            type=BOOL if node.attr in parser.definitions.switches else INT, name=node.attr
-        )
-    variable = parser.definitions.variables.get(node.attr)
-    if variable is None:
-        known = [*parser.definitions.variables, *parser.definitions.constants]
-        instead = nearest_or(
-            node.attr,
-            known,
-            f"declare it in the class body, which has {', '.join(known) or 'none'}",
-        )
-        if node.attr in parser.definitions.methods:
-            instead = f"it is a method: call it, self.{node.attr}(...)"
-            if parser.definitions.methods[node.attr].mark:
-                instead = f"to ask whether an action is enabled, write enabled({ast.unparse(node)})"
-        parser.source.error(node, f"unknown variable `{node.attr}`", instead)
-    return ir.Read(type=variable.type, variable=node.attr, primed=primed)
+    definitions, name = parser.definitions, node.attr
+    if name in definitions.refused:
+        raise definitions.refused[name]
+    if name in definitions.constants:
+        return ir.Constant(type=BOOL if name in definitions.switches else INT, name=name)
+    if variable := definitions.variables.get(name):
+        return ir.Read(type=variable.type, variable=name, primed=primed)
+    known = [*definitions.variables, *definitions.constants]
+    instead = f"declare it in the class body, which has {', '.join(known) or 'none'}"
+    instead = nearest_or(name, known, instead)
+    if name in definitions.methods:
+        instead = f"it is a method: call it, self.{name}(...)"
+        if definitions.methods[name].mark:
+            instead = f"to ask whether an action is enabled, write enabled({ast.unparse(node)})"
+    parser.source.error(node, f"unknown variable `{name}`", instead)
 
 
 def entry_of(whole: ir.Expr, keys: tuple[ir.Expr, ...]) -> ir.Expr:
@@ -279,27 +198,27 @@ def unpacked(source: Source, target: ast.expr, value: ir.Expr) -> list[tuple[ast
     """Each simple target within one such as `a, (b, c)`, with its part of a value."""
     if not isinstance(target, ast.Tuple):
         return [(target, value)]
-    value, text = unwrap(value), ast.unparse(target)
+    value = unwrap(value)
     if not isinstance(value.type, TupleType):
         instead = "use one name"
         if isinstance(value.type, RecordType):
             instead += f", then read its fields: m.{value.type.fields[0][0]}"
-        source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        source.refuse(target, f"cannot unpack a {value.type}", instead)
     values = parts(value)
     if len(values) != len(target.elts) or any(isinstance(e, ast.Starred) for e in target.elts):
         instead = f"write {count(len(values), 'name')}, with _ for a value that is not needed"
-        source.error(target, f"`{text}` cannot unpack a {value.type}", instead)
+        source.refuse(target, f"cannot unpack a {value.type}", instead)
     pairs = zip(target.elts, values, strict=True)
     return [pair for name, part in pairs for pair in unpacked(source, name, part)]
 
 
 def map_keys(parser: Parser, node: ast.expr, type_: MapType, whole: ast.AST) -> tuple[ir.Expr, ...]:
     """The keys between the brackets of a map read or store."""
-    given = node.elts if isinstance(node, ast.Tuple) else [node]
+    given = written_parts(node)
     if len(given) == 1 < len(type_.keys) and isinstance(parser.parse(node).type, TupleType):
         return tuple(parts(parser.parse(node, TupleType.of(type_.keys))))
     if len(given) != len(type_.keys):
         keys = f"{count(len(type_.keys), 'key')} ({', '.join(map(str, type_.keys))})"
-        problem = f"`{ast.unparse(whole)}` has {count(len(given), 'key')}"
-        parser.source.error(whole, problem, f"this map takes {keys}, separated by commas")
+        problem = f"has {count(len(given), 'key')}"
+        parser.source.refuse(whole, problem, f"this map takes {keys}, separated by commas")
     return tuple(parser.parse(part, key) for part, key in zip(given, type_.keys, strict=True))

@@ -8,14 +8,14 @@ from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.context import Parser, Part, unwrap
+from ionian.spec.language.parsing.environment import Known, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number, coerce, common_type
-from ionian.spec.language.parsing.expressions.fixed_constants import number
-from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
+from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, number
 from ionian.spec.language.parsing.idioms.operands import as_choice
-from ionian.spec.language.parsing.narrowing import Known, shown
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Branch
+from ionian.spec.language.scope_bounds.conditions import choice, compare, negated
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -28,6 +28,7 @@ from ionian.spec.language.types import (
     TupleType,
     Type,
     WindowType,
+    content_of,
 )
 
 REFERENCE = "docs/reference/language.md lists what a spec can use"
@@ -36,9 +37,7 @@ REFERENCE = "docs/reference/language.md lists what a spec can use"
 class Operators(Part):
     """Turns logical operators into IR."""
 
-    def __init__(self, parser: Parser, fixed: FixedValues) -> None:
-        super().__init__(parser)
-        self.fixed = fixed
+    fixed: FixedValues
 
     def condition(self, node: ast.expr) -> ir.Expr:
         """An expression whose truth Python tests. A set or a sequence is true unless it is empty.
@@ -54,34 +53,22 @@ class Operators(Part):
                 then = self.condition(node.body)
             with self.env.inner(shown(test, False)):
                 otherwise = self.condition(node.orelse)
-            return ir.Conditional(
-                type=BOOL, condition=test, then=then, otherwise=otherwise, place=place
-            )
+            return choice(test, then, otherwise, place)
         fixed = self.fixed.collection(node)
         if fixed and fixed.has(set, frozenset, tuple, list, dict):
             return replace(self.fixed.is_filled(fixed), place=place)
-        found = self.parser.parse(node)
-        if isinstance(found.type, OptionType) and _is_always_true(found.type.of):
-            is_none = ir.IsNone(type=BOOL, option=found, place=place)
-            return ir.Not(type=BOOL, operand=is_none, place=place)
-        if not isinstance(found.type, SetType | SeqType | WindowType):
-            return coerce(self.parser, node, found, BOOL)
-        size = size_of(found, place)
-        return ir.Compare(type=BOOL, operator=">", left=size, right=number(0), place=place)
-
-    @staticmethod
-    def size_of(members: ir.Expr, place: ir.Place) -> ir.Expr:
-        """The length of a set or a sequence. That of an untyped `Set()` is the constant 0."""
-        is_bare = members.type == SetType(NoneType())
-        if is_bare:
-            return replace(number(0), notes=(notes.SameAs(members),))
-        return ir.Size(type=INT, of=members, place=place)
+        value = self.parser.parse(node)
+        if isinstance(value.type, OptionType) and _is_always_true(value.type.of):
+            return negated(ir.IsNone(type=BOOL, option=value, place=place), place)
+        if not isinstance(value.type, SetType | SeqType | WindowType):
+            return coerce(self.parser, node, value, BOOL)
+        return compare(size_of(value, place), ">", number(0), place)
 
     def boolean(self, node: ast.BoolOp, expected: Type | None) -> ir.Expr:
         """`a and b` or `a or b` as a value."""
-        if expected != BOOL and (choice := as_choice(self.parser, node)):
-            self.parser.replace(node, choice)
-            return self.parser.kept(choice, expected)
+        if expected != BOOL and (meant := as_choice(self.parser, node)):
+            self.parser.replace(node, meant)
+            return self.parser.kept(meant, expected)
         return self._junction(node, lambda operand: self.parser.parse(operand, BOOL))
 
     def _junction(self, node: ast.BoolOp, parse: Callable[[ast.expr], ir.Expr]) -> ir.Expr:
@@ -102,7 +89,7 @@ class Operators(Part):
         if expected is None:
             site = node.body.site if isinstance(node.body, Branch) else Site.of(node)
             self.parser.note_choice(node, site, then.type)
-        return ir.Conditional(type=then.type, condition=condition, then=then, otherwise=otherwise)
+        return choice(condition, then, otherwise)
 
     def alike(
         self,
@@ -123,20 +110,16 @@ class Operators(Part):
             return self._side(left, expected, on_left), self._side(right, expected, on_right)
         if is_untyped(self.parser, left):
             if is_untyped(self.parser, right):
-                problem = f"`{ast.unparse(left)}` and `{ast.unparse(right)}` have no type here"
                 instead = "make one of the two a variable, a parameter or a value like Term(0)"
-                self.source.error(left, problem, instead)
+                self.source.refuse(left, f"and `{ast.unparse(right)}` have no type here", instead)
             b, a = self.alike(right, left, None, on_right, on_left, compared)
             return a, b
         a = self._side(left, None, on_left)
         if is_untyped(self.parser, right):
-            bare_none = ast.unparse(right) == "None"
-            wanted = (
-                OptionType(a.type) if bare_none and not isinstance(a.type, OptionType) else a.type
-            )
+            wanted = OptionType(content_of(a.type)) if ast.unparse(right) == "None" else a.type
             if wanted == OptionType(INT):
-                found = f"`{ast.unparse(left)}` is a plain number, which is never None"
-                self.source.error(left, found, "use an element of an ordered sort, such as Term(0)")
+                instead = "use an element of an ordered sort, such as Term(0)"
+                self.source.refuse(left, "is a plain number, which is never None", instead)
             return coerce(self.parser, left, a, wanted), self._side(right, wanted, on_right)
         b = self._side(right, None, on_right)
         if compared and INT in (a.type, b.type):
@@ -152,17 +135,9 @@ class Operators(Part):
         If the condition shows that an Option holds a value, the Option is unwrapped.
         """
         with self.env.inner(shown_here):
-            found = self.parser.parse(node, expected)
-        is_shown = shown_here and found in shown_here  # the hash of an expression is expensive
-        return unwrap(found) if expected is None and is_shown else found
-
-    def _untyped(self, node: ast.expr) -> bool:
-        """Whether an expression takes its type from what is beside it: None, `Set()`, a list."""
-        if isinstance(node, ast.Call):
-            return self.parser.global_value(node.func) in (set, frozenset) and not node.args
-        if isinstance(node, ast.List):
-            return True
-        return isinstance(node, ast.Constant) and node.value is None
+            value = self.parser.parse(node, expected)
+        is_shown = shown_here and value in shown_here  # the hash of an expression is expensive
+        return unwrap(value) if expected is None and is_shown else value
 
 
 def in_sum(node: ast.expr) -> str:
@@ -182,8 +157,7 @@ def _is_always_true(type_: Type) -> bool:
 
 def size_of(members: ir.Expr, place: ir.Place) -> ir.Expr:
     """The length of a set or a sequence. No engine has a value for a bare `Set()`."""
-    is_bare = members.type == SetType(NoneType())
-    if is_bare:
+    if members.type == SetType(NoneType()):
         return replace(number(0), notes=(notes.SameAs(members),))
     return ir.Size(type=INT, of=members, place=place)
 

@@ -13,9 +13,10 @@ from typing import NoReturn
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type
 from ionian.spec.language.parsing.context import Parser, Part
-from ionian.spec.language.parsing.expressions.elements import moved
+from ionian.spec.language.parsing.expressions.coercions import moved
 from ionian.spec.language.parsing.expressions.operators import in_sum, size_of
-from ionian.spec.language.types import BOOL, INT, SeqType, SortType, Type, WindowType, content_of
+from ionian.spec.language.scope_bounds.conditions import choice, compare
+from ionian.spec.language.types import INT, SeqType, SortType, Type, WindowType, content_of
 
 _FURTHEST_FROM_END = 16
 
@@ -27,10 +28,10 @@ class Sequences(Part):
         """`[a, b]`, which takes its type from its place."""
         type_ = expected and content_of(expected)
         if not isinstance(type_, SeqType):
-            found = f"the list `{ast.unparse(node)}` is not used as a Seq here"
+            problem = f"the list `{ast.unparse(node)}` is not used as a Seq here"
             members = ast.unparse(ast.Set(node.elts)) if node.elts else "set()"
             instead = f"write {members} for a set, or assign it to a name of a type Seq[Index, T]"
-            self.source.error(node, found, instead)
+            self.source.error(node, problem, instead)
         place = self.source.place(node)
         return self.appended(ir.EmptySeq(type=type_, place=place), node)
 
@@ -54,9 +55,9 @@ class Sequences(Part):
         if back := self._from_end(node.slice):
             return ir.At(type=type_.of, sequence=sequence, position=moved(last, 1 - back))
         if ast.unparse(node.slice) == f"len({text}) - 1":
-            found = f"positions count from 1, so `{ast.unparse(node)}` is not the last entry"
+            problem = f"positions count from 1, so `{ast.unparse(node)}` is not the last entry"
             instead = f"write {text}[-1] for the last entry, or {text}[-2] for the one before it"
-            self.source.error(node, found, instead)
+            self.source.error(node, problem, instead)
         position = self.position(node.slice, type_.index)
         return ir.At(type=type_.of, sequence=sequence, position=position)
 
@@ -75,8 +76,8 @@ class Sequences(Part):
         if node is None or (number := self.parser.signed_number(node)) is None or number >= 0:
             return 0
         if number < -_FURTHEST_FROM_END:
-            found = f"an index cannot be below -{_FURTHEST_FROM_END}"
-            self.source.error(node, found, "compute the position from the sequence's .last")
+            problem = f"an index cannot be below -{_FURTHEST_FROM_END}"
+            self.source.error(node, problem, "compute the position from the sequence's .last")
         return -number
 
     def _slice(self, node: ast.Subscript, bounds: ast.Slice, last: ir.Bound) -> ir.Expr:
@@ -90,19 +91,18 @@ class Sequences(Part):
             return sequence
         back, one = self._from_end(given[0]), ir.Const(type=last.type, value=1)
         whole = ir.Part(type=sequence.type, sequence=sequence, first=one, last=last, place=place)
-        size, limit = size_of(sequence, place), ir.Const(type=INT, value=back)
-        is_short = ir.Compare(type=BOOL, operator="<", left=size, right=limit, place=place)
+        is_short = compare(size_of(sequence, place), "<", ir.Const(type=INT, value=back), place)
         if bounds.lower:
             if_short, part = sequence, replace(whole, first=moved(last, 1 - back))
         else:
             if_short, part = ir.EmptySeq(type=whole.type), replace(whole, last=moved(last, -back))
-        return ir.Conditional(type=whole.type, condition=is_short, then=if_short, otherwise=part)
+        return choice(is_short, if_short, part)
 
     def _refuse_slice(self, node: ast.Subscript, bounds: ast.Slice, sequence: ir.Expr) -> NoReturn:
-        text, found = ast.unparse(node.value), f"`{ast.unparse(node)}`"
+        text = ast.unparse(node.value)
         if bounds.step or not isinstance(sequence.type, SeqType):
             instead = f"iterate over its positions: for i in {text}.indices()"
-            self.source.error(node, f"{found} is not allowed in a spec", instead)
+            self.source.refuse(node, "is not allowed in a spec", instead)
         first, last = "1", f"{text}.last"
         if bounds.lower:
             first = self._position_after(bounds.lower, last)
@@ -110,8 +110,8 @@ class Sequences(Part):
             back = self._from_end(bounds.upper)
             last = f"{last} - {back}" if back else ast.unparse(bounds.upper)
         form = "tail" if first == "2" and not bounds.upper else f"part({first}, {last})"
-        found += " is ambiguous, because positions count from 1"
-        self.source.error(node, found, f"write {text}.{form} for what it means in a list")
+        instead = f"write {text}.{form} for what it means in a list"
+        self.source.refuse(node, "is ambiguous, because positions count from 1", instead)
 
     def _position_after(self, skipped: ast.expr, last: str) -> str:
         """The text of the first position of a slice that begins at an index."""
@@ -123,23 +123,16 @@ class Sequences(Part):
 
 def empty_sequence(parser: Parser, node: ast.expr, expected: Type | None) -> ir.Expr | None:
     """`Seq.empty(Index)` where the context knows the type of the entries, else None."""
-    if not (
-        isinstance(node, ast.Call)
-        and isinstance(node.func, ast.Attribute)
-        and node.func.attr == "empty"
-        and isinstance(expected, SeqType)
-    ):
+    if not (isinstance(expected, SeqType) and isinstance(node, ast.Call)):
         return None
-    if parser.global_value(node.func.value) is not values.Seq:
-        return None
-    if (
-        len(node.args) != 1
-        or node.keywords
-        or read_type(parser.source, node.args[0]) != expected.index
-    ):
-        instead = f"write Seq.empty({expected.index})"
-        parser.source.error(node, f"`{ast.unparse(node)}` is not of type {expected}", instead)
-    return ir.EmptySeq(type=expected, place=parser.source.place(node))
+    match node.func:
+        case ast.Attribute(owner, "empty") if parser.global_value(owner) is values.Seq:
+            is_plain = len(node.args) == 1 and not node.keywords
+            if not is_plain or read_type(parser.source, node.args[0]) != expected.index:
+                instead = f"write Seq.empty({expected.index})"
+                parser.source.refuse(node, f"is not of type {expected}", instead)
+            return ir.EmptySeq(type=expected, place=parser.source.place(node))
+    return None
 
 
 def end_of(sequence: ir.Expr, type_: SeqType, which: str, place: ir.Place) -> ir.Expr:

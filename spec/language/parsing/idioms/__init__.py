@@ -2,5 +2,5 @@
 
 - `calls.py`, `operands.py`, `changes.py`: rewrite an idiom as simpler Python, which the parser
   reads and CPython then runs.
-- `pairs.py`, `closures.py`: translate an idiom directly into the IR, so CPython runs it as written.
+- `closures.py`: translates an inner function directly into the IR, so CPython runs it as written.
 """

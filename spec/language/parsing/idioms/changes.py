@@ -19,17 +19,17 @@ def as_assignment(parser: Parser, line: ast.stmt) -> ast.Assign | None:
             return as_assignment(parser, written_out(line))
         case ast.Assign([ast.Subscript(ast.Subscript() as owner, key)], value):
             row = with_entry(parser, owner, key, value)
-            found = assignment(used_as(owner, ast.Store()), row) if row else None
+            meant = assignment(used_as(owner, ast.Store()), row) if row else None
         case ast.Expr(ast.Call(ast.Attribute(owner, "clear" | "pop" | "extend")) as call):
-            found = _after_call(parser, call, owner, None)
+            meant = _after_call(parser, call, owner, None)
         case ast.Assign([ast.Name() as name], ast.Call(ast.Attribute(owner, "pop")) as call):
-            found = _after_call(parser, call, owner, name)
+            meant = _after_call(parser, call, owner, name)
         case _:
             return None
-    if found is not None:
-        ast.copy_location(found, line)
-        ORIGINS[found] = Origin(made=("assignment",))
-    return found
+    if meant is not None:
+        ast.copy_location(meant, line)
+        ORIGINS[meant] = Origin(made=("assignment",))
+    return meant
 
 
 def _after_call(

@@ -23,8 +23,7 @@ def define(parser: Parser, line: ast.stmt) -> bool:
             pass
         case _:
             return False
-    assert parser.env.method is not None
-    tree = parser.env.method.tree
+    tree = parser.env.tree
     others = [node.name for node in ast.walk(tree) if isinstance(node, ast.FunctionDef)][1:]
     if [*others, *stored_names(tree)].count(name) > 1 or name in parser.env.locals:
         return False
@@ -47,8 +46,8 @@ def called(parser: Parser, call: ast.Call, closure: Closure) -> ir.Expr:
     is_rebound = any(env.locals.get(name) != closure.locals.get(name) for name in free)
     is_hiding = env.locals.keys() & set(stored_names(function))
     if is_rebound or is_hiding or closure.types != types:
-        found = f"the names or types in `{ast.unparse(call.func)}` differ between its uses"
-        parser.source.error(call, found, "write it as a method of the protocol")
+        problem = f"the names or types in `{ast.unparse(call.func)}` differ between its uses"
+        parser.source.error(call, problem, "write it as a method of the protocol")
     with env.inner():
         env.closures = {name: other for name, other in env.closures.items() if other is not closure}
         lets: list[ir.Let] = []
@@ -60,6 +59,6 @@ def called(parser: Parser, call: ast.Call, closure: Closure) -> ir.Expr:
             return ir.below(lets, parser.kept(function.body))
         type_ = read_value_type(parser.source, function.returns) if function.returns else None
         if type_ is None and sum(isinstance(n, ast.Return) for n in ast.walk(function)) > 1:
-            found = f"`{function.name}` has no return type"
-            parser.source.error(function, found, "add `-> bool` or another type")
+            problem = f"`{function.name}` has no return type"
+            parser.source.error(function, problem, "add `-> bool` or another type")
         return ir.below(lets, parser.value_body(function.body, type_, function))

@@ -46,7 +46,7 @@ def as_choice(parser: Parser, node: ast.BoolOp) -> ast.expr | None:
     is_read = isinstance(option, ast.Name | ast.Attribute | ast.Subscript)
     if more or isinstance(node.op, ast.And) or not is_read:
         return None
-    type_ = parser.type_of(option, unwraps=False)
+    type_ = parser.trial(option).type
     if not isinstance(type_, OptionType):
         return None
     test = "X is not None and X != 0" if is_ordered(type_.of) else "X is not None and X"
@@ -59,6 +59,6 @@ def with_entry(parser: Parser, old: ast.expr, key: ast.expr, value: ast.expr) ->
     if not isinstance(type_, MapType) or type_.keys[1:]:
         return None
     text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
-    found = expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
-    ORIGINS[found] = origin_of(found)._replace(has_one_new_entry=True)
-    return found
+    changed = expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
+    ORIGINS[changed] = origin_of(changed)._replace(has_one_new_entry=True)
+    return changed

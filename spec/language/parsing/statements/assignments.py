@@ -9,11 +9,11 @@ from typing import Any, NamedTuple
 
 from ionian.spec.language import ir
 from ionian.spec.language.execution.plain_values import IS_MEMBER
-from ionian.spec.language.parsing.context import Parser, Part, map_form
+from ionian.spec.language.parsing.context import Part
+from ionian.spec.language.parsing.environment import after
 from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
 from ionian.spec.language.parsing.expressions.names import map_keys, unpacked, variable_read
 from ionian.spec.language.parsing.idioms.changes import as_assignment
-from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.local_names import LocalNames
 from ionian.spec.language.parsing.tuples import parts, tuple_of
@@ -52,22 +52,17 @@ _IN_PLACE = {
 class Stores(Part):
     """Turns the changes of variables into IR."""
 
-    def __init__(self, parser: Parser, local_names: LocalNames) -> None:
-        super().__init__(parser)
-        self.local_names = local_names
+    local_names: LocalNames
 
     def target(self, target: ast.expr) -> tuple[str, tuple[ir.Expr, ...], Type]:
         """A variable or an entry of one, as the target of a store."""
-        base, key = (
-            (target.value, target.slice) if isinstance(target, ast.Subscript) else (target, None)
-        )
+        base, key = target, None
+        if isinstance(target, ast.Subscript):
+            base, key = target.value, target.slice
         if isinstance(base, ast.Name) and key:
             self.local_names.refuse_change_of_name(target, base.id)
-        owned = (
-            isinstance(base, ast.Attribute)
-            and isinstance(base.value, ast.Name)
-            and self.env.states.get(base.value.id) is False
-        )
+        owner = base.value if isinstance(base, ast.Attribute) else None
+        owned = isinstance(owner, ast.Name) and self.env.states.get(owner.id) is False
         if isinstance(base, ast.Subscript) and isinstance(self.parser.parse(base).type, MapType):
             problem = f"`{ast.unparse(base)}` is a map inside another one, which cannot change"
             self.source.error(target, problem, "give the variable two keys: Map[tuple[K, L], T]")
@@ -85,11 +80,9 @@ class Stores(Part):
         if key is None:
             return base.attr, (), read.type
         if not isinstance(read.type, MapType):
-            self.source.error(
-                target,
-                f"`{ast.unparse(base)}` has type {read.type}, so it has no entries to assign to",
-                f"write {ast.unparse(base)} = ...",
-            )
+            text = ast.unparse(base)
+            problem = f"`{text}` has type {read.type}, so it has no entries to assign to"
+            self.source.error(target, problem, f"write {text} = ...")
         return base.attr, map_keys(self.parser, key, read.type, target), read.type.value
 
     def _instead_of(self, target: ast.expr) -> str:
@@ -114,19 +107,19 @@ class Stores(Part):
     def store_each(self, node: ast.stmt, targets: ast.Tuple, value: ast.expr) -> list[ir.Statement]:
         """`self.a, b = x, y`. Python evaluates all values, and then assigns from left to right."""
         place = self.source.place(node)
-        found: list[ir.Statement] = []
+        statements: list[ir.Statement] = []
         assigned = []
         for target, part in unpacked(self.source, targets, self._values_for(targets, value)):
             lets, named = self.parser.evaluated_once("new", part, place)
-            found += lets
+            statements += lets
             assigned.append((target, named))
         for target, part in assigned:
             if isinstance(target, ast.Name):
-                found += self.local_names.let(node, target.id, part)
+                statements += self.local_names.let(node, target.id, part)
             else:
-                found.append(replace(self.store(target, Parsed(part, value)), place=place))
-                self.env.known = after(found[-1:], self.env.known)
-        return found
+                statements.append(replace(self.store(target, Parsed(part, value)), place=place))
+                self.env.known = after(statements[-1:], self.env.known)
+        return statements
 
     def _values_for(self, target: ast.expr, value: ast.expr) -> ir.Expr:
         """A value whose parts have the types of the variables that get them."""
@@ -141,13 +134,12 @@ class Stores(Part):
                 whole = self.parser.value(value)
                 unpacked(self.source, target, whole)  # refuses a value of another shape
                 values = (Parsed(part, value) for part in parts(whole))
-                found = tuple_of(map(self._values_for, targets, values))
-                self.parser.convert(value, found.type)
-                return found
+                typed = tuple_of(map(self._values_for, targets, values))
+                self.parser.convert(value, typed.type)
+                return typed
         _, keys, type_ = self.target(target)
         if isinstance(type_, MapType) and not keys:
-            found_text = f"`{ast.unparse(target)}` is a whole map"
-            self.source.error(target, found_text, "assign it on a line of its own")
+            self.source.refuse(target, "is a whole map", "assign it on a line of its own")
         return self.parser.kept(value, type_)
 
     def change_in_place(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
@@ -184,35 +176,29 @@ class Stores(Part):
         test = self.parser.parse(ast.copy_location(is_member, node))
         checks, _ = self.parser.evaluated_once("removed", assertion(test, place), place)
         self.source.edits[Site.of(is_member)] = IS_MEMBER
-        self.source.edits[Site.of(node)] = ast.copy_location(
-            ast.If(is_member, [copy_tree(change)], []), node
-        )
+        guarded = ast.If(is_member, [copy_tree(change)], [])
+        self.source.edits[Site.of(node)] = ast.copy_location(guarded, node)
         return [*checks, *self.augmented(change)]
 
     def store(self, target: ast.expr, value: ast.expr) -> ir.Statement:
         """`self.x = value` or `self.x[k] = value`."""
         variable, keys, type_ = self.target(target)
-        found = self.parser.kept(value, type_)
-        if (
-            isinstance(type_, MapType)
-            and not keys
-            and (isinstance(value, ast.Name) or self.parser.find_fixed(value))
-        ):
-            self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
-            found = notes.noted(self._entry_by_entry(found, type_), notes.SameAs(found))
-        if isinstance(type_, MapType) and not keys and not isinstance(found, ir.MapComprehension):
-            # Under CPython the variable would share the map with another value.
-            text = ast.unparse(value)
-            problem = f"`{text}` is a whole map, which an action must copy entry by entry"
-            self.source.error(value, problem, f"write {map_form(type_, text)}")
-        return ir.Store(variable=variable, keys=keys, value=found, place=self.source.place(target))
+        new = self.parser.kept(value, type_)
+        if isinstance(type_, MapType) and not keys:
+            if isinstance(value, ast.Name) or self.parser.find_fixed(value):
+                self.definitions.shared_maps[self.source.place(target)] = ast.unparse(value)
+                new = notes.noted(self._entry_by_entry(new, type_), notes.SameAs(new))
+            if not isinstance(new, ir.MapComprehension):
+                # Under CPython the variable would share the map with another value.
+                self.parser.refuse_whole_map(value, ast.unparse(value), type_)
+        return ir.Store(variable=variable, keys=keys, value=new, place=self.source.place(target))
 
     def _entry_by_entry(self, whole: ir.Expr, type_: MapType) -> ir.Expr:
         """A map in the only form that engines assign to a variable."""
         if isinstance(whole, ir.MapComprehension):
             return whole
         binders = self.parser.key_binders(type_)
-        keys = tuple(ir.Name(type=binder.type, name=binder.name) for binder in binders)
+        keys = tuple(binder.as_name for binder in binders)
         entry = ir.Entry(type=type_.value, map=whole, keys=keys, place=whole.place)
         return ir.MapComprehension(type=type_, binders=binders, value=entry, place=whole.place)
 
@@ -229,12 +215,8 @@ class Stores(Part):
             return [ir.Store(variable=variable, keys=keys, value=new, place=place)]
         if isinstance(node.value, ast.Set) and operator != "&":
             elements = [self.parser.kept(e, type_.of) for e in node.value.elts]
-            # One by one, unless a later element or its key would see what an earlier one has
-            # changed.
-            if len(elements) == 1 or not any(
-                isinstance(item, ir.Read) and item.variable == variable
-                for item in ir.walk_all((*keys, *elements))
-            ):
+            # One by one, unless a later element or key would see what an earlier one has changed.
+            if len(elements) == 1 or variable not in ir.reads(*keys, *elements):
                 return [
                     ir.Insert(
                         variable=variable, keys=keys, element=e, is_further=i > 0, place=place
@@ -244,11 +226,6 @@ class Stores(Part):
                     for i, e in enumerate(elements)
                 ]
         current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
-        value = ir.SetOperation(
-            type=type_,
-            operator=operator,
-            left=current,
-            right=self.parser.parse(node.value, type_),
-            place=place,
-        )
-        return [ir.Store(variable=variable, keys=keys, value=value, place=place)]
+        other = self.parser.parse(node.value, type_)
+        new = ir.SetOperation(type=type_, operator=operator, left=current, right=other, place=place)
+        return [ir.Store(variable=variable, keys=keys, value=new, place=place)]

@@ -11,7 +11,8 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.errors import SpecError, nearest_or
 from ionian.spec.language.execution.plain_values import HAS_FAILED
 from ionian.spec.language.introspection.functions import name_after_super
-from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.context import Part
+from ionian.spec.language.parsing.environment import Known, after, shown
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.calls import refuse_use_of_channels
 from ionian.spec.language.parsing.expressions.helper_calls import procedure_call
@@ -21,7 +22,6 @@ from ionian.spec.language.parsing.expressions.sequences import end_of
 from ionian.spec.language.parsing.expressions.usage import has_method, other_form
 from ionian.spec.language.parsing.idioms import closures
 from ionian.spec.language.parsing.idioms.changes import as_assignment
-from ionian.spec.language.parsing.narrowing import Known, after, shown
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import Stores
 from ionian.spec.language.parsing.statements.inherited import Inherited
@@ -30,24 +30,17 @@ from ionian.spec.language.parsing.statements.loops import parse_loop
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import free_names, stored_names, with_rest
 from ionian.spec.language.rewriting.templates import expression
-from ionian.spec.language.scope_bounds.conditions import assertion
+from ionian.spec.language.scope_bounds.conditions import assertion, compare
 from ionian.spec.language.types import BOOL, MapType, SeqType, SetType, are_channels
 
 
 class Statements(Part):
     """Turns the statements of one definition into IR."""
 
-    def __init__(
-        self,
-        parser: Parser,
-        binders: Binders,
-        local_names: LocalNames,
-        stores: Stores,
-        inherited: Inherited,
-    ) -> None:
-        super().__init__(parser)
-        self.binders, self.local_names, self.stores = binders, local_names, stores
-        self.inherited = inherited
+    binders: Binders
+    local_names: LocalNames
+    stores: Stores
+    inherited: Inherited
 
     def block(self, nodes: list[ast.stmt], known: Known = frozenset()) -> tuple[ir.Statement, ...]:
         """Parse a sequence of statements that begins with the facts in `known`.
@@ -59,11 +52,11 @@ class Statements(Part):
 
     def statements(self, nodes: list[ast.stmt]) -> list[ir.Statement]:
         """A sequence of statements; what it defines and shows stays known."""
-        found: list[ir.Statement] = []
+        block: list[ir.Statement] = []
         for position, node in enumerate(nodes):
             only_sets_names, rest = self.local_names.only_sets_names(node), nodes[position + 1 :]
             if isinstance(node, ast.If) and not only_sets_names and _passes_name_on(node, rest):
-                return found + self.statements([with_rest(node, rest)])
+                return block + self.statements([with_rest(node, rest)])
             with self._collecting_errors(node):
                 statements = notes.with_change(node, self.source.place(node), self._statement(node))
                 self.env.known = after(statements, self.env.known)
@@ -71,8 +64,8 @@ class Statements(Part):
                     # A name that a branch has changed has no single value below it.
                     for name in stored_names(node):
                         self.env.locals.pop(name, None)
-                found.extend(statements)
-        return found
+                block.extend(statements)
+        return block
 
     @contextmanager
     def _collecting_errors(self, node: ast.AST) -> Iterator[None]:
@@ -134,15 +127,12 @@ class Statements(Part):
                 return self.stores.augmented(node)
             case ast.If(test=test, body=body, orelse=orelse):
                 condition = self.branch_condition(test)
-                then, otherwise = (
-                    self.block(body, shown(condition, True)),
-                    self.block(orelse, shown(condition, False)),
-                )
+                then = self.block(body, shown(condition, True))
+                otherwise = self.block(orelse, shown(condition, False))
                 return [ir.If(condition=condition, then=then, otherwise=otherwise, place=place)]
             case ast.For():
                 return parse_loop(self.binders, node)
-            case _:
-                self._refuse_statement(node)
+        self._refuse_statement(node)
 
     def asserted(self, node: ast.Assert) -> ir.Expr:
         """A value that is true, or undefined if an assertion fails. So no engine can skip that."""
@@ -166,45 +156,27 @@ class Statements(Part):
         assert isinstance(type_, MapType)
         queue, sends = type_.value, call.func.attr == "send" and isinstance(node, ast.Expr)
         assert isinstance(queue, SeqType)
-        if (
-            not (sends or call.func.attr == "receive")
-            or call.keywords
-            or len(call.args) != len(type_.keys) + sends
-        ):
+        is_known = sends or call.func.attr == "receive"
+        if not is_known or call.keywords or len(call.args) != len(type_.keys) + sends:
             refuse_use_of_channels(self.source, call, call.func.value, type_)
-        keys = tuple(
-            self.parser.parse(given, key) for given, key in zip(call.args, type_.keys, strict=False)
-        )
+        keys = tuple(map(self.parser.parse, call.args, type_.keys))
         channel = ir.Read(type=queue, variable=variable, keys=keys, place=place)
         if sends:
-            longer = ir.Append(
-                type=queue,
-                sequence=channel,
-                entry=self.parser.kept(call.args[-1], queue.of),
-                place=place,
-            )
+            message = self.parser.kept(call.args[-1], queue.of)
+            longer = ir.Append(type=queue, sequence=channel, entry=message, place=place)
             return [ir.Store(variable=variable, keys=keys, value=longer, place=place)]
-        waiting = ir.Compare(
-            type=BOOL, operator="!=", left=channel, right=ir.EmptySeq(type=queue), place=place
-        )
+        waiting = compare(channel, "!=", ir.EmptySeq(type=queue), place)
         head, tail = (end_of(channel, queue, which, place) for which in ("head", "tail"))
-        named = self._receipt(node, head) if isinstance(node, ast.Assign) else []
-        return [
-            ir.Require(condition=waiting, place=place),
-            *named,
-            ir.Store(variable=variable, keys=keys, value=tail, place=place),
-        ]
+        named = [*self._receipt(node, head)] if isinstance(node, ast.Assign) else []
+        removal = ir.Store(variable=variable, keys=keys, value=tail, place=place)
+        return [ir.Require(condition=waiting, place=place), *named, removal]
 
-    def _receipt(self, node: ast.Assign, message: ir.Expr) -> list[ir.Let]:
+    def _receipt(self, node: ast.Assign, message: ir.Expr) -> Iterator[ir.Let]:
         """Give names to a message from a channel, or to its values."""
         if not names_set_by(node):
             self.source.error(node, "`receive` can only set local names", "use new names")
-        pairs = unpacked(self.source, node.targets[0], message)
-        return [
-            let
-            for name, part in pairs
-            for let in self.local_names.let(node, ast.unparse(name), part)
-        ]
+        for name, part in unpacked(self.source, node.targets[0], message):
+            yield from self.local_names.let(node, ast.unparse(name), part)
 
     def _refuse_statement(self, node: ast.stmt) -> NoReturn:
         text = ast.unparse(node).splitlines()[0]
@@ -231,17 +203,13 @@ class Statements(Part):
         if self.parser.global_value(call.func) is values.require:
             return self._require(call)
         if isinstance(call.func, ast.Attribute) and ast.unparse(call.func.value) in self.env.states:
-            return procedure_call(
-                self.parser, call, self.definitions.method(self.source, call, call.func.attr)
-            )
+            procedure = self.definitions.method(self.source, call, call.func.attr)
+            return procedure_call(self.parser, call, procedure)
         self._refuse_call(call)
 
     def _refuse_call(self, call: ast.Call) -> NoReturn:
-        instead = nearest_or(
-            ast.unparse(call.func),
-            ["require"],
-            "write require(condition), or call a method of the protocol",
-        )
+        instead = "write require(condition), or call a method of the protocol"
+        instead = nearest_or(ast.unparse(call.func), ["require"], instead)
         if isinstance(call.func, ast.Attribute):
             if call.func.attr in ("send", "receive"):
                 self.parser.parse(call)  # raises the error that says how to use channels
@@ -261,7 +229,7 @@ class Statements(Part):
                     instead = f"write {owner} = {ast.unparse(call)}"
             if has_method(self.parser.type_of(call.func.value), call.func.attr):
                 self.source.error(call, other_form(call), instead)
-        self.source.error(call, f"`{ast.unparse(call)}` has no effect in an action", instead)
+        self.source.refuse(call, "has no effect in an action", instead)
 
     def _require(self, call: ast.Call) -> ir.Statement:
         rule = next((k.value for k in call.keywords if k.arg == "rule"), None)
@@ -269,9 +237,8 @@ class Statements(Part):
             instead = 'write require(condition), or require(condition, rule="vote once per term")'
             self.source.error(call, "`require` takes one condition", instead)
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
-        return ir.Require(
-            condition=self.parser.condition(call.args[0]), rule=name, place=self.source.place(call)
-        )
+        condition = self.parser.condition(call.args[0])
+        return ir.Require(condition=condition, rule=name, place=self.source.place(call))
 
 
 def _passes_name_on(choice: ast.If, rest: list[ast.stmt]) -> bool:

@@ -3,28 +3,27 @@
 from __future__ import annotations
 
 import ast
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.parsing.context import Part
+from ionian.spec.language.parsing.environment import shown
 from ionian.spec.language.parsing.idioms import closures
-from ionian.spec.language.parsing.narrowing import shown
 from ionian.spec.language.parsing.statements.bodies import Statements
 from ionian.spec.language.parsing.statements.loops import loop_binders
 from ionian.spec.language.rewriting.desugaring import always_returns, without_jumps
 from ionian.spec.language.rewriting.origins import copy_tree
+from ionian.spec.language.scope_bounds.conditions import choice, exists
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import BOOL, Type
 
 
-@dataclass(frozen=True)
-class HelperBody:
+class HelperBody(Part):
     """Parses statements that return a value of the expected type.
 
     The result of a property `is_tested`, like the condition of an `if`.
     """
 
-    parser: Parser
     statements: Statements
     expected: Type | None
     whole: ast.AST
@@ -32,11 +31,11 @@ class HelperBody:
 
     def value(self, nodes: list[ast.stmt]) -> ir.Expr:
         """The value that some statements return."""
-        parser, error = self.parser, self.parser.source.error
+        parser, error = self.parser, self.source.error
         nodes = [node for node in without_docstring(nodes) if not isinstance(node, ast.Pass)]
         if not nodes:
-            found = "a method that returns a value must end with `return` in every branch"
-            error(self.whole, found, "add `return ...`")
+            problem = "a method that returns a value must end with `return` in every branch"
+            error(self.whole, problem, "add `return ...`")
         node, rest = nodes[0], nodes[1:]
         match node:
             case ast.Return(value=ast.expr() as value):
@@ -57,17 +56,18 @@ class HelperBody:
             case ast.For():
                 return self._search(node, rest)
         line = ast.unparse(node).splitlines()[0]
-        found = f"`{line}` is not allowed in a method that returns a value"
-        error(node, found, "use only local names, `if` and `return`")
+        problem = f"`{line}` is not allowed in a method that returns a value"
+        error(node, problem, "use only local names, `if` and `return`")
 
     def _choice(self, node: ast.If, rest: list[ast.stmt]) -> ir.Expr:
         test = self.statements.branch_condition(node.test)
 
         def branch(body: list[ast.stmt], outcome: bool) -> ir.Expr:
-            with self.parser.env.inner(shown(test, outcome)):
+            with self.env.inner(shown(test, outcome)):
                 return self.value(body if not rest or always_returns(body) else body + rest)
 
-        return self._either(node, test, branch(node.body, True), branch(node.orelse, False))
+        then, otherwise = branch(node.body, True), branch(node.orelse, False)
+        return choice(test, then, otherwise, self.source.place(node))
 
     def _search(self, node: ast.For, rest: list[ast.stmt]) -> ir.Expr:
         """A loop that returns a constant as soon as it finds something. That is an `any`."""
@@ -77,24 +77,17 @@ class HelperBody:
         with parser.env.inner():
             binders = loop_binders(self.statements.binders, node)
             if len(results) != 1 or not isinstance(returns[0].value, ast.Constant):
-                found = "a `for` in a method that returns a value can only return one constant"
+                problem = "a `for` in a method that returns a value can only return one constant"
                 instead = "use a set comprehension, or sum, min, max or first with a `for` inside"
-                parser.source.error(node, found, instead)
+                self.source.error(node, problem, instead)
             for part in returns:
                 part.value = ast.Constant(True)
             body = without_jumps(loop.body, ast.Continue)
             if not always_returns(body):
                 body = [*body, ast.Return(ast.Constant(False))]
             finds = replace(self, expected=BOOL).value(body)
-        place = parser.source.place(node)
-        test = ir.Quantifier(type=BOOL, operator="any", binders=binders, body=finds, place=place)
+        place = self.source.place(node)
         # Each `return` may need a conversion of its own.
         written = [part for part in ast.walk(node) if isinstance(part, ast.Return)]
         then, *_ = [self.value([part]) for part in written]
-        return self._either(node, test, then, self.value(rest))
-
-    def _either(self, node: ast.stmt, test: ir.Expr, then: ir.Expr, otherwise: ir.Expr) -> ir.Expr:
-        place = self.parser.source.place(node)
-        return ir.Conditional(
-            type=then.type, condition=test, then=then, otherwise=otherwise, place=place
-        )
+        return choice(exists(binders, finds, place), then, self.value(rest), place)

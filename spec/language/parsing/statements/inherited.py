@@ -1,4 +1,8 @@
-"""Parses the uses of `super()`. An inherited action or property is inlined where it is called."""
+"""Parses the uses of `super()`.
+
+An inherited helper becomes an ordinary helper of the IR. The body of an inherited action or
+property is inlined where it is called. So no engine knows about `super()`.
+"""
 
 from __future__ import annotations
 
@@ -7,14 +11,15 @@ import ast
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import Definition, name_after_super
 from ionian.spec.language.introspection.marks import MARKED_HELPERS
+from ionian.spec.language.introspection.members import Members
 from ionian.spec.language.parsing.context import Parser, Part
 from ionian.spec.language.parsing.definitions import Definitions
+from ionian.spec.language.parsing.environment import after
 from ionian.spec.language.parsing.expressions.helper_calls import (
     helper_call,
     procedure_call,
     refuse_unused_result,
 )
-from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.results import PAIRS, side_of, variable_of
 from ionian.spec.language.parsing.signatures import (
     annotation_of,
@@ -22,9 +27,8 @@ from ionian.spec.language.parsing.signatures import (
     check_signature,
     parameter_type,
 )
-from ionian.spec.language.parsing.super_calls import inherited_method
 from ionian.spec.language.rewriting.desugaring import without_jumps
-from ionian.spec.language.source import without_docstring
+from ionian.spec.language.source import Source, without_docstring
 from ionian.spec.language.types import BOOL
 
 _EXTENSION = (
@@ -56,13 +60,13 @@ class Inherited(Part):
             instead = "call it on a line of its own, in an action"
             self.source.error(node, f"`{name}` returns no value", instead)
         if method.kind in (*PAIRS, "refines", "column"):
-            found = f"`{name}` is marked @{method.kind}, so its result is not a condition"
+            problem = f"`{name}` is marked @{method.kind}, so its result is not a condition"
             fixes = {
                 "column": "move the shared part to a method without a decorator",
                 "refines": f"name one of its variables, as in {ast.unparse(node)}.x",
             }
             pair = f"take {ast.unparse(node)}[0] for its start, or [1] for its goal"
-            self.source.error(node, found, fixes.get(method.kind, pair))
+            self.source.error(node, problem, fixes.get(method.kind, pair))
         return self._inherited_condition(method, node, method.tree.body)
 
     def part_of_result(self, node: ast.expr) -> ir.Expr | None:
@@ -112,6 +116,42 @@ class Inherited(Part):
         return type(self.parser)(method.source, self.definitions, env), named
 
 
+def inherited_method(
+    members: Members, source: Source, caller: Definition | None, call: ast.Call
+) -> Definition:
+    """The method behind `super().name(...)`. Raises SpecError where Python would fail."""
+    assert isinstance(call.func, ast.Attribute)
+    assert isinstance(call.func.value, ast.Call)
+    name, proxy = call.func.attr, call.func.value
+    if caller is None or caller.owner is None or not caller.function.__closure__:
+        source.error(call, "`super()` needs a class around it", "move this function into the class")
+    long_form = f"super({caller.owner.__name__}, {caller.tree.args.args[0].arg})"
+    if ast.unparse(proxy) not in ("super()", long_form):
+        problem = f"`{ast.unparse(proxy)}` names another class or state"
+        source.error(call, problem, f"write super() or {long_form}")
+    if not proxy.args and _is_in_comprehension(caller, proxy):
+        problem = "a plain `super()` does not work within a comprehension"
+        source.error(call, problem, f"write {long_form}.{name}(...)")
+    bases = members.owners[: members.owners.index(caller.owner)]
+    for method in members.methods[name].chain() if name in members.methods else ():
+        if method.owner in bases:
+            return method
+    if name in members.unreadable:
+        raise members.unreadable[name]
+    source.error(call, f"no base class has `{name}`", "remove this call")
+
+
+def _is_in_comprehension(caller: Definition, proxy: ast.Call) -> bool:
+    place = caller.source.place
+    for node in ast.walk(caller.tree):
+        if isinstance(node, ast.GeneratorExp | ast.SetComp | ast.DictComp):
+            # Python evaluates the first iterable outside.
+            inner = set(ast.walk(node)) - set(ast.walk(node.generators[0].iter))
+            if any(isinstance(part, ast.Call) and place(part) == place(proxy) for part in inner):
+                return True
+    return False
+
+
 def action_body(method: Definition, parser: Parser) -> list[ir.Statement]:
     """An action's statements. Only a variant may change what the inherited action does."""
     tree, above, env = method.tree, method.above, parser.env
@@ -122,12 +162,12 @@ def action_body(method: Definition, parser: Parser) -> list[ir.Statement]:
     if call is None:
         if above is not None and above.kind in ("action", "init") and not method.may_replace:
             form = f"super().{tree.name}({', '.join(parameter_names(method)[1:])})"
-            method.source.error(
-                tree,
-                f"`{tree.name}` would replace the method of the base class",
+            instead = (
                 f"begin with `{form}`, then set only history variables and variables of this "
-                "class; or declare a variant: `class Name(Base, variant=True)`",
+                "class; or declare a variant: `class Name(Base, variant=True)`"
             )
+            problem = f"`{tree.name}` would replace the method of the base class"
+            method.source.error(tree, problem, instead)
         with env.inner():
             return parser.statements(body)
     at = calls.index(call)
@@ -177,15 +217,11 @@ def _check_extension(
     name = method.tree.name
     for item in ir.walk_all(added):
         if isinstance(item, ir.Require):
-            raise item.place.error(
-                f"`{name}` adds a guard to the action of the base class; {_EXTENSION}"
-            )
-        if (
-            isinstance(item, (ir.Store, ir.Insert, ir.Remove))
-            and definitions.variables[item.variable].kind != "history"
-        ):
-            if definitions.members.adds(method, definitions.owners[item.variable]):
-                continue
-            raise item.place.error(
-                f"`{name}` sets `{item.variable}`, a variable of the base class; {_EXTENSION}"
-            )
+            problem = f"`{name}` adds a guard to the action of the base class"
+            raise item.place.error(f"{problem}; {_EXTENSION}")
+        if isinstance(item, (ir.Store, ir.Insert, ir.Remove)):
+            is_history = definitions.variables[item.variable].kind == "history"
+            owner = definitions.owners[item.variable]
+            if not is_history and not definitions.members.adds(method, owner):
+                problem = f"`{name}` sets `{item.variable}`, a variable of the base class"
+                raise item.place.error(f"{problem}; {_EXTENSION}")

@@ -13,13 +13,13 @@ from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_value_type
-from ionian.spec.language.parsing.context import Parser, Part, unwrap
+from ionian.spec.language.parsing.context import Part, unwrap
+from ionian.spec.language.parsing.environment import after
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.comparisons import listed_as
-from ionian.spec.language.parsing.expressions.fixed_constants import number
+from ionian.spec.language.parsing.expressions.fixed_values import number
 from ionian.spec.language.parsing.expressions.names import unpacked
 from ionian.spec.language.parsing.idioms.calls import simplified
-from ionian.spec.language.parsing.narrowing import after
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.tuples import is_split
 from ionian.spec.language.rewriting.conversions import Site
@@ -73,11 +73,11 @@ def _completed(node: ast.stmt, known: set[str]) -> ast.stmt:
         return node
 
     def branch(body: list[ast.stmt]) -> list[ast.stmt]:
-        found = [_completed(statement, known) for statement in body]
+        statements = [_completed(statement, known) for statement in body]
         for name in sorted(changed.difference(*map(stored_names, body))):
             same = ast.Assign([ast.Name(name, ast.Store())], ast.Name(name, ast.Load()))
-            found.append(ast.fix_missing_locations(ast.copy_location(same, node)))
-        return found
+            statements.append(ast.fix_missing_locations(ast.copy_location(same, node)))
+        return statements
 
     whole = copy_node(node)
     whole.body, whole.orelse = branch(node.body), branch(node.orelse)
@@ -86,15 +86,15 @@ def _completed(node: ast.stmt, known: set[str]) -> ast.stmt:
 
 def _names_set_in(branch: list[ast.stmt]) -> set[str]:
     """Empty if the branch does something else, or sets a name twice."""
-    found: set[str] = set()
+    all_names: set[str] = set()
     for statement in branch:
         names = names_set_by(statement)
-        if not names or found.intersection(names):
+        if not names or all_names.intersection(names):
             return set()
         if isinstance(statement, ast.Assign) and _receives(statement.value):
             return set()
-        found.update(names)
-    return found
+        all_names.update(names)
+    return all_names
 
 
 def _receives(value: ast.expr) -> bool:
@@ -130,20 +130,18 @@ def _branch(site: Site, body: list[ast.stmt]) -> Branch:
     name = site.local
     (own,) = (statement for statement in body if name in names_set_by(statement))
     if _sets_to_nothing(own):
-        found = Branch(body if body[1:] else [], _value_of(name, own), site)
+        result = Branch(body if body[1:] else [], _value_of(name, own), site)
     elif own is body[-1]:
-        found = Branch(body[:-1], _value_of(name, own), site)
+        result = Branch(body[:-1], _value_of(name, own), site)
     else:
-        found = Branch(body, ast.copy_location(ast.Name(name), own), site)
-    return ast.copy_location(found, found.value)
+        result = Branch(body, ast.copy_location(ast.Name(name), own), site)
+    return ast.copy_location(result, result.value)
 
 
 class LocalNames(Part):
     """Turns assignments to local names into IR."""
 
-    def __init__(self, parser: Parser, binders: Binders) -> None:
-        super().__init__(parser)
-        self.binders = binders
+    binders: Binders
 
     def only_sets_names(self, node: ast.stmt) -> bool:
         """Whether a statement does nothing but set local names."""
@@ -171,8 +169,7 @@ class LocalNames(Part):
 
     def _list(self, node: ast.stmt, name: str, entries: ast.ListComp) -> list[ir.Let]:
         """A list as the set of its entries and their number. Empty if the method needs more."""
-        assert self.env.method is not None
-        tree, place = self.env.method.tree, self.source.place(node)
+        tree, place = self.env.tree, self.source.place(node)
         uses = uses_of_list(name, tree)
         if "other" in uses or stored_names(tree).count(name) > 1:
             return []
@@ -204,11 +201,10 @@ class LocalNames(Part):
 
     def refuse_change_of_name(self, change: ast.AST, name: str) -> None:
         """Refuse a change in place of a parameter, or of a name for a variable's value."""
-        parameters = self.env.method.tree.args.args if self.env.method else []
         instead = "change the variable itself, as in self.x[n].add(a)"
-        if any(name == parameter.arg for parameter in parameters):
-            found = f"a change of the parameter `{name}` would not reach the caller"
-            self.source.error(change, found, instead)
+        if self._is_parameter(name):
+            problem = f"a change of the parameter `{name}` would not reach the caller"
+            self.source.error(change, problem, instead)
         value = self.env.values.get(self.env.locals.get(name, ("",))[0])
         if isinstance(value, ir.Read) and not value.notes:
             origin = f"self.{value.variable}{'[...]' * bool(value.keys)}"
@@ -218,9 +214,8 @@ class LocalNames(Part):
     def assigned(self, node: Assigned, expected: Type | None) -> ir.Expr:
         """The value that `a, b = pair` or `a: T = x` gives to one name."""
         if isinstance(node.statement, ast.AnnAssign):
-            return self.parser.kept(
-                node.value, read_value_type(self.source, node.statement.annotation)
-            )
+            declared = read_value_type(self.source, node.statement.annotation)
+            return self.parser.kept(node.value, declared)
         pairs = unpacked(self.source, node.statement.targets[0], self.parser.parse(node.value))
         *replaced, value = (part for name, part in pairs if ast.unparse(name) == node.name)
         return self.parser.after_evaluating(replaced, value)
@@ -253,15 +248,16 @@ class LocalNames(Part):
         self.env.entries[self.env.locals[name][0]] = named
         return lets
 
+    def _is_parameter(self, name: str) -> bool:
+        return any(name == parameter.arg for parameter in self.env.tree.args.args)
+
     def _check_name(self, node: ast.stmt, name: str) -> None:
-        parameters = self.env.method.tree.args.args if self.env.method else []
-        if name in self.env.locals and any(name == parameter.arg for parameter in parameters):
-            found = f"`{name}` is a parameter, which cannot change"
-            self.source.error(node, found, "choose another name")
+        if name in self.env.locals and self._is_parameter(name):
+            problem = f"`{name}` is a parameter, which cannot change"
+            self.source.error(node, problem, "choose another name")
         # A script may define any name below the class.
-        in_file = name in self.source.names and "__reading__" not in vars(
-            self.definitions.members.cls
-        )
+        is_first_parse = "__reading__" not in vars(self.definitions.members.cls)
+        in_file = is_first_parse and name in self.source.names
         # `from ionian import *` must not take names such as `first` from a spec.
         in_file = in_file and not inspect.isfunction(self.source.names[name])
         if name in self.env.states or in_file or name in _CALLED_BY_NAME:

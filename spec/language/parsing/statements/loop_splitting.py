@@ -15,11 +15,10 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ionian.spec.language import ir
+from ionian.spec.language.scope_bounds.conditions import TRUE, compare, exists, negated, where
 from ionian.spec.language.scope_bounds.flow import Block, Change
 from ionian.spec.language.scope_bounds.inlining import Inliner, with_parts
 from ionian.spec.language.types import BOOL, SetType
-
-_TRUE = ir.Const(type=BOOL, value=True)
 
 
 @dataclass(frozen=True)
@@ -29,8 +28,11 @@ class _Iterations:
     binders: tuple[ir.Binder, ...]
 
     def where(self, condition: ir.Expr) -> _Iterations:
-        *outer, last = self.binders
-        return _Iterations((*outer, replace(last, filters=(*last.filters, condition))))
+        return _Iterations(where(self.binders, condition))
+
+    def all_have(self, condition: ir.Expr, place: ir.Place) -> ir.Expr:
+        each = ir.Quantifier(type=BOOL, operator="all", binders=self.binders, body=condition)
+        return replace(each, place=place)
 
     def differ_in(self, value: ir.Expr) -> bool:
         names = {binder.name for binder in self.binders}
@@ -59,11 +61,11 @@ def gathered(
     guards = [(s, iterations) for s, iterations in steps if isinstance(s, ir.Require)]
     if guards and any(ir.may_lack_value(s) for s, _ in steps if s is not guards[0][0]):
         return None  # the order would decide whether a guard or an error ends the step
-    found = [_guard(s, iterations, place) for s, iterations in guards]
+    checks = [_guard(s, iterations, place) for s, iterations in guards]
     for s, iterations in steps:
         if isinstance(s, ir.Let) and (ir.may_lack_value(s) or ir.may_leave_scope(s)):
-            found.append(_evaluated(s, iterations, inliner, place))
-    return found + [_at_once(s, iterations, inliner, place) for s, iterations in changes]
+            checks.append(_evaluated(s, iterations, inliner, place))
+    return checks + [_at_once(s, iterations, inliner, place) for s, iterations in changes]
 
 
 def _steps(
@@ -76,12 +78,10 @@ def _steps(
             case ir.If(condition=test):
                 yield ir.Let(name=inliner.fresh("tested"), value=test), iterations
                 yield from _steps(statement.then, iterations.where(test), inliner)
-                others = iterations.where(ir.Not(type=BOOL, operand=test))
-                yield from _steps(statement.otherwise, others, inliner)
+                yield from _steps(statement.otherwise, iterations.where(negated(test)), inliner)
             case ir.ForEach(binder=binder):
-                yield from _steps(
-                    statement.body, _Iterations((*iterations.binders, binder)), inliner
-                )
+                inner = _Iterations((*iterations.binders, binder))
+                yield from _steps(statement.body, inner, inliner)
             case ir.Store(value=ir.SetOperation(operator="|" | "-") as new) if new.left == ir.Read(
                 type=new.type, variable=statement.variable, keys=statement.keys
             ):
@@ -117,20 +117,14 @@ def _substituted(node: Any, local: ir.Let) -> Any:
 
 
 def _guard(guard: ir.Require, iterations: _Iterations, place: ir.Place) -> ir.Statement:
-    each = ir.Quantifier(
-        type=BOOL, operator="all", binders=iterations.binders, body=guard.condition
-    )
-    return replace(guard, condition=replace(each, place=guard.place), place=place)
+    return replace(guard, condition=iterations.all_have(guard.condition, guard.place), place=place)
 
 
 def _evaluated(
     local: ir.Let, iterations: _Iterations, inliner: Inliner, place: ir.Place
 ) -> ir.Statement:
     """A statement that is undefined if a value is undefined in any iteration, even a no-op."""
-    body = ir.below([local], _TRUE)
-    each = ir.Quantifier(
-        type=BOOL, operator="all", binders=iterations.binders, body=body, place=place
-    )
+    each = iterations.all_have(ir.below([local], TRUE), place)
     return ir.Let(name=inliner.fresh("evaluated"), value=each, place=place)
 
 
@@ -141,7 +135,7 @@ def _at_once(
     for position, key in enumerate(change.keys):
         if iterations.differ_in(key):
             each = ir.Name(type=key.type, name=inliner.fresh("key"))
-            same = ir.Compare(type=BOOL, operator="==", left=key, right=each, place=place)
+            same = compare(key, "==", each, place)
             keys = (*change.keys[:position], each, *change.keys[position + 1 :])
             inner = _at_once(replace(change, keys=keys), iterations.where(same), inliner, place)
             binder = ir.Binder(each.name, key.type, ir.SortDomain(key.type))
@@ -157,5 +151,5 @@ def _at_once(
 
 
 def _if_reached(store: ir.Store, iterations: _Iterations) -> ir.Statement:
-    some = ir.Quantifier(type=BOOL, operator="any", binders=iterations.binders, body=_TRUE)
-    return ir.If(condition=some, then=(store,), otherwise=(), place=store.place)
+    is_reached = exists(iterations.binders, TRUE)
+    return ir.If(condition=is_reached, then=(store,), otherwise=(), place=store.place)

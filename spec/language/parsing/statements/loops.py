@@ -16,8 +16,8 @@ from ionian.spec.language.errors import SpecError
 from ionian.spec.language.execution.plain_values import ASCENDING
 from ionian.spec.language.parsing.checks import accesses, order_dependent
 from ionian.spec.language.parsing.context import Parser, map_form
-from ionian.spec.language.parsing.expressions.binders import Binders
-from ionian.spec.language.parsing.narrowing import unless_read
+from ionian.spec.language.parsing.environment import unless_read
+from ionian.spec.language.parsing.expressions.binders import Binders, set_of
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import ONE_PER_STEP
 from ionian.spec.language.parsing.statements.loop_splitting import gathered
@@ -25,7 +25,7 @@ from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import stored_names, without_jumps
 from ionian.spec.language.scope_bounds.flow import Flow
 from ionian.spec.language.scope_bounds.inlining import Inliner
-from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType, SetType
+from ionian.spec.language.types import BOOL, KeyType, MapType, SeqType
 
 _LISTING = (list, tuple, sorted, itertools.product, itertools.permutations, itertools.combinations)
 
@@ -38,18 +38,18 @@ def loop_binders(part: Binders, node: ast.For) -> tuple[ir.Binder, ...]:
     for name in stored_names(node.target):
         if name != "_" and (name in env.locals or name in env.states):
             # Under CPython the name would keep its last value after the loop.
-            found = f"`{name}` already has a value here"
-            source.error(node.target, found, "choose another name for the `for`")
+            problem = f"`{name}` already has a value here"
+            source.error(node.target, problem, "choose another name for the `for`")
     for name in stored_names(node):
         if name != "_" and name in env.locals:
             each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
             instead = f"compute it directly: {name} = sum({each}), or the same with max, any or set"
             if isinstance(env.locals[name][1], SeqType):
                 instead = ONE_PER_STEP
-            found = f"a `for` cannot change `{name}`, which is set above it"
+            problem = f"a `for` cannot change `{name}`, which is set above it"
             if stored_names(node).count(name) > 1:
-                found += ", in more than one line"
-            source.error(node, found, instead)
+                problem += ", in more than one line"
+            source.error(node, problem, instead)
     env.above_loop = set(env.locals)
     binders = part.bind([ast.comprehension(node.target, node.iter, [], 0)])
     if isinstance(binders[0].domain, ir.SetDomain) and not part.fixed.find(node.iter):
@@ -95,10 +95,9 @@ def _statements(parser: Parser, node: ast.For, loop: notes.Loop) -> list[ir.Stat
     reads_entries = isinstance(env.entries.get(binder.name), ir.At)
     if is_element and len(binders) == 1 and not reads_entries and error is None:
         return _through_sort(parser, ir.ForEach(binder=binder, body=body, place=place))
-    found = gathered(binders, body, Inliner((), env.taken), place)
-    if found is not None:
+    if (split := gathered(binders, body, Inliner((), env.taken), place)) is not None:
         parser.definitions.loops_over_sets.add(place)
-        return found
+        return split
     if error and is_element and not reads_entries:
         raise error
     each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
@@ -118,7 +117,7 @@ def _through_sort(parser: Parser, loop: ir.ForEach) -> list[ir.Statement]:
     if isinstance(binder.domain, ir.SetDomain):
         members = binder.domain.set
     else:
-        members = ir.SetComprehension(type=SetType(binder.type), element=element, binders=(binder,))
+        members = set_of(element, (binder,))
     before = []
     is_plain = isinstance(binder.domain, ir.SetDomain) and not ir.may_lack_value(members)
     if not is_plain or ir.reads(members) & ir.written(loop):
@@ -149,18 +148,18 @@ def _error_of_order(
                 instead = "give the variable two keys: Map[tuple[K, L], T]"
             if isinstance(item.value, ir.Append | ir.Concat):
                 instead = ONE_PER_STEP
-            found = f"every iteration of this `for` sets the same `{item.variable}`"
-            return place.error(f"{found}; {instead}")
+            problem = f"every iteration of this `for` sets the same `{item.variable}`"
+            return place.error(f"{problem}; {instead}")
     met = order_dependent(binder.name, body)
     if met is None:
         return None
     variable = parser.definitions.variables[met]
     whole = map_form(variable.type) if variable.keys else "..."
-    found = f"the result of this `for` would depend on its order, because of `{met}`"
+    problem = f"the result of this `for` would depend on its order, because of `{met}`"
     instead = f"set it without a `for`: self.{met} = {whole}"
     if met in ir.reads(*body):
         instead = f"give the old value a name above the `for`, or {instead}"
-    return place.error(f"{found}; {instead}")
+    return place.error(f"{problem}; {instead}")
 
 
 def refuse_members_beyond_scope(action: ir.Action, loops: set[ir.Place]) -> None:
@@ -172,5 +171,6 @@ def refuse_members_beyond_scope(action: ir.Action, loops: set[ir.Place]) -> None
         # The parser has made the tests that have the place of the whole loop.
         is_made = isinstance(node, ir.Member | ir.Compare) and node.place in loops
         if is_made and isinstance(node, ir.Expr) and any(map(flow.exceeds, ir.children(node))):
-            found = "this `for` uses a sum as its element or as a key, which may exceed the scope"
-            raise node.place.error(f"{found}; iterate over the sort, with an `if` inside the `for`")
+            problem = "this `for` uses a sum as its element or as a key, which may exceed the scope"
+            instead = "iterate over the sort, with an `if` inside the `for`"
+            raise node.place.error(f"{problem}; {instead}")
