@@ -85,6 +85,9 @@ class InductionSteps(Unrolling):
         self.assumed, self.arbitrary = assumed, Arbitrary(encoder, slots)
         super().__init__(protocol, encoder, self.arbitrary.state())
         self.conditions = list(self.arbitrary.valid)
+        self.properties = {prop.name: prop for prop in protocol.ir.safety_properties}
+        self._longer: dict[str, InductionSteps] = {}
+        self._failing: dict[tuple[str, bool], Literal] = {}
         self._assume()
         for number in range(1, k + 1):
             move = self.step()
@@ -101,15 +104,18 @@ class InductionSteps(Unrolling):
             if not prop.on_step or self.moves:
                 self.conditions += self.value(prop)
 
-    def then(self, only: ir.Action | None = None) -> InductionSteps:
-        """A copy with one more step, of any action or `only` one. It shares the circuit."""
-        longer = copy.copy(self)
-        longer.conditions = [*self.conditions, *longer.step(only).valid]
-        return longer
+    def then(self, action: str = "") -> InductionSteps:
+        """A copy with one more step, of the named action or of any. It shares the circuit."""
+        if action not in self._longer:
+            longer = self._longer[action] = copy.copy(self)
+            move = longer.step(self.protocol.ir.action(action) if action else None)
+            longer.conditions = [*self.conditions, *move.valid]
+            longer._longer, longer._failing = {}, {}
+        return self._longer[action]
 
-    def holds(self, prop: ir.Property) -> Literal:
+    def holds(self, name: str) -> Literal:
         """The condition that a property has a value in the last state or step, and is true."""
-        return self.encoder.circuit.both(*self.value(prop))
+        return self.encoder.circuit.both(*self.value(self.properties[name]))
 
     def fails(self, goal: str, *, ignore_overflow: bool = False) -> Literal:
         """The condition that the last step violates a goal; without steps, that the state does.
@@ -122,18 +128,21 @@ class InductionSteps(Unrolling):
         be checked after it. But CPython takes such a step, and it may be no fault in a larger
         scope. So a caller that only wants an undefined expression sets `ignore_overflow`.
         """
+        if (goal, ignore_overflow) not in self._failing:
+            self._failing[goal, ignore_overflow] = self._failure(goal, ignore_overflow)
+        return self._failing[goal, ignore_overflow]
+
+    def _failure(self, goal: str, ignore_overflow: bool) -> Literal:
         circuit, spec = self.encoder.circuit, self.protocol.ir
         if goal == DEFINED:
-            found = self.meets_no_value(
-                spec.of_kind("action_property" if self.moves else "invariant")
-            )
-            if ignore_overflow and self.moves:
-                return circuit.both(-self.moves[-1].overflows, found)
-            return found
-        for prop in spec.safety_properties:
-            if prop.name == goal:
-                holds, defined = self.value(prop)
-                return circuit.all_of((-self.undefined, defined, -holds))
+            properties = spec.of_kind("action_property" if self.moves else "invariant")
+            if not (ignore_overflow and self.moves):
+                return self.meets_no_value(properties)
+            undefined = [self.undefined, *(-self.value(prop)[1] for prop in properties)]
+            return circuit.both(-self.moves[-1].overflows, circuit.any_of(undefined))
+        if goal in self.properties:
+            holds, defined = self.value(self.properties[goal])
+            return circuit.all_of((-self.undefined, defined, -holds))
         for mapping in spec.refinements:
             if mapping.name == goal:
                 abstract = RefinementMapping(self.protocol, goal).abstract
@@ -151,10 +160,15 @@ class InductionSteps(Unrolling):
         """The condition that the last step is one of this action."""
         return next(t.literal for t in self.moves[-1].actions if t.action.name == action)
 
-    def solve(self, condition: Literal, deadline: float | None = None) -> Answer | None:
-        """A model of a condition, with a small first state. None if none is found in time."""
+    def solver(self, deadline: float | None) -> Solver:
+        """A new solver that requires the `conditions`."""
         solver = Solver(self.encoder.circuit, deadline)
         solver.require(*self.conditions)
+        return solver
+
+    def solve(self, condition: Literal, deadline: float | None = None) -> Answer | None:
+        """A model of a condition, with a small first state. None if none is found in time."""
+        solver = self.solver(deadline)
         answer = solver.check(condition)
         return self.smaller(solver, condition, answer) if answer.verdict == "sat" else None
 
@@ -179,8 +193,8 @@ class InductionSteps(Unrolling):
                 absent = self.encoder.circuit.all_of(
                     (failing, -literal, *(-x for x in there if not answer.value(x)))
                 )
-                found = solver.check(absent)
-                answer = found if found.verdict == "sat" else answer
+                without = solver.check(absent)
+                answer = without if without.verdict == "sat" else answer
         return answer
 
     def counterexample(self, goal: str, answer: Answer) -> Counterexample:

@@ -20,7 +20,7 @@ from ionian.model_check.bounded.bmc import (
     reason,
     temporal_names,
 )
-from ionian.model_check.bounded.circuit import FALSE, Answer, Literal, Solver
+from ionian.model_check.bounded.circuit import FALSE, Answer, Literal
 from ionian.model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
 from ionian.model_check.bounded.slots import outgrows_slots
 from ionian.model_check.bounded.timeout import within
@@ -212,7 +212,7 @@ class _Attempt:
         self.goals = [p for p in assumed if wanted is None or p.name in wanted]
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()
         self.unrolling = InductionSteps(protocol, k, assumed, slots)
-        self.solver = Solver(self.unrolling.encoder.circuit, deadline)
+        self.solver = self.unrolling.solver(deadline)
         untested = tuple(
             p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals
         )
@@ -241,7 +241,6 @@ class _Attempt:
             self.result.stopped = base.stopped
             self._violated(base)
             return
-        self.solver.require(*self.unrolling.conditions)
         first: tuple[str, Answer] | None = None
         for name, failing in self._failing():
             began = time.monotonic()
@@ -286,25 +285,20 @@ class _Attempt:
             result.within_slots = answer.verdict == "unsat"
             result.stopped = reason(answer) if answer.verdict == "unknown" else ""
 
-    def _violated(self, found: BmcResult) -> None:
+    def _violated(self, bmc: BmcResult) -> None:
         """Record the violation that bounded model checking has found, if any."""
-        if found.trace is not None:
-            self.result.violation, self.result.trace, self.result.explanation = (
-                found,
-                found.trace,
-                found.explanation,
-            )
-            self.result.cross_check = self.result.cross_check or found.cross_check
+        if bmc.trace is not None:
+            self.result.violation = bmc
+            self.result.trace, self.result.explanation = bmc.trace, bmc.explanation
+            self.result.cross_check = self.result.cross_check or bmc.cross_check
 
     def _failing(self) -> Iterator[tuple[str, Literal]]:
         """Each goal, with the condition that the last state, or step, violates it."""
         for prop in self.goals:
             yield prop.name, self.unrolling.fails(prop.name)
-        if (
-            not self.result.untested
-            and (meets_no_value := self.unrolling.meets_no_value(self.goals)) != FALSE
-        ):
-            yield DEFINED, meets_no_value
+        undefined = FALSE if self.result.untested else self.unrolling.meets_no_value(self.goals)
+        if undefined != FALSE:
+            yield DEFINED, undefined
 
     def _reachable(self, state: State) -> tuple[str, str]:
         """Whether the explorer reaches a state, and how far it looked.

@@ -82,7 +82,6 @@ class Induction:
         self.solver.require(*instance.start.conditions)
         self._stepped = self.circuit.all_of([*instance.move.valid, -instance.move.undefined])
         self._after = instance.bits_of(instance.move.after)
-        self._invariants = {p.name: p for p in instance.protocol.ir.of_kind("invariant")}
         self._holds: dict[Goal, sat.Literal] = {}
         self._fails: dict[Goal, sat.Literal] = {}
 
@@ -94,17 +93,17 @@ class Induction:
         for each in assumed:
             if each not in self._holds:
                 self._holds[each] = self._assumption(each)
-        found = self.solver.solve([self._fails[goal], *(self._holds[each] for each in assumed)])
-        if isinstance(found, set):
-            return Preserved(tuple(each for each in assumed if self._holds[each] in found))
-        before = np.array([found.value(x) for x in self.instance.bits], dtype=np.bool_)
+        answer = self.solver.solve([self._fails[goal], *(self._holds[each] for each in assumed)])
+        if isinstance(answer, set):
+            return Preserved(tuple(each for each in assumed if self._holds[each] in answer))
+        before = np.array([answer.value(x) for x in self.instance.bits], dtype=np.bool_)
         if isinstance(goal, str):
             return Counterexample(before, before)
-        return Counterexample(before, np.array([found.value(x) for x in self._after]))
+        return Counterexample(before, np.array([answer.value(x) for x in self._after]))
 
     def _assumption(self, goal: Goal) -> sat.Literal:
         if isinstance(goal, str):
-            return self.instance.start.holds(self._invariants[goal])
+            return self.instance.start.holds(goal)
         sizes = [range(self.instance.size(v.sort)) for v in goal.variables]
         return self.circuit.all_of(self._cases(goal, sizes, after=False))
 
@@ -116,20 +115,20 @@ class Induction:
         # An invariant is assumed to be true and to have a value, so both must be shown.
         if goal in instance.protocol.theorems:
             return -self._assumption(goal)
-        if prop := self._invariants.get(goal):
-            return self.circuit.both(self._stepped, -instance.step.holds(prop))
+        if goal in instance.step.properties and not instance.step.properties[goal].on_step:
+            return self.circuit.both(self._stepped, -instance.step.holds(goal))
         fails = instance.step.fails(goal_of(goal), ignore_overflow=True)
         return self.circuit.all_of([*instance.move.valid, fails])
 
     def _representatives(self, clause: Clause) -> list[range]:
         """Elements of an unordered sort are interchangeable, so its first variable needs one."""
-        found = []
+        ranges = []
         for i, variable in enumerate(clause.variables):
             size = self.instance.size(variable.sort)
             earlier = sum(other.sort == variable.sort for other in clause.variables[:i])
             is_symmetric = not variable.sort.ordered and not self.instance.protocol.quorum_systems
-            found.append(range(min(size, earlier + 1) if is_symmetric else size))
-        return found
+            ranges.append(range(min(size, earlier + 1) if is_symmetric else size))
+        return ranges
 
     def _cases(self, clause: Clause, sizes: Sequence[range], after: bool) -> Iterator[sat.Literal]:
         """The clause for each choice of elements."""
@@ -141,11 +140,11 @@ class Induction:
         self, literal: Literal | Witness, elements: Mapping[Variable, int], after: bool
     ) -> sat.Literal:
         if isinstance(literal, Witness):
-            found = self._witnessed(literal, elements, after)
+            truth = self._witnessed(literal, elements, after)
         else:
             table = self.instance.table(literal.predicate, after=after)
-            found = int(table[tuple(elements[v] for v in literal.arguments)])
-        return found if literal.positive else -found
+            truth = int(table[tuple(elements[v] for v in literal.arguments)])
+        return truth if literal.positive else -truth
 
     def _witnessed(
         self, witness: Witness, elements: Mapping[Variable, int], after: bool

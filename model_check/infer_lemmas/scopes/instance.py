@@ -85,7 +85,7 @@ class Instance:
             self.numbers[predicate] = np.arange(table.size).reshape(table.shape) + len(self.facts)
             self.facts += table.ravel().tolist()
         invariants = protocol.ir.of_kind("invariant")
-        self.facts.append(-self.circuit.all_of(map(self.start.holds, invariants)))
+        self.facts.append(-self.circuit.all_of(self.start.holds(prop.name) for prop in invariants))
         self._gates = Gates(self.circuit, self.facts, set())
 
     def size(self, sort: SortType) -> int:
@@ -100,14 +100,14 @@ class Instance:
         """The literals of a predicate's facts before the step or after it, by their elements."""
         element = self.encoder.domains.element
         shape = [self.size(sort) for sort in predicate.sorts]
-        found = []
+        literals = []
         for numbers in itertools.product(*map(range, shape)):
             evaluator = Evaluator(self.encoder.algebra, self.move.after if after else self.before)
             for i, sort in enumerate(predicate.sorts):
                 evaluator.names[f"${i}"] = element(sort, numbers[i])
             true = evaluator.truth(predicate.body)
-            found.append(self.circuit.all_of([true, *(-x for x in evaluator.undefined)]))
-        return np.array(found, dtype=np.intp).reshape(shape)
+            literals.append(self.circuit.all_of([true, *(-x for x in evaluator.undefined)]))
+        return np.array(literals, dtype=np.intp).reshape(shape)
 
     def grid(self, variables: Sequence[clauses.Variable]) -> dict[clauses.Variable, Numbers]:
         """The elements for each variable, along an axis of its own."""

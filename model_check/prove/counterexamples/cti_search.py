@@ -12,29 +12,18 @@ from ionian.model_check.bounded.circuit import TRUE, Answer, Literal, Solver
 from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.values import Mask, Slots, Table, Value
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed, Question, confirm
-from ionian.model_check.prove.counterexamples.finite_models import SLOTS, cluster_sizes, goal_of
+from ionian.model_check.prove.counterexamples.finite_models import SLOTS, goal_of, sizes_of_clusters
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol
 
-_SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (1, 2, 2))
-"""The arguments of `cluster_sizes`. A proof has thousands of questions, so each cluster grows in
-only one direction; those of `finite_models.py`, for a few open obligations, are larger.
-"""
 _TIMEOUT = 30.0
 """The wall-clock limit for one question in one cluster, in seconds."""
 
 
 def search_scopes(protocol: type[Protocol]) -> list[dict[str, int]]:
-    """The sizes of the clusters to try, the cheapest first: all switches off, then all on."""
-    all_on = {name: 1 for name, _ in protocol.ir.switches}
-    found: list[dict[str, int]] = []
-    for each in _SIZES:
-        sizes = cluster_sizes(protocol, *each)
-        for scope in (sizes, sizes | all_on):
-            if scope not in found:
-                found.append(scope)
-    return found
+    """The sizes of the clusters to try, the cheapest first."""
+    return sizes_of_clusters(protocol, many_questions=True)
 
 
 class StepSearch:
@@ -44,9 +33,6 @@ class StepSearch:
         self.cluster = cluster
         self.start = InductionSteps(cluster, 0, (), SLOTS)
         self.encoder, self.circuit = self.start.encoder, self.start.encoder.circuit
-        self.before = self.start.states[0]
-        self.properties = {prop.name: prop for prop in cluster.ir.safety_properties}
-        self._steps = {IMPLICATION: self.start}
 
     def find(self, question: Question, assumed: Collection[str], plain: bool) -> Confirmed | None:
         """A step that answers the question. None if there is none, or the solver is too slow.
@@ -56,7 +42,7 @@ class StepSearch:
         """
         if not self._has(question.obligation.action):
             return None
-        if not self.properties.keys() >= set(question.lost):
+        if not self.start.properties.keys() >= set(question.lost):
             return None
         solver = self._solver(question.obligation.action, assumed)
         solver.require(*map(self.start.fails, question.lost))
@@ -66,8 +52,8 @@ class StepSearch:
             return None
         if plain:
             invariants = self.cluster.ir.of_kind("invariant")
-            others = [p for p in invariants if p.name not in question.lost]
-            answer = self._prefer(solver, answer, [self.start.holds(prop) for prop in others])
+            others = [self.start.holds(p.name) for p in invariants if p.name not in question.lost]
+            answer = self._prefer(solver, answer, others)
             answer = self._prefer(solver, answer, self._as_at_the_start())
         return self._confirmed(question, assumed, answer)
 
@@ -89,16 +75,13 @@ class StepSearch:
         return action == IMPLICATION or any(a.name == action for a in self.cluster.ir.actions)
 
     def _solver(self, action: str, assumed: Collection[str]) -> Solver:
-        holding = [self.start.holds(self.properties[n]) for n in assumed if n in self.properties]
-        conditions = self._step_of(action).conditions
-        solver = Solver(self.circuit, time.monotonic() + _TIMEOUT)
-        solver.require(*conditions, *holding)
+        holding = [self.start.holds(name) for name in assumed if name in self.start.properties]
+        solver = self._step_of(action).solver(time.monotonic() + _TIMEOUT)
+        solver.require(*holding)
         return solver
 
     def _step_of(self, action: str) -> InductionSteps:
-        if action not in self._steps:
-            self._steps[action] = self.start.then(self.cluster.ir.action(action))
-        return self._steps[action]
+        return self.start if action == IMPLICATION else self.start.then(action)
 
     def _failing(self, obligation: Obligation) -> Literal:
         steps = self._step_of(obligation.action)
@@ -109,11 +92,11 @@ class StepSearch:
         together = self.circuit.all_of(wishes)
         if together == TRUE:
             return answer
-        found = solver.check(together)
-        if found.verdict == "sat":
+        better = solver.check(together)
+        if better.verdict == "sat":
             solver.require(together)
-            return found
-        if len(wishes) == 1 or found.verdict == "unknown":
+            return better
+        if len(wishes) == 1 or better.verdict == "unknown":
             return answer
         half = len(wishes) // 2
         return self._prefer(solver, self._prefer(solver, answer, wishes[:half]), wishes[half:])
@@ -121,9 +104,8 @@ class StepSearch:
     def _as_at_the_start(self) -> list[Literal]:
         """For each part of the first state, the condition that it has its initial value."""
         initial = self.encoder.domains.state(self.cluster.initial_states()[0])
-        return [
-            x for name, value in self.before.items() for x in self._unchanged(value, initial[name])
-        ]
+        before = self.start.states[0]
+        return [x for name in before for x in self._unchanged(before[name], initial[name])]
 
     def _unchanged(self, value: Value, initial: Value) -> Iterator[Literal]:
         match value, initial:
@@ -132,20 +114,19 @@ class StepSearch:
                     yield from self._unchanged(entry, first)
             case Mask() | Slots(), _:
                 for there, member in self.encoder.algebra.members(value):
-                    yield self.circuit.any_of(
-                        (-there, self.encoder.algebra.contains(initial, member))
-                    )
+                    was_there = self.encoder.algebra.contains(initial, member)
+                    yield self.circuit.any_of((-there, was_there))
             case _:
                 yield self.encoder.algebra.equal(value, initial)
 
     def _confirmed(self, question: Question, assumed: Collection[str], answer: Answer) -> Confirmed:
         domains, action = self.encoder.domains, question.obligation.action
-        state = domains.decode_state(answer, self.before)
+        state = domains.decode_state(answer, self.start.states[0])
         step = next((move.decode(domains, answer) for move in self._step_of(action).moves), None)
-        found = confirm(self.cluster, question, assumed, state, step)
-        if found is None:
+        confirmed = confirm(self.cluster, question, assumed, state, step)
+        if confirmed is None:
             what = f"{action}/{question.obligation.lemma}"
             raise EngineError(
                 f"internal error: CPython does not confirm that {what} fails; please report it"
             )
-        return found
+        return confirmed

@@ -14,7 +14,6 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.model_check.bounded.circuit import Literal
 from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from ionian.model_check.bounded.counterexample import (
     Counterexample,
@@ -43,11 +42,9 @@ from ionian.spec.language import Protocol, Scope, State, ir
 from ionian.spec.language.declarations.scope_sizes import kind_names
 from ionian.spec.language.types import SortType
 
-_SIZES = ((2, 2, 2), (3, 3, 2), (3, 3, 3), (1, 2, 2))
+_SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (3, 3, 2), (3, 3, 3), (1, 2, 2))
 """For each cluster, the number of elements: of each sort with quorums, of other unordered sorts,
-and of ordered sorts.
-
-In the last cluster, one node is a quorum.
+and of ordered sorts. In the last cluster, one node is a quorum.
 """
 SLOTS = 2
 """The maximum number of members of a set that is too large to enumerate."""
@@ -58,36 +55,43 @@ def goal_of(lemma: str) -> str:
     return EVERYTHING_DEFINED if lemma == DEFINED else lemma
 
 
-def sizes_of_clusters(protocol: type[Protocol]) -> list[dict[str, int]]:
-    """The number of elements of each sort, for each small cluster. All switches are on."""
+def sizes_of_clusters(
+    protocol: type[Protocol], many_questions: bool = False
+) -> list[dict[str, int]]:
+    """The scopes in which to search for a counterexample to induction, in this order.
+
+    `why` has thousands of questions, so for `many_questions` a cluster grows in at most one
+    direction, and is first tried with all switches off. `prove` has only a few open obligations.
+    It skips these narrow clusters for the wider ones, and has all switches on.
+    """
     on = {name: 1 for name, _ in protocol.ir.switches}
-    first, *others = (cluster_sizes(protocol, *sizes) | on for sizes in _SIZES)
+    if many_questions:
+        narrow = [_scope(protocol, *sizes) for sizes in _SIZES if sizes.count(3) <= 1]
+        scopes = [scope for off in narrow for scope in (off, off | on)]
+        return [scope for at, scope in enumerate(scopes) if scope not in scopes[:at]]
+    first, *others = (_scope(protocol, *sizes) | on for sizes in _SIZES if sizes.count(3) != 1)
     # A lemma may confuse one kind of quorum with another. That shows only where their sizes differ.
     uneven = (first | {name: 1} for name in kind_names(protocol.ir))
     return [first, *(each for each in uneven if not unmet(protocol(Scope(**each)))), *others]
 
 
-def cluster_sizes(
-    protocol: type[Protocol], voters: int, unordered: int, ordered: int
-) -> dict[str, int]:
+def _scope(protocol: type[Protocol], voters: int, unordered: int, ordered: int) -> dict[str, int]:
     """A scope with these sizes for sorts with quorums, other unordered sorts, and ordered sorts.
 
     It also sets each constant, and has room for each element that the spec names, such as
     `Term(3)` in a witness. The spec would refuse it otherwise.
     """
     voting = ir.sorts_with_quorums(protocol.ir)
-    found = {name: 1 for name, _ in protocol.ir.constants}
+    sizes = {name: 1 for name, _ in protocol.ir.constants}
     for name, sort in protocol.sort_names().items():
-        found[name] = ordered if sort.ordered else voters if sort.name in voting else unordered
+        sizes[name] = ordered if sort.ordered else voters if sort.name in voting else unordered
     options = {sort: name for name, sort in protocol.sort_names().items()}
     for element in protocol.ir.named_elements:
         assert isinstance(element.type, SortType)
-        number = (
-            found[element.name] if isinstance(element, ir.Constant) else int(element.value or 0)
-        )
+        number = sizes[element.name] if isinstance(element, ir.Constant) else element.value or 0
         name = options[element.type]
-        found[name] = max(found[name], number + 1 - element.type.cls.beyond)
-    return found
+        sizes[name] = max(sizes[name], number + 1 - element.type.cls.beyond)
+    return sizes
 
 
 @dataclass(frozen=True)
@@ -131,8 +135,8 @@ class SmallClusters:
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str]) -> None:
         self.protocol, self.without = protocol, without
+        self._clusters = Clusters(protocol, without)
         self._steps: dict[int, InductionSteps] = {}
-        self._failing: dict[int, dict[str, Literal]] = {}
 
     def find(self, obligation: Obligation, seconds: float) -> SmallStep | None:
         """Find a step that violates the lemma, or that is not a step of the abstract protocol.
@@ -141,50 +145,50 @@ class SmallClusters:
         """
         ends = time.monotonic() + seconds
         for number, sizes in enumerate(sizes_of_clusters(self.protocol)):
-            cluster = self.protocol(Scope(**sizes), without=tuple(self.without))
+            cluster = self._clusters.of(sizes, "")
             goal = next((p for p in cluster.ir.properties if p.name == obligation.lemma), None)
             if time.monotonic() > ends or _is_switched_off(cluster, obligation):
                 return None
             if obligation.action == INITIATION:
-                found = _initial(cluster, obligation.lemma)
+                example = _initial(cluster, obligation.lemma)
             elif obligation.action == IMPLICATION:
-                found = _implied(cluster, goal, ends)
+                example = _implied(cluster, goal, ends)
             else:
-                found = self._step(number, cluster, obligation, ends)
-            if found is not None:
-                wider = self._with_third_node(cluster, obligation, found)
-                return wider or SmallStep(sizes, found.to_json())
+                example = self._step(number, cluster, obligation, ends)
+            if example is not None:
+                wider = self._with_third_node(cluster, obligation, example)
+                return wider or SmallStep(sizes, example.to_json())
         return None
 
     def _step(
         self, number: int, cluster: Protocol, obligation: Obligation, ends: float
     ) -> Counterexample | None:
         """Find a step of the action that violates the goal, from a state with all lemmas true."""
-        if number not in self._failing:
+        if number not in self._steps:
             properties, mappings = cluster.ir.safety_properties, cluster.ir.refinements
-            steps = self._steps[number] = InductionSteps(cluster, 1, properties, SLOTS)
+            self._steps[number] = InductionSteps(cluster, 1, properties, SLOTS)
             # Build all goals at once. The numbers of the gates, and so the counterexample, must not
             # depend on the order of queries.
-            goals = [*(p.name for p in properties), DEFINED, *(m.name for m in mappings)]
-            self._failing[number] = {goal: steps.fails(goal_of(goal)) for goal in goals}
-        steps, fails = self._steps[number], self._failing[number][obligation.lemma]
-        wanted = steps.encoder.circuit.both(steps.takes(obligation.action), fails)
-        return steps.find(goal_of(obligation.lemma), wanted, ends)
+            for goal in (*(p.name for p in properties), DEFINED, *(m.name for m in mappings)):
+                self._steps[number].fails(goal_of(goal))
+        steps, goal = self._steps[number], goal_of(obligation.lemma)
+        wanted = steps.encoder.circuit.both(steps.takes(obligation.action), steps.fails(goal))
+        return steps.find(goal, wanted, ends)
 
     def _with_third_node(
-        self, cluster: Protocol, obligation: Obligation, found: Counterexample
+        self, cluster: Protocol, obligation: Obligation, example: Counterexample
     ) -> SmallStep | None:
         """The same counterexample with three nodes, if it is about majorities of two."""
-        if found.explanation is None or obligation.action == INITIATION:
+        if example.explanation is None or obligation.action == INITIATION:
             return None
         invariants = cluster.ir.of_kind("invariant")
-        holding = [p.name for p in invariants if truth(cluster, p, found.states[:1])]
-        small = Confirmed(Question(obligation), cluster, found.states, found.steps)
-        wide = with_third_node(Clusters(self.protocol, self.without), small, holding)
+        holding = [p.name for p in invariants if truth(cluster, p, example.states[:1])]
+        small = Confirmed(Question(obligation), cluster, example.states, example.steps)
+        wide = with_third_node(self._clusters, small, holding)
         if wide is small:
             return None
-        reason = explain_failure(wide.cluster, found.goal, wide.states)
-        shown = Counterexample(found.goal, wide.states, wide.steps, reason)
+        reason = explain_failure(wide.cluster, example.goal, wide.states)
+        shown = Counterexample(example.goal, wide.states, wide.steps, reason)
         return SmallStep(dict(wide.cluster.scope.sizes), shown.to_json())
 
 
@@ -205,9 +209,8 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
     invariants = cluster.ir.of_kind("invariant")
     if goal is not None:
         later = cluster.theorems[cluster.theorems.index(goal.name) :]
-        unrolling = InductionSteps(
-            cluster, 0, [p for p in invariants if p.name not in later], SLOTS
-        )
+        assumed = [prop for prop in invariants if prop.name not in later]
+        unrolling = InductionSteps(cluster, 0, assumed, SLOTS)
         return unrolling.find(goal.name, unrolling.fails(goal.name), ends)
     unrolling = InductionSteps(cluster, 0, (), SLOTS)
     for prop in invariants:
