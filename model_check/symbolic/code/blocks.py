@@ -7,16 +7,19 @@ a conditional expression, a later operand of `and` or `or`, the body of a lambda
 from __future__ import annotations
 
 import ast
+import copy
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
+from weakref import WeakKeyDictionary
 
 from ionian.model_check.symbolic.code.syntax import has
 
 _COMPOUND = (ast.If, ast.For, ast.While, ast.Try, ast.With, ast.Match)
 EXITS = (ast.Return, ast.Raise, ast.Break, ast.Continue)
 Definition = ast.FunctionDef | ast.Lambda
+N = TypeVar("N", bound=ast.AST)
 
 
 class Block(NamedTuple):
@@ -69,9 +72,21 @@ class Marked:
     pieces: dict[Block, Piece]
 
 
+MARKS: WeakKeyDictionary[ast.AST, Mark] = WeakKeyDictionary()
+"""The marks that cannot be statements of the tree. Copy a marked tree only with `copied`."""
+
+
 def mark_of(node: ast.AST) -> Mark | None:
     """The block of an expression that is a branch, or of the omitted `else` of an `if`."""
-    return getattr(node, "mark", None)
+    return MARKS.get(node)
+
+
+def copied(tree: N) -> N:
+    """A deep copy of a tree, with its marks."""
+    new = copy.deepcopy(tree)
+    pairs = zip(ast.walk(tree), ast.walk(new), strict=True)
+    MARKS.update({twin: MARKS[node] for node, twin in pairs if node in MARKS})
+    return new
 
 
 def _is_docstring(statement: ast.stmt) -> bool:
@@ -86,7 +101,7 @@ def mark_blocks(function: Definition, name: str) -> dict[Block, Piece]:
         body = function.body = marker.marked(function.body)
     for node in [inner for each in body for inner in ast.walk(each)]:
         for branch in _branches_of(node):
-            vars(branch)["mark"] = marker.begin(Piece(Kind.EXPRESSION, [branch]), branch)
+            MARKS[branch] = marker.begin(Piece(Kind.EXPRESSION, [branch]), branch)
     return marker.pieces
 
 
@@ -147,5 +162,5 @@ class _Marker:
             return
         if is_last or not isinstance(statement.body[-1], EXITS):  # else the next statement has it
             piece = Piece(Kind.OMITTED_ELSE, [])
-            mark = vars(statement)["mark"] = self.begin(piece, statement)
+            mark = MARKS[statement] = self.begin(piece, statement)
             piece.nodes.append(mark)

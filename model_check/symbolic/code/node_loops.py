@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 import ast
-import copy
 from collections.abc import Collection
 from dataclasses import dataclass
 
+from ionian.model_check.symbolic.code.blocks import copied
 from ionian.model_check.symbolic.code.syntax import assigned, has, needs_its_frame
 
 _METHODS = {"append": "list", "add": "set"}
@@ -35,7 +35,7 @@ class Filling:
         self._is_plain &= not needs_its_frame(*loop.body)
         self._acts = any(map(_is_an_effect, ast.walk(loop)))
         self.may_skip = False
-        self.body = copy.deepcopy(loop.body) if self._is_plain else []
+        self.body = [*map(copied, loop.body)] if self._is_plain else []
         """The body of a function which returns the item in a tuple, or else None."""
         self._end_with_return(self.body, is_last=True)
 
@@ -129,7 +129,7 @@ def after_a_match(search: ast.For) -> list[ast.stmt]:
     """
     *before, last = search.body
     assert isinstance(last, ast.If), "a search ends with its test"
-    *found, leaving = copy.deepcopy(last.body)
+    *found, leaving = map(copied, last.body)
     uses_the_item = _names_within(last.body) & {*assigned(search.target, *before)}
     if uses_the_item or isinstance(leaving, ast.Raise) or has((ast.Break, ast.Continue), *found):
         return []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import weakref
 from dataclasses import dataclass
 from typing import Any
 
@@ -30,13 +31,14 @@ def children(node: object) -> tuple[object, ...]:
 
     Helpers are not entered.
     """
-    found: list[object] = []
+    parts: list[object] = []
     for name in _fields(type(node)):  # type: ignore[arg-type]  # classes are hashable
         value = getattr(node, name)
-        for item in value if isinstance(value, tuple) else (value,):
-            if isinstance(item, _PARTS):
-                found.append(item)
-    return tuple(found)
+        if isinstance(value, _PARTS):
+            parts.append(value)
+        elif isinstance(value, tuple):
+            parts += [item for item in value if isinstance(item, _PARTS)]
+    return tuple(parts)
 
 
 _PARTS = (Expr, Statement, e.Domain, e.Binder)
@@ -47,7 +49,8 @@ def _fields(kind: type) -> tuple[str, ...]:
     """The fields of a class that may hold children."""
     if issubclass(kind, (Type, e.Place, e.Helper, Procedure)):
         return ()
-    names = getattr(kind, "__dataclass_fields__", ())
+    fields = getattr(kind, "__dataclass_fields__", {}).values()
+    names = (field.name for field in fields if field.type not in ("str", "bool", "int"))
     return tuple(name for name in names if name not in ("type", "place", "notes"))
 
 
@@ -56,17 +59,17 @@ def walk(node: object, into_helpers: bool = True) -> list[object]:
 
     By default, this includes the bodies of helpers and procedures.
     """
-    found: list[object] = []
+    visited: list[object] = []
     stack = [node]
     while stack:
         item = stack.pop()
-        found.append(item)
+        visited.append(item)
         stack.extend(children(item))
         if into_helpers and isinstance(item, e.Call):
             stack.append(item.helper.body)
-        if into_helpers and isinstance(item, Perform):
+        elif into_helpers and isinstance(item, Perform):
             stack.extend(item.procedure.body)
-    return found
+    return visited
 
 
 def walk_all(nodes: tuple[object, ...]) -> list[object]:
@@ -76,24 +79,38 @@ def walk_all(nodes: tuple[object, ...]) -> list[object]:
 
 def walk_once(nodes: tuple[object, ...]) -> list[object]:
     """`walk_all` without repetitions. A helper with many calls is entered only once."""
-    found: dict[int, object] = {}
+    visited: dict[int, object] = {}
     stack = [*reversed(nodes)]
     while stack:
         item = stack.pop()
-        if id(item) in found:
+        if id(item) in visited:
             continue
-        found[id(item)] = item
+        visited[id(item)] = item
         stack.extend(children(item))
         if isinstance(item, e.Call):
             stack.append(item.helper.body)
         elif isinstance(item, Perform):
             stack.extend(item.procedure.body)
-    return [*found.values()]
+    return [*visited.values()]
+
+
+_RESULTS: dict[int, dict[Any, Any]] = {}
+
+
+def results_for(node: object) -> dict[Any, Any]:
+    """A dictionary in which to cache results about one node, for as long as the node lives.
+
+    `functools.cache` would hash the node, which takes as long as most analyses of it.
+    """
+    if id(node) not in _RESULTS:
+        _RESULTS[id(node)] = {}
+        weakref.finalize(node, _RESULTS.pop, id(node), None)
+    return _RESULTS[id(node)]
 
 
 def reads(*nodes: object) -> set[str]:
     """The variables that some nodes read, helpers included."""
-    return {node.variable for node in walk_all(nodes) if isinstance(node, e.Read)}
+    return {node.variable for node in walk_once(nodes) if isinstance(node, e.Read)}
 
 
 def written(node: object) -> set[str]:

@@ -58,8 +58,8 @@ def _needs(spec: ir.ProtocolIR, sums: Sums) -> Iterator[tuple[Flow, tuple[object
     # An abstract protocol gets its values from this one, in the same codes.
     for each in (spec, *(vars(mapping.target)["ir"] for mapping in spec.refinements)):
         for action in (each.init, *each.actions):
-            found = explicit(each, action, sums)
-            yield found.flow, found.flow.body, found.roomy
+            rewritten = explicit(each, action, sums)
+            yield rewritten.flow, rewritten.flow.body, rewritten.roomy
     for prop in filter(_has_sums, spec.properties):
         for condition in filter(None, (prop.premise, prop.body)):
             flow = Flow(condition, frozenset())
@@ -69,10 +69,11 @@ def _needs(spec: ir.ProtocolIR, sums: Sums) -> Iterator[tuple[Flow, tuple[object
 
 
 def _has_sums(prop: ir.Property) -> bool:
-    """Each layout and each circuit asks this, so the property keeps the answer."""
-    if "__sums__" not in vars(prop):
-        vars(prop)["__sums__"] = ir.may_leave_scope(prop)
-    return bool(vars(prop)["__sums__"])
+    """Whether a property may exceed a sort. It is cached, because each circuit asks again."""
+    known: dict[str, bool] = ir.results_for(prop)
+    if "has sums" not in known:
+        known["has sums"] = ir.may_leave_scope(prop)
+    return known["has sums"]
 
 
 class _Excess:

@@ -40,25 +40,23 @@ class Explicit:
     @functools.cached_property
     def exceeding(self) -> dict[str, Sorts]:
         """For each variable, the sorts that the step may exceed in its values or keys."""
-        found = dict(self.flow.stored)
+        exceeded = dict(self.flow.stored)
         for statement, _ in continued(self.flow.body):
             for use in lookups(self.flow, statement):
-                known = found.get(use.variable, frozenset())
-                found[use.variable] = known.union(*map(self.flow.exceeds, use.keys))
-        return {name: sorts for name, sorts in found.items() if name}
+                known = exceeded.get(use.variable, frozenset())
+                exceeded[use.variable] = known.union(*map(self.flow.exceeds, use.keys))
+        return {name: sorts for name, sorts in exceeded.items() if name}
 
 
 def explicit(protocol: ir.ProtocolIR, action: ir.Action, sums: Sums = Sums.COUNTED) -> Explicit:
     """An action of a protocol, or its `init`, for one kind of engine."""
     history = frozenset(v.name for v in protocol.variables if v.kind == "history")
-    # The hash of an action takes as long as this work, so the action itself keeps the results.
-    known: dict[object, Explicit] = vars(action).setdefault("__explicit__", {})
+    known: dict[object, Explicit] = ir.results_for(action)
     if (history, sums) not in known:
         if ir.may_leave_scope(action):
-            found = _Rewriting(Flow(action, history), sums).whole(protocol)
+            known[history, sums] = _Rewriting(Flow(action, history), sums).whole(protocol)
         else:
-            found = Explicit(action.body, Flow(TRUE, history), {}, frozenset())
-        known[history, sums] = found
+            known[history, sums] = Explicit(action.body, Flow(TRUE, history), {}, frozenset())
     return known[history, sums]
 
 
@@ -106,15 +104,15 @@ class _Rewriting(Capping):
         return known[type_]
 
     def _block(self, body: Block) -> Block:
-        found: list[ir.Statement] = []
+        block: list[ir.Statement] = []
         for position, s in enumerate(body):
-            found += self._before(s)
+            block += self._before(s)
             if isinstance(s, ir.Let) and self.exceeds(s.value):
-                return (*found, *self._with_companions(s, body[position + 1 :]))
+                return (*block, *self._with_companions(s, body[position + 1 :]))
             if isinstance(s, ir.Insert) and self.exceeds(s.element):
-                found += self._further_elements(body[position + 1 :])
-            found += self._statement(s)
-        return tuple(found)
+                block += self._further_elements(body[position + 1 :])
+            block += self._statement(s)
+        return tuple(block)
 
     def _further_elements(self, rest: Block) -> Iterator[ir.Statement]:
         for s in rest:
