@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -11,11 +11,9 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.liveness import cycles
-from ionian.model_check.shared.running.evaluation import attempts
-from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.fairness import Fairness, moves_from
 from ionian.model_check.shared.running.lassos import instances
-from ionian.spec.language import Protocol, State
-from ionian.spec.language.errors import LeavesScope
+from ionian.spec.language import Protocol, State, Step
 
 Numbers = npt.NDArray[np.signedinteger[Any]]
 OUTSIDE = -1
@@ -54,26 +52,39 @@ class Graph:
         return len(self.truth)
 
 
+@dataclass(frozen=True, eq=False, slots=True)
+class Edge:
+    """A step between two numbered states."""
+
+    source: int
+    step: Step
+    target: int
+
+
+def breadth_first(protocol: Protocol, states: list[State]) -> Iterator[list[Edge]]:
+    """The steps from each of the states in turn. The list grows by each new state."""
+    numbers = {state: number for number, state in enumerate(states)}
+    for source, state in enumerate(states):
+        edges = []
+        for move in moves_from(protocol, state):
+            target = OUTSIDE if move.after is None else numbers.setdefault(move.after, len(numbers))
+            if move.after is not None and target == len(states):
+                states.append(move.after)
+            edges.append(Edge(source, move.step, target))
+        yield edges
+
+
 def interpreted_graph(
     protocol: Protocol, fairness: Fairness, limit_time: Callable[[], None] = lambda: None
 ) -> Graph:
     """The graph, made by CPython."""
-    numbers: dict[State, int] = {}
-    for state in protocol.initial_states():
-        numbers.setdefault(state, len(numbers))
-    states, starts = list(numbers), len(numbers)
-    edges: list[tuple[int, int, int]] = []
-    # The list grows while it is read.
-    for source, state in enumerate(states):
+    states = protocol.initial_states()
+    starts, edges = len(states), list[tuple[int, int, int]]()
+    for steps in breadth_first(protocol, states):
         limit_time()
-        for step, then in attempts(protocol, state):
-            if isinstance(then, State) and then != state:
-                if then not in numbers:
-                    numbers[then] = len(states)
-                    states.append(then)
-                edges.append((source, numbers[then], fairness.of(step)))
-            elif isinstance(then, LeavesScope) and fairness.of(step) >= 0:
-                edges.append((source, OUTSIDE, fairness.of(step)))
+        for edge in steps:
+            if (label := fairness.of(edge.step)) >= 0 or edge.target != OUTSIDE:
+                edges.append((edge.source, edge.target, label))
     columns = instances(protocol, *temporal(protocol))
     truth = np.array(
         [[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states],

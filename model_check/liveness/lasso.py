@@ -7,12 +7,11 @@ from __future__ import annotations
 
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.liveness.search import Path
-from ionian.model_check.shared.running.evaluation import attempts, successors
-from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.running.fairness import Fairness, moves_from
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol, State, Step
-from ionian.spec.language.errors import LeavesScope
 
 
 def replay(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> Trace:
@@ -32,21 +31,16 @@ def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> T
     steps: list[tuple[Step, State]] = []
     for edge in path.steps:
         target, label = int(graph.targets[edge]), int(graph.labels[edge])
-        found = next(
-            (
-                (s, a)
-                for s, a in successors(protocol, state)
-                if a != state and fairness.of(s) == label and graph.is_state(target, a)
-            ),
-            None,
-        )
-        if found is None:
+        for step, after in successors(protocol, state):
+            if after != state and fairness.of(step) == label and graph.is_state(target, after):
+                break
+        else:
             raise EngineError(
                 f"internal error: step {len(steps) + 1} of a lasso is not enabled under CPython; "
                 "please report it with the command"
             )
-        steps.append(found)
-        state = found[1]
+        steps.append((step, after))
+        state = after
     return Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
 
 
@@ -54,21 +48,14 @@ def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:
     """The fairness conditions that a lasso does not meet."""
     assert trace.loop is not None
     taken = {number for step, _ in trace.steps[trace.loop :] for number in fairness.met_by(step)}
-    possible = []
-    for state in trace.states[trace.loop :]:
-        moving = (
-            step
-            for step, after in attempts(protocol, state)
-            if isinstance(after, LeavesScope) or (isinstance(after, State) and after != state)
-        )
-        possible.append({number for step in moving for number in fairness.met_by(step)})
-    found = []
+    possible = [
+        {number for move in moves_from(protocol, state) for number in fairness.met_by(move.step)}
+        for state in trace.states[trace.loop :]
+    ]
+    missed = []
     for number, name in enumerate(fairness.names):
-        here = [number in those for those in possible]
-        if (
-            number not in fairness.ignored
-            and number not in taken
-            and (any(here) if fairness.strong[number] else all(here))
-        ):
-            found.append(name)
-    return found
+        is_enabled = [number in here for here in possible]
+        is_due = any(is_enabled) if fairness.strong[number] else all(is_enabled)
+        if is_due and number not in taken and number not in fairness.ignored:
+            missed.append(name)
+    return missed

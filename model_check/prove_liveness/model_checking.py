@@ -3,8 +3,9 @@
 A theorem is false if a run can start, and then loop fairly without the goal or a forbidden step.
 Which steps are fair or forbidden depends on the state and on the theorem's parameters. So CPython
 lists the states once, and labels the steps anew for each choice of the parameters.
-`../liveness/search.py` finds the components with fair loops. This module builds a lasso through
-the first of them, and `semantics.py` confirms it.
+`../liveness/` does the listing, and finds the components with fair loops. The lasso through the
+first of them makes a round trip from its entry for each fairness condition that it still neglects.
+`semantics.py` confirms it.
 """
 
 from __future__ import annotations
@@ -19,7 +20,7 @@ from typing import Any
 import networkx as nx
 import numpy as np
 
-from ionian.model_check.liveness.graph import OUTSIDE, Numbers, graph_of
+from ionian.model_check.liveness.graph import OUTSIDE, Edge, Numbers, breadth_first, graph_of
 from ionian.model_check.liveness.search import Mask, Search
 from ionian.model_check.prove_liveness.cross_check import FairRuns, sample_fair_runs
 from ionian.model_check.prove_liveness.parsing import selected
@@ -28,7 +29,6 @@ from ionian.model_check.prove_liveness.semantics import (
     Instance,
     Lasso,
     instances,
-    moves_from,
     neglected,
     with_all_history,
     with_all_variables,
@@ -44,7 +44,7 @@ from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objecti
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
 from ionian.model_check.shared.verdicts.verdict import BaseResult, EngineError, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
-from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import HistoryOverflow
 
 MAX_STATES = 10_000
@@ -85,15 +85,15 @@ class Checked(BaseResult):
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the verdict does not cover."""
         protocol, spec = self.protocol, type(self.protocol)
-        found = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
+        caveats = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
         if self.lasso is None:
-            found += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
-            found += (
+            caveats += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
+            caveats += (
                 replace(c, routine=True) for c in unchecked_runs(protocol.ir, self.left_scope)
             )
             lasting = (prop.name for prop in protocol.ir.of_kind("eventually_always"))
-            found += not_covered("skipped", "safety", *lasting)
-        return tuple(found)
+            caveats += not_covered("skipped", "safety", *lasting)
+        return tuple(caveats)
 
     def _grounds(self) -> Grounds:
         checked = tuple(name for name, each in self.found.items() if each.started)
@@ -144,21 +144,14 @@ def check_theorems(
         for theorem in itertools.takewhile(lambda _: result.lasso is None, result.theorems):
             show(f"checking the fair runs of {theorem.name}")
             if result.is_complete:
-                found = _all_runs(graph, theorem)
-                result.found[theorem.name] = found.with_trace(partial(with_all_history, [protocol]))
+                runs = _all_runs(graph, theorem)
+                result.found[theorem.name] = runs.with_trace(partial(with_all_history, [protocol]))
             else:
                 result.found[theorem.name] = sample_fair_runs([protocol], theorem, _SAMPLED_RUNS)
     except KeyboardInterrupt:
         result.stopped = "interrupted"
     result.seconds = time.perf_counter() - began
     return result
-
-
-@dataclass(frozen=True, eq=False, slots=True)
-class _Edge:
-    source: int
-    step: Step
-    target: int
 
 
 class _Graph:
@@ -168,24 +161,17 @@ class _Graph:
         self.protocol = protocol
         with guarded(protocol, "init", None):
             self.states: list[State] = protocol.initial_states()
-        self.edges: list[list[_Edge]] = []
-        self.found_by: dict[int, _Edge] = {}
-        numbers = {state: number for number, state in enumerate(self.states)}
+        self.edges: list[list[Edge]] = []
+        self.starts, steps = len(self.states), breadth_first(protocol, self.states)
         while len(self.edges) < len(self.states) <= max_states:
-            source, edges = len(self.edges), []
-            for move in moves_from(protocol, self.states[source]):
-                after = move.after
-                target = OUTSIDE if after is None else numbers.setdefault(after, len(numbers))
-                edges.append(_Edge(source, move.step, target))
-                if after is not None and target == len(self.states):
-                    self.states.append(after)
-                    self.found_by[target] = edges[-1]
-            self.edges.append(edges)
+            self.edges.append(next(steps))
 
-    def path_to(self, state: int) -> list[_Edge]:
+    def path_to(self, state: int) -> list[Edge]:
+        """A shortest run to a state. The first edge into a state is the one that found it."""
+        found_by = {edge.target: edge for edges in self.edges[::-1] for edge in edges[::-1]}
         path = []
-        while state in self.found_by:
-            path.append(self.found_by[state])
+        while state >= self.starts:
+            path.append(found_by[state])
             state = path[-1].source
         return path[::-1]
 
@@ -224,13 +210,11 @@ class _Runs:
 
     def __init__(self, graph: _Graph, instance: Instance) -> None:
         self.graph, self.instance, states = graph, instance, graph.states
-        self.starts = [
-            n for n, s in enumerate(states) if instance.starts(s, n not in graph.found_by)
-        ]
+        self.starts = [n for n, s in enumerate(states) if instance.starts(s, n < graph.starts)]
         self.waiting: nx.DiGraph[int] = nx.DiGraph()
         self.waiting.add_nodes_from(self.starts)
-        self.allowed: set[_Edge] = set()
-        self.fairness_of: dict[_Edge, list[FairnessCondition]] = {}
+        self.allowed: set[Edge] = set()
+        self.fairness_of: dict[Edge, list[FairnessCondition]] = {}
         unseen = list(self.starts)
         while unseen:
             for edge in graph.edges[unseen.pop()]:
@@ -238,8 +222,9 @@ class _Runs:
                 self.fairness_of[edge] = instance.fairness_of(state, edge.step)
                 if edge.target == OUTSIDE or not instance.allows(state, edge.step):
                     if self.fairness_of[edge] and edge.target != OUTSIDE:
-                        found = f"the step {edge.step} is both fair and forbidden"
-                        raise instance.theorem.stated.place.error(f"{found}; narrow one assumption")
+                        problem = f"the step {edge.step} is both fair and forbidden"
+                        place = instance.theorem.stated.place
+                        raise place.error(f"{problem}; narrow one assumption")
                 elif not (is_new and instance.is_reached(states[edge.target])):
                     unseen += [edge.target] * is_new
                     self.allowed.add(edge)
@@ -277,9 +262,9 @@ class _Runs:
             return found
         raise EngineError(f"internal error: a lasso does not refute `{name}`; please report it")
 
-    def _loop(self, entry: int, component: set[int]) -> list[_Edge]:
+    def _loop(self, entry: int, component: set[int]) -> list[Edge]:
         """Add a round trip for each fairness condition that the loop still violates."""
-        inside, loop = self.waiting.subgraph(component), list[_Edge]()
+        inside, loop = self.waiting.subgraph(component), list[Edge]()
         edges = (edge for state in sorted(component) for edge in self.graph.edges[state])
         inner = [edge for edge in edges if edge in self.allowed and edge.target in component]
         while True:
@@ -299,6 +284,6 @@ class _Runs:
             loop += self._path(inside, edge.target, entry)
 
     @staticmethod
-    def _path(graph: nx.Graph[int], source: int, target: int) -> list[_Edge]:
+    def _path(graph: nx.Graph[int], source: int, target: int) -> list[Edge]:
         states = nx.shortest_path(graph, source, target)
         return [graph.edges[pair]["edge"] for pair in itertools.pairwise(states)]

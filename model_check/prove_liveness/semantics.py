@@ -6,15 +6,15 @@ All of this calls the methods of the class, and shares no formula with the proof
 from __future__ import annotations
 
 import itertools
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from ionian.model_check.prove_liveness.theorems import Steps, Theorem, of_step
-from ionian.model_check.shared.running.evaluation import attempts, guarded
+from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.running.fairness import moves_from
 from ionian.model_check.shared.running.history import unread_history, with_history, without_history
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol, Scope, State, Step
-from ionian.spec.language.errors import LeavesScope
 from ionian.spec.language.execution.action_arguments import values_in
 from ionian.spec.language.protocol import with_variables_of
 from ionian.spec.language.values import show
@@ -37,23 +37,6 @@ class Lasso:
     trace: Trace
     start: int
     given: dict[str, str]
-
-
-@dataclass(frozen=True)
-class Move:
-    """A step that changes the state. `after` is None if it would leave the scope."""
-
-    step: Step
-    after: State | None
-
-
-def moves_from(protocol: Protocol, state: State) -> Iterator[Move]:
-    """The steps that count as possible for fairness."""
-    for step, after in attempts(protocol, state):
-        if isinstance(after, LeavesScope):
-            yield Move(step, None)
-        elif isinstance(after, State) and after != state:
-            yield Move(step, after)
 
 
 def with_all_variables(protocol: Protocol) -> Protocol:
@@ -145,19 +128,16 @@ class Instance:
             if self.selects(part, state, step)
         ]
 
+    def _possible(self, state: State) -> set[FairnessCondition]:
+        moves = moves_from(self.protocol, state)
+        return {condition for move in moves for condition in self.fairness_of(state, move.step)}
+
     def refutation(self, trace: Trace, start: int) -> Lasso | None:
         """The lasso, if a run with a loop meets all assumptions and never reaches the goal."""
         assert trace.loop is not None and start <= trace.loop
         states = trace.states
         taken = [(state, step) for state, (step, _) in zip(states, trace.steps, strict=False)]
-        possible = [
-            {
-                d
-                for move in moves_from(self.protocol, state)
-                for d in self.fairness_of(state, move.step)
-            }
-            for state in states[trace.loop :]
-        ]
+        possible = [self._possible(state) for state in states[trace.loop :]]
         done = {condition for each in taken[trace.loop :] for condition in self.fairness_of(*each)}
         refutes = (
             states[trace.loop] == states[-1]

@@ -379,7 +379,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "ledger_text=hints_text read_hints=read_liveness_hints",
         "former.progress_ledger": "ledger_of",
     },
-    "model_check.prove_liveness.semantics": {"": "Duty=FairnessCondition"},
+    "model_check.prove_liveness.semantics": {
+        "": "Duty=FairnessCondition",
+        "model_check.shared.running.fairness": "Move",
+    },
     "model_check.shared.explaining.columns": {"": "Lanes=Columns"},
     "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
     "model_check.shared.running.scope_bounds": {"": "unjudged_runs=unchecked_runs"},

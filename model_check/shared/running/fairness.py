@@ -15,13 +15,31 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
-from ionian.spec.language import Protocol, SpecError, Step, ir
-from ionian.spec.language.errors import nearest_or
+from ionian.model_check.shared.running.evaluation import attempts
+from ionian.spec.language import Protocol, SpecError, State, Step, ir
+from ionian.spec.language.errors import LeavesScope, nearest_or
 from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.types import Type, elements_of
 from ionian.spec.language.values import show, sort_key
 
 _FORMS = 'write "action", "action(parameter)" or "one_action or another"'
+
+
+@dataclass(frozen=True)
+class Move:
+    """A step that changes the state. `after` is None if it would leave the scope."""
+
+    step: Step
+    after: State | None
+
+
+def moves_from(protocol: Protocol, state: State) -> Iterator[Move]:
+    """The steps that count as possible for fairness."""
+    for step, after in attempts(protocol, state):
+        if isinstance(after, LeavesScope):
+            yield Move(step, None)
+        elif isinstance(after, State) and after != state:
+            yield Move(step, after)
 
 
 @dataclass(frozen=True)
