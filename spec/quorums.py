@@ -8,7 +8,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable
 
-from ionian.spec.language.declarations.counted_quorums import majorities, of_size
+from ionian.spec.language.declarations.quorum_kinds import majorities, of_size
 from ionian.spec.language.errors import ScopeError
 from ionian.spec.language.values.context import QuorumSystem
 

@@ -56,9 +56,8 @@ def _find_lasso(
     """Complete an outcome with the lasso of the first property that has one."""
     protocol, applied = fairness.protocol, set[str]()
     search = Search(graph, fairness.strong, [met - fairness.ignored for met in fairness.conditions])
-    for instance, truth in zip(
-        instances(protocol, *temporal(protocol)), graph.truth.T, strict=True
-    ):
+    columns = instances(protocol, *temporal(protocol))
+    for instance, truth in zip(columns, graph.truth.T, strict=True):
         prop, premise = instance.property, truth & 2 != 0
         if prop.premise is None or premise.any():
             applied.add(prop.name)
@@ -69,11 +68,7 @@ def _find_lasso(
             elif search.ends_of_scope and outcome.unjudged is None:
                 path = search.unjudged(prop.kind, truth & 1 != 0, premise)
                 assert path is not None
-                outcome.unjudged = replace(
-                    taken(protocol, fairness, graph, path), violates=prop.name
-                )
-    outcome.temporal, outcome.endless_ends, outcome.vacuous = (
-        names,
-        search.ends_of_scope,
-        tuple(n for n in names if n not in applied),
-    )
+                trace = taken(protocol, fairness, graph, path)
+                outcome.unjudged = replace(trace, violates=prop.name)
+    outcome.temporal, outcome.endless_ends = names, search.ends_of_scope
+    outcome.vacuous = tuple(name for name in names if name not in applied)

@@ -60,6 +60,7 @@ class Search:
         for mask, bits in zip(self.possible_beyond, self.bits, strict=True):
             np.bitwise_or.at(mask, graph.limits[:, 0], bits[graph.limits[:, 1] + 1])
         self.room = [np.zeros(graph.size, np.int64) for _ in range(6)]
+        self.is_initial = np.arange(graph.size) < graph.starts
         self._ends = np.zeros(graph.size, np.bool_)
 
     @property
@@ -77,9 +78,7 @@ class Search:
             return self._lasso(everywhere, everywhere, ~holds)
         if kind == "infinitely_often":
             return self._lasso(~holds, ~holds, everywhere)
-        seeds = ~holds & (
-            np.arange(self.graph.size) < self.graph.starts if kind == "eventually" else premise
-        )
+        seeds = ~holds & (self.is_initial if kind == "eventually" else premise)
         return self._lasso(seeds, self._reached(seeds, ~holds), everywhere)
 
     def unjudged(self, kind: str, holds: Mask, premise: Mask) -> Path | None:
@@ -98,16 +97,12 @@ class Search:
             return None
         path = self._path(seeds, region, inside)
         seed = int(self.graph.sources[path[0]]) if path else int(np.flatnonzero(seeds & inside)[0])
-        start = self._path(
-            np.arange(self.graph.size) < self.graph.starts, np.ones_like(seeds), self._only(seed)
-        )
-        path = [*start, *path]
+        path = [*self._path(self.is_initial, np.ones_like(seeds), self._only(seed)), *path]
         entry = int(self.graph.targets[path[-1]]) if path else seed
         before, loop = self._loop(entry, inside, needed)
         steps = (*path, *before, *loop)
-        return Path(
-            int(self.graph.sources[steps[0]]) if steps else entry, steps, len(path) + len(before)
-        )
+        start = int(self.graph.sources[steps[0]]) if steps else entry
+        return Path(start, steps, len(path) + len(before))
 
     # --- components
 
@@ -139,16 +134,13 @@ class Search:
         All other states get -1.
         """
         component, *others = self.room
-        found, before = np.full(self.graph.size, -1, np.int64), 0
+        fair, before = np.full(self.graph.size, -1, np.int64), 0
         while region.any():
             count = self.graph.code.components(
                 self.first, self.graph.targets, region, component, *others
             )
-            alive, split, avoided = (
-                np.zeros(count, np.bool_),
-                np.zeros(count, np.bool_),
-                np.zeros_like(region),
-            )
+            alive, split = np.zeros(count, np.bool_), np.zeros(count, np.bool_)
+            avoided = np.zeros_like(region)
             alive[component[region & needed]] = True
             for mask, bits, strong in zip(possible, self.bits, self.strong, strict=True):
                 taken, _ = self._joined(self._conditions(bits, component), component, count)
@@ -157,14 +149,14 @@ class Search:
                 split |= sometimes & ~taken & strong != 0
                 avoided |= mask & (~taken & strong)[component] != 0
             good = region & (alive & ~split)[component]
-            found[good] = before + component[good]
+            fair[good] = before + component[good]
             region, before = region & (alive & split)[component] & ~avoided, before + count
-        return found
+        return fair
 
     def _conditions(self, bits: Numbers, component: Numbers) -> Numbers:
-        graph, found = self.graph, np.empty(self.graph.size, np.int64)
-        graph.code.conditions(self.first, graph.targets, graph.labels, bits, component, found)
-        return found
+        graph, masks = self.graph, np.empty(self.graph.size, np.int64)
+        graph.code.conditions(self.first, graph.targets, graph.labels, bits, component, masks)
+        return masks
 
     def _joined(self, masks: Numbers, component: Numbers, count: int) -> tuple[Numbers, Numbers]:
         some, every = np.zeros(count, np.int64), np.full(count, -1, np.int64)
@@ -181,8 +173,8 @@ class Search:
     def _reached(self, seeds: Mask, allowed: Mask) -> Mask:
         """The states that can be reached from some seeds through allowed ones."""
         self._nearest(seeds, allowed, np.zeros_like(seeds))
-        found: Mask = self.room[1] != -1
-        return found
+        reached: Mask = self.room[1] != -1
+        return reached
 
     def _nearest(self, seeds: Mask, allowed: Mask, goal: Mask) -> int:
         queue, parent, *_ = self.room

@@ -79,11 +79,6 @@ def for_all(binders: tuple[ir.Binder, ...], body: ir.Expr) -> ir.Expr:
     return ir.Quantifier(type=BOOL, operator="all", binders=binders, body=body) if binders else body
 
 
-def compare(left: ir.Expr, operator: str, right: ir.Expr) -> ir.Expr:
-    """A comparison."""
-    return ir.Compare(type=BOOL, operator=operator, left=left, right=right)
-
-
 def value_of(binder: ir.Binder) -> ir.Expr:
     """The name that a binder binds."""
     return ir.Name(type=binder.type, name=binder.name)

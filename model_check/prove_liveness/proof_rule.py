@@ -31,7 +31,6 @@ from ionian.model_check.prove_liveness.claims import (
     all_of,
     any_of,
     call,
-    compare,
     for_all,
     is_offered,
     no,
@@ -48,6 +47,7 @@ from ionian.model_check.prove_liveness.theorems import (
     of_step,
 )
 from ionian.spec.language import ir
+from ionian.spec.language.scope_bounds.conditions import compare
 from ionian.spec.language.types import BOOL, SetType
 
 Claims = Iterator[Claim]
@@ -225,7 +225,7 @@ class _StageClaims:
 
     def _fits(self, helpful: Help, each: Sequence[str] = (), after: bool = False) -> ir.Expr:
         """The condition that the proof names these arguments for a helpful step."""
-        renamed, parts = {}, []
+        renamed, parts = {}, list[ir.Expr]()
         for name, binder in self._arguments(helpful, each).items():
             renamed[of_step(name)] = binder.name
             namesake = ir.Binder(name, binder.type, ir.SortDomain(binder.type))

@@ -12,7 +12,6 @@ from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
 from ionian.spec.language import ir as tree
-from ionian.spec.language.declarations.counted_quorums import majorities
 from ionian.spec.language.declarations.omissions import without_parts
 from ionian.spec.language.declarations.optional_parts import (
     not_taken_over,
@@ -20,6 +19,7 @@ from ionian.spec.language.declarations.optional_parts import (
     sizes_of_parts,
 )
 from ionian.spec.language.declarations.plain_bases import avoid_clashes
+from ionian.spec.language.declarations.quorum_kinds import majorities
 from ionian.spec.language.declarations.scope_lists import ScopeListAlias, ThoroughScope
 from ionian.spec.language.declarations.scope_sizes import (
     add_quorum_kinds,

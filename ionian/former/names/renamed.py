@@ -357,6 +357,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.infer_lemmas.candidates.filtering": {
         "": "Sifting=Filtered sift=filter_candidates"
     },
+    "model_check.infer_lemmas.language.formulas": {
+        "spec.language.scope_bounds.conditions": "compare"
+    },
     "model_check.infer_lemmas.lemmas": {"": "draft_of_texts=draft_of_source"},
     "model_check.infer_lemmas.scopes.bit_slices": {"": "Lanes=BitSlices"},
     "model_check.liveness.check": {"model_check.explore.common.temporal": "wanted"},
@@ -368,6 +371,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.prove.proof": {"model_check.prove.result": "*"},
     "model_check.prove_liveness.cross_check": {"": "Played=FairRuns play=sample_fair_runs"},
+    "model_check.prove_liveness.claims": {"spec.language.scope_bounds.conditions": "compare"},
     "model_check.prove_liveness.model_checking": {"": "check_progress=check_theorems"},
     "model_check.prove_liveness.proof": {
         "": (

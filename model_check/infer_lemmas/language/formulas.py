@@ -19,11 +19,6 @@ def parameter(number: int, sort: Type) -> ir.Name:
     return ir.Name(type=sort, name=f"${number}")
 
 
-def compare(left: ir.Expr, operator: str, right: ir.Expr) -> ir.Expr:
-    """A comparison."""
-    return ir.Compare(type=BOOL, operator=operator, left=left, right=right)
-
-
 def is_there(option: ir.Expr) -> ir.Expr:
     """`option is not None`."""
     return ir.Not(type=BOOL, operand=ir.IsNone(type=BOOL, option=option))
@@ -49,9 +44,7 @@ def negated(expr: ir.Expr) -> ir.Expr:
             return operand
         case ir.Junction(operator=operator, operands=operands):
             return joined("or" if operator == "and" else "and", [negated(o) for o in operands])
-        case ir.Compare(operator="==" | "!="):
-            return replace(expr, operator=_OPPOSITE[expr.operator])
-        case ir.Compare(left=ir.Expr(type=SortType())):
+        case ir.Compare(operator="==" | "!=") | ir.Compare(left=ir.Expr(type=SortType())):
             return replace(expr, operator=_OPPOSITE[expr.operator])
         case _:
             return ir.Not(type=BOOL, operand=expr)
@@ -92,5 +85,5 @@ def substituted(node: T, values: Mapping[str, ir.Expr]) -> T:
 
 def names_in(node: object) -> list[str]:
     """The names that a node reads, bound ones included."""
-    found = ir.walk(node, into_helpers=False)
-    return list(dict.fromkeys(n.name for n in reversed(found) if isinstance(n, ir.Name)))
+    nodes = ir.walk(node, into_helpers=False)
+    return list(dict.fromkeys(n.name for n in reversed(nodes) if isinstance(n, ir.Name)))

@@ -8,7 +8,6 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
 from ionian.model_check.infer_lemmas.language.formulas import (
-    compare,
     for_a_quorum,
     is_there,
     joined,
@@ -18,6 +17,7 @@ from ionian.model_check.infer_lemmas.language.formulas import (
     substituted,
 )
 from ionian.spec.language import ir
+from ionian.spec.language.scope_bounds.conditions import compare
 from ionian.spec.language.types import (
     BOOL,
     BoolType,
@@ -196,7 +196,7 @@ def _about_members(term: _Term, record: RecordType) -> Iterator[Predicate]:
     fields = [ir.Field(type=type_, record=member, name=name) for name, type_ in record.fields]
     plain = [field for field in fields if not _has_collection(field.type)]
 
-    def some(conditions: list[ir.Expr], sorts: Sorts) -> Predicate:
+    def some(conditions: Sequence[ir.Expr], sorts: Sorts) -> Predicate:
         body = quantified("any", [binder], joined("and", conditions))
         return term.predicate(body, sorts, Kind.RELATION)
 

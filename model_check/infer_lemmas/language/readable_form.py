@@ -11,7 +11,6 @@ from dataclasses import dataclass, field, replace
 
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Witness
 from ionian.model_check.infer_lemmas.language.formulas import (
-    compare,
     is_there,
     joined,
     names_in,
@@ -23,6 +22,7 @@ from ionian.model_check.infer_lemmas.language.formulas import (
 )
 from ionian.model_check.infer_lemmas.language.predicates import MEMBER, Kind
 from ionian.spec.language import ir
+from ionian.spec.language.scope_bounds.conditions import compare
 from ionian.spec.language.types import BOOL, RecordType, Type
 
 

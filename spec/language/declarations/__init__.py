@@ -5,8 +5,7 @@
 - `annotations.py`: the types of variables, fields and parameters.
 - `tables.py`: the rows of fixed tables, and the keys that they lack in a scope.
 - `channels.py`: the faults of channels.
-- `counted_quorums.py`: majorities, and quorums of a given size.
-- `quorum_kinds.py`: kinds of quorum, which of them intersect, and their sizes in a scope.
+- `quorum_kinds.py`: majorities, kinds of quorum, which of them intersect, and their sizes.
 - `configurations.py`: records that name the voters.
 - `switches.py`: parts that a scope turns on.
 - `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses can ignore.

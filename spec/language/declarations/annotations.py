@@ -18,6 +18,7 @@ from ionian.spec.language.source import Source, class_text, module_tree, top_lev
 from ionian.spec.language.types import (
     BOOL,
     INT,
+    BoolType,
     EnumType,
     KeyType,
     MapType,
@@ -42,7 +43,13 @@ _INSTEAD = {
     set: "Set[T]",
     frozenset: "Set[T]",
 }
-_EXAMPLES = {Sort: "Node", Ordered: "Term", Position: "Index"}
+_NUMBER = (
+    "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, "
+    "use `Constant`"
+)
+_STRING = "declare an enumeration, or `class Value(Sort)`; the scope sets how many elements it has"
+_UNBOUNDED = {int: _NUMBER, float: _NUMBER, str: _STRING}
+_EXAMPLES: dict[type, str] = {Sort: "Node", Ordered: "Term", Position: "Index"}
 
 _KINDS: dict[Any, str] = {values.Volatile: "volatile", values.History: "history"}
 _FAULTS: dict[Any, str] = {
@@ -78,15 +85,11 @@ def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str,
         faults.add(head)
         node = node.slice
     if isinstance(node, ast.Subscript) and _resolve(source, node.value) is values.Channels:
-        return (
-            kind,
-            _channels(source, node),
-            tuple(name for mark, name in _FAULTS.items() if mark in faults),
-        )
+        names = tuple(name for mark, name in _FAULTS.items() if mark in faults)
+        return kind, _channels(source, node), names
     if faults:
-        source.error(
-            node, f"only channels have faults, got `{ast.unparse(node)}`", f"write {_CHANNELS}"
-        )
+        problem = f"only channels have faults, got `{ast.unparse(node)}`"
+        source.error(node, problem, f"write {_CHANNELS}")
     return kind, read_type(source, node), ()
 
 
@@ -108,11 +111,8 @@ def read_type(source: Source, node: ast.expr) -> Type:
         ):
             return _option(source, of)
         case ast.BinOp(op=ast.BitOr()):
-            _refuse(
-                source,
-                node,
-                "declare a variable for each kind, or one @record with an enumeration for its kind",
-            )
+            one_record = "one @record with an enumeration for its kind"
+            _refuse(source, node, f"declare a variable for each kind, or {one_record}")
         case ast.Subscript(value=head, slice=argument):
             return _generic(source, node, _resolve(source, head), argument)
         case ast.Name() | ast.Attribute():
@@ -140,12 +140,12 @@ def _aliased(source: Source, node: ast.expr) -> ast.expr:
         return _aliased(source, _quoted(source, node, node.value))
     if not isinstance(node, ast.Name) or not typing.get_args(source.names.get(node.id)):
         return node
-    values_ = [
+    assigned = [
         line.value
         for line in top_level(module_tree(source.file))
         if isinstance(line, ast.Assign | ast.AnnAssign) and stored_names(line) == [node.id]
     ]
-    match values_:
+    match assigned:
         case [ast.Subscript() | ast.BinOp() as written]:
             return written
     return node
@@ -161,18 +161,18 @@ def _tuple(source: Source, node: ast.Subscript, read: Callable[[Source, ast.expr
 
 
 def _refuse(source: Source, node: ast.AST, instead: str = _WRITE) -> NoReturn:
-    source.error(node, f"`{ast.unparse(node)}` is not a type that a spec can use", instead)
+    source.refuse(node, "is not a type that a spec can use", instead)
 
 
 def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
     """The expression in a quoted annotation. All its nodes get the location of the string."""
     try:
-        found = ast.parse(text, mode="eval").body
+        tree = ast.parse(text, mode="eval").body
     except SyntaxError:
         source.error(node, f"`{text}` is not a type that a spec can use", _WRITE)
-    for part in ast.walk(found):
+    for part in ast.walk(tree):
         ast.copy_location(part, node)
-    return found
+    return tree
 
 
 def _part(source: Source, node: ast.expr) -> Type:
@@ -180,15 +180,13 @@ def _part(source: Source, node: ast.expr) -> Type:
 
     A set is allowed there only if each possible member can have a bit of its own.
     """
-    found = read_type(source, node)
-    if isinstance(found, SetType) and not (
-        isinstance(found.of, (SortType, EnumType)) or found.of == BOOL
-    ):
+    type_ = read_type(source, node)
+    if isinstance(type_, SetType) and not isinstance(type_.of, SortType | EnumType | BoolType):
         instead = "such a set must be a variable, or the value type of a map"
-        if keys := _fields_as_keys(found.of):
-            instead = f"write Map[{keys}, bool], which says whether each {found.of} is a member"
-        source.error(node, f"`{found}` is inside another type", instead)
-    return found
+        if keys := _fields_as_keys(type_.of):
+            instead = f"write Map[{keys}, bool], which says whether each {type_.of} is a member"
+        source.error(node, f"`{type_}` is inside another type", instead)
+    return type_
 
 
 def _fields_as_keys(type_: Type) -> str:
@@ -203,17 +201,17 @@ def _fields_as_keys(type_: Type) -> str:
 
 def _member(source: Source, node: ast.expr) -> Type:
     """The type of a set's members."""
-    found = _part(source, node)
-    if isinstance(found, OptionType):
-        source.error(node, f"a set cannot hold None, as `{found}` can", f"write Set[{found.of}]")
-    return found
+    type_ = _part(source, node)
+    if isinstance(type_, OptionType):
+        source.error(node, f"a set cannot hold None, as `{type_}` can", f"write Set[{type_.of}]")
+    return type_
 
 
 def _option(source: Source, node: ast.expr) -> Type:
-    found = _part(source, node)
-    if isinstance(found, OptionType):
-        source.error(node, f"`Option[{found}]` is an Option of an Option", f"write {found}")
-    return OptionType(found)
+    type_ = _part(source, node)
+    if isinstance(type_, OptionType):
+        source.error(node, f"`Option[{type_}]` is an Option of an Option", f"write {type_}")
+    return OptionType(type_)
 
 
 def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr) -> Type:
@@ -227,11 +225,8 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
     if head in (values.Seq, values.Window) and len(parts) == 2:
         index = read_type(source, parts[0])
         if not (isinstance(index, SortType) and index.position):
-            source.error(
-                parts[0],
-                f"`{index}` cannot be the index of a sequence",
-                "declare `class Index(Position)` and write Seq[Index, T]",
-            )
+            instead = "declare `class Index(Position)` and write Seq[Index, T]"
+            source.error(parts[0], f"`{index}` cannot be the index of a sequence", instead)
         of = _part(source, parts[1])
         return SeqType(index, of) if head is values.Seq else WindowType(index, of)
     if head in (dict, values.Map) and len(parts) == 2:
@@ -244,12 +239,9 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
 def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
     node = _aliased(source, node)
     parts = [node]
-    if (
-        isinstance(node, ast.Subscript)
-        and isinstance(node.slice, ast.Tuple)
-        and _resolve(source, node.value) is tuple
-    ):
-        parts = node.slice.elts
+    match node:
+        case ast.Subscript(head, ast.Tuple(several)) if _resolve(source, head) is tuple:
+            parts = several
     keys = []
     for part in parts:
         key = read_type(source, part)
@@ -257,9 +249,8 @@ def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
             instead = "write Map[Node, T], or Map[tuple[Node, Node], T] for two keys"
             if fields := _fields_as_keys(key):
                 instead = f"use its fields as keys: Map[{fields}, T]"
-            source.error(
-                part, f"the key of a map must be a sort or an enumeration, got `{key}`", instead
-            )
+            problem = f"the key of a map must be a sort or an enumeration, got `{key}`"
+            source.error(part, problem, instead)
         keys.append(key)
     return tuple(keys)
 
@@ -271,22 +262,15 @@ def _resolve(source: Source, node: ast.expr) -> Any:
                 return source.names[name]
             if isinstance(getattr(builtins, name, None), type):
                 return getattr(builtins, name)
-            source.error(
-                node,
-                f"unknown name `{name}`",
-                nearest_or(name, source.names, "define or import it above the protocol"),
-            )
+            instead = nearest_or(name, source.names, "define or import it above the protocol")
         case ast.Attribute(value=value, attr=attr):
             owner = _resolve(source, value)
             if hasattr(owner, attr):
                 return getattr(owner, attr)
-            source.error(
-                node,
-                f"unknown name `{ast.unparse(node)}`",
-                nearest_or(attr, dir(owner), "check its spelling"),
-            )
+            instead = nearest_or(attr, dir(owner), "check its spelling")
         case _:
             _refuse(source, node)
+    source.error(node, f"unknown name `{ast.unparse(node)}`", instead)
 
 
 def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
@@ -295,56 +279,36 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
         return BOOL
     if members := members_of_kind(cls):
         return SetType(SortType(members))
-    if cls in (int, float):
-        source.error(
-            node,
-            f"`{cls.__name__}` has no bound",
-            "declare `class Term(Ordered)` and write its elements as Term(0); for a fixed number, "
-            "use `Constant`",
-        )
-    if cls is str:
-        source.error(
-            node,
-            "`str` has no bound",
-            "declare an enumeration, or `class Value(Sort)`; "
-            "the scope sets how many elements it has",
-        )
+    if cls in _UNBOUNDED:
+        source.error(node, f"`{cls.__name__}` has no bound", _UNBOUNDED[cls])
     if cls in _INSTEAD:
         _refuse(source, node, f"use {_INSTEAD[cls]}")
-    if isinstance(cls, type) and issubclass(cls, (Sort, Ordered)):
-        if cls in (Sort, Ordered, Position):
-            source.error(
-                node,
-                f"`{cls.__name__}` is the base class of sorts, not a sort",
-                f"declare your own: `class {_EXAMPLES[cls]}({cls.__name__})`",
-            )
+    if not isinstance(cls, type):
+        _refuse(source, node)
+    name = cls.__name__
+    if cls in _EXAMPLES:
+        instead = f"declare your own: `class {_EXAMPLES[cls]}({name})`"
+        source.error(node, f"`{name}` is the base class of sorts, not a sort", instead)
+    if issubclass(cls, (Sort, Ordered)):
         return SortType(cls)
-    if isinstance(cls, type) and issubclass(cls, enum.Enum):
+    if issubclass(cls, enum.Enum):
         if not cls.__members__:
-            source.error(
-                node, f"the enumeration `{cls.__name__}` has no members", "add at least one"
-            )
+            source.error(node, f"the enumeration `{name}` has no members", "add at least one")
         if len(cls.__members__) != len(cls):
-            source.error(
-                node,
-                f"two members of the enumeration `{cls.__name__}` have the same value",
-                "give each member its own",
-            )
-        return EnumType(cls.__name__, tuple(cls.__members__), cls)
-    if isinstance(cls, type) and dataclasses.is_dataclass(cls):
+            problem = f"two members of the enumeration `{name}` have the same value"
+            source.error(node, problem, "give each member its own")
+        return EnumType(name, tuple(cls.__members__), cls)
+    if dataclasses.is_dataclass(cls):
         if cls in _open:
-            source.error(
-                node,
-                f"the record `{cls.__name__}` contains itself",
-                "use an element of a sort to refer to another record",
-            )
+            instead = "use an element of a sort to refer to another record"
+            source.error(node, f"the record `{name}` contains itself", instead)
         _open.append(cls)
         try:
             return _read_record(cls)
         finally:
             _open.pop()
-    if isinstance(cls, type) and vars(cls).get("__annotations__") and not hasattr(cls, "init"):
-        _refuse(source, node, f"decorate `{cls.__name__}` with @record, and give it no base class")
+    if vars(cls).get("__annotations__") and not hasattr(cls, "init"):
+        _refuse(source, node, f"decorate `{name}` with @record, and give it no base class")
     _refuse(source, node)
 
 
@@ -358,19 +322,13 @@ def _read_record(cls: type) -> RecordType:
     source, tree = text.source, text.tree
     frozen = getattr(cls, "__dataclass_params__").frozen  # noqa: B009  # unknown to type checkers
     if not frozen or any(dataclasses.is_dataclass(base) for base in cls.__mro__[1:]):
-        source.error(
-            tree,
-            f"`{cls.__name__}` is a dataclass, not a record",
-            "decorate it with @record alone, and give it no base class",
-        )
+        instead = "decorate it with @record alone, and give it no base class"
+        source.error(tree, f"`{cls.__name__}` is a dataclass, not a record", instead)
     fields: list[tuple[str, Type]] = []
     for item in tree.body:
         if isinstance(item, ast.AnnAssign) and isinstance(item.target, ast.Name):
             fields.append((item.target.id, _part(source, item.annotation)))
     if not fields:
-        source.error(
-            tree,
-            f"the record `{cls.__name__}` has no fields",
-            "add one, or use a bool or an enumeration instead",
-        )
+        instead = "add one, or use a bool or an enumeration instead"
+        source.error(tree, f"the record `{cls.__name__}` has no fields", instead)
     return RecordType(cls.__name__, tuple(fields), cls)

@@ -39,27 +39,16 @@ def _check(source: Source, tree: ast.FunctionDef, decorator: ast.expr, text: str
     try:
         parts = _parse(text)
     except SyntaxError as error:
-        source.error(
-            decorator,
-            f"the caption of `{tree.name}` is not the text of an f-string: {error.msg}",
-            _INSTEAD,
-        )
+        problem = f"the caption of `{tree.name}` is not the text of an f-string: {error.msg}"
+        source.error(decorator, problem, _INSTEAD)
     named = [n for n in ast.walk(parts) if isinstance(n, ast.Name)]
     arguments = [a.arg for a in tree.args.args]
-    known = {
-        *arguments,
-        *source.names,
-        *vars(builtins),
-        *(n.id for n in named if isinstance(n.ctx, ast.Store)),
-    }
-    for name in named:
-        if name.id not in known:
-            own = ", ".join(arguments)
-            source.error(
-                decorator,
-                f"the caption of `{tree.name}` uses the unknown name `{name.id}`",
-                f"its arguments are {own}{did_you_mean(name.id, arguments)}",
-            )
+    bound = {name.id for name in named if isinstance(name.ctx, ast.Store)}
+    known = {*arguments, *source.names, *vars(builtins), *bound}
+    for name in (name.id for name in named if name.id not in known):
+        problem = f"the caption of `{tree.name}` uses the unknown name `{name}`"
+        instead = f"its arguments are {', '.join(arguments)}{did_you_mean(name, arguments)}"
+        source.error(decorator, problem, instead)
 
 
 @functools.lru_cache(maxsize=256)
@@ -76,11 +65,11 @@ def _compiled(part: ast.expr) -> CodeType:
 
 def write_caption(text: str, names: Mapping[str, Any]) -> str:
     """A caption with its parts filled in, each as a reader of the protocol would write it."""
-    found = []
+    pieces = []
     for part in _parse(text).values:
         if isinstance(part, ast.FormattedValue):
             value = eval(_compiled(part.value), dict(names))
-            found.append(value if isinstance(value, str) else show(value))
+            pieces.append(value if isinstance(value, str) else show(value))
         else:
-            found.append(ast.literal_eval(part))
-    return "".join(found)
+            pieces.append(ast.literal_eval(part))
+    return "".join(pieces)

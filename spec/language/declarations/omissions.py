@@ -10,7 +10,7 @@ from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.optional_parts import not_taken_over, parts_of
-from ionian.spec.language.declarations.switches import without_switches
+from ionian.spec.language.declarations.switches import rules_in, without_switches
 from ionian.spec.language.errors import nearest_or
 from ionian.spec.language.introspection.functions import Definition
 from ionian.spec.language.introspection.parse_record import reading_of
@@ -36,8 +36,8 @@ def _dropped_methods(
         _check_known(owner, attribute, name, known)
         # A step that was written after the list would vanish, and no verdict would cover it.
         if issubclass(methods[name].owner or object, owner):
-            found = f"`{name}` is in `{attribute}` of {owner.__name__}, so it would never run"
-            raise methods[name].place.error(f"{found}; rename it, or remove it from that list")
+            problem = f"`{name}` is in `{attribute}` of {owner.__name__}, so it would never run"
+            raise methods[name].place.error(f"{problem}; rename it, or remove it from that list")
     return names
 
 
@@ -49,34 +49,35 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
         _check_known(owner, "dropped_switches", name, switches)
     for name in parts_of(cls):
         if name not in switches:
-            found = f"a scope in `optional_parts` begins with `{name}`, which is not a switch"
-            raise class_text(cls).place_of("optional_parts").error(f"{found}; put the switch first")
+            problem = f"a scope in `optional_parts` begins with `{name}`, which is not a switch"
+            place = class_text(cls).place_of("optional_parts")
+            raise place.error(f"{problem}; put the switch first")
     for name in not_taken_over(cls):
         if name in cls.__annotations__:
-            found = f"`{name}` is an optional part of a base class"
-            raise class_text(cls).place_of(name).error(f"{found}; choose another name")
+            problem = f"`{name}` is an optional part of a base class"
+            raise class_text(cls).place_of(name).error(f"{problem}; choose another name")
     return without_parts(protocol, (*names, *not_taken_over(cls)))
 
 
 def rules_left_behind(cls: type) -> dict[str, list[ClassText]]:
     """The rules of the optional parts that a class does not inherit, with the bases that do."""
-    found: dict[str, list[ClassText]] = {}
+    left: dict[str, list[ClassText]] = {}
     names = not_taken_over(cls)
     for base in cls.__mro__[1:] if names else ():
         if vars(base).get("optional_parts") and "__reading__" in vars(base):
             whole = reading_of(base).ir
-            for rule in _rules_in(whole) - _rules_in(without_switches(whole, names)):
-                found.setdefault(rule, []).append(class_text(base))
-    return found
+            for rule in rules_in(whole) - rules_in(without_switches(whole, names)):
+                left.setdefault(rule, []).append(class_text(base))
+    return left
 
 
 def without_parts(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
     """The IR without some switches, and without their rules."""
     if not names:
         return protocol
-    found = without_switches(protocol, names)
-    gone = _rules_in(protocol) - _rules_in(found)
-    return replace(found, rules=tuple(rule for rule in found.rules if rule[0] not in gone))
+    rest = without_switches(protocol, names)
+    gone = rules_in(protocol) - rules_in(rest)
+    return replace(rest, rules=tuple(rule for rule in rest.rules if rule[0] not in gone))
 
 
 def _declared(cls: type, attribute: str) -> tuple[type, tuple[str, ...]]:
@@ -98,10 +99,5 @@ def _check_known(owner: type, attribute: str, name: str, known: list[str]) -> No
     if name not in known:
         kinds = attribute.removeprefix("dropped_")
         instead = nearest_or(name, known, "remove it")
-        found = f"`{attribute}` names `{name}`, which is not among the {kinds}"
-        raise class_text(owner).place_of(attribute).error(f"{found}; {instead}")
-
-
-def _rules_in(protocol: ir.ProtocolIR) -> set[str]:
-    nodes = ir.walk_all((protocol.init, *protocol.actions))
-    return {node.rule for node in nodes if isinstance(node, ir.Require | ir.InForce)}
+        problem = f"`{attribute}` names `{name}`, which is not among the {kinds}"
+        raise class_text(owner).place_of(attribute).error(f"{problem}; {instead}")

@@ -1,13 +1,16 @@
 """Kinds of quorum: `class Electing(Quorum[Node])`, and which of them intersect.
 
 A proof knows about a kind only what `meeting_quorums` says. A search needs actual sets: there, a
-kind's quorums are all sets of one size, which the scope may give.
+kind's quorums are all sets of one size, which the scope may give. A sort's own quorums are
+its majorities, unless the user chooses another system from `spec/quorums.py`.
 """
 
 from __future__ import annotations
 
 import ast
+import itertools
 from collections.abc import Mapping, Sequence
+from functools import cache
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_type
@@ -15,6 +18,7 @@ from ionian.spec.language.errors import ScopeError
 from ionian.spec.language.source import Source, class_text
 from ionian.spec.language.types import SortType
 from ionian.spec.language.values import Ordered, Sort
+from ionian.spec.language.values.context import QuorumSystem
 from ionian.spec.language.values.functions import members_of_kind
 
 _EXAMPLE = "meeting_quorums = ((Electing, Choosing),)"
@@ -51,17 +55,17 @@ class DeclaredQuorums:
 
     def _meetings(self, groups: object, place: ir.Place) -> tuple[ir.Meeting, ...]:
         if not isinstance(groups, tuple) or not all(isinstance(g, tuple) and g[1:] for g in groups):
-            found = "`meeting_quorums` must list groups of two or more kinds"
-            raise place.error(f"{found}; write {_EXAMPLE}")
+            problem = "`meeting_quorums` must list groups of two or more kinds"
+            raise place.error(f"{problem}; write {_EXAMPLE}")
         meetings = []
         for group in groups:
             domains = tuple(filter(None, map(self.domain_of, group)))
             if len(domains) < len(group) or len({domain.sort for domain in domains}) > 1:
-                found = "each group in `meeting_quorums` needs kinds of quorum of one sort"
-                raise place.error(f"{found}; declare each as `class Electing(Quorum[Node])`")
+                problem = "each group in `meeting_quorums` needs kinds of quorum of one sort"
+                raise place.error(f"{problem}; declare each as `class Electing(Quorum[Node])`")
             if not any(domain.kind for domain in domains):
-                found = f"only two quorums of {domains[0].sort} are sure to intersect"
-                raise place.error(f"{found}; declare a kind: `class Fast(Quorum[Node])`")
+                problem = f"only two quorums of {domains[0].sort} are sure to intersect"
+                raise place.error(f"{problem}; declare a kind: `class Fast(Quorum[Node])`")
             meetings.append(domains)
         return tuple(meetings)
 
@@ -79,18 +83,30 @@ class DeclaredQuorums:
 
     def domain(self, source: Source, node: ast.expr) -> ir.QuorumDomain:
         """The quorums that a name denotes."""
-        found = self.domain_of(named_by(source, node))
-        if found is None:
+        domain = self.domain_of(named_by(source, node))
+        if domain is None:
             read_type(source, node)  # has a better message for an unknown name
             instead = "name a Sort such as Node, or an Ordered sort without `zero=True`"
-            source.error(node, f"`{ast.unparse(node)}` has no quorums", instead)
-        return found
+            source.refuse(node, "has no quorums", instead)
+        return domain
 
 
 def named_by(source: Source, node: ast.expr) -> object:
     """The value of a name, which an annotation may put in quotes."""
     value = source.value_of(node)
     return source.names.get(value) if isinstance(value, str) else value
+
+
+@cache
+def majorities(size: int) -> tuple[frozenset[int], ...]:
+    """All sets of just over half the members."""
+    return tuple(frozenset(c) for c in itertools.combinations(range(size), size // 2 + 1))
+
+
+@cache
+def of_size(count: int) -> QuorumSystem:
+    """All sets of a given size."""
+    return cache(lambda size: tuple(map(frozenset, itertools.combinations(range(size), count))))
 
 
 def quorum_sizes(
@@ -106,8 +122,8 @@ def quorum_sizes(
         if kind.cls not in given:
             free.append(kind.cls)
         if not 1 <= sizes.setdefault(kind.cls, most) <= most:
-            found = f"a quorum of {kind.name} cannot have {given[kind.cls]} of {most} members"
-            raise ScopeError(f"{found}; give it a size from 1 to {most}")
+            problem = f"a quorum of {kind.name} cannot have {given[kind.cls]} of {most} members"
+            raise ScopeError(f"{problem}; give it a size from 1 to {most}")
     while free:
         cls = free.pop(0)
         smaller = sizes | {cls: sizes[cls] - 1}

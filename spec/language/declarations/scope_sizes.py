@@ -6,8 +6,7 @@ import re
 from typing import TYPE_CHECKING
 
 from ionian.spec.language import ir as tree
-from ionian.spec.language.declarations.counted_quorums import majorities, of_size
-from ionian.spec.language.declarations.quorum_kinds import quorum_sizes
+from ionian.spec.language.declarations.quorum_kinds import majorities, of_size, quorum_sizes
 from ionian.spec.language.declarations.tables import missing_key
 from ionian.spec.language.errors import (
     ScopeError,

@@ -49,43 +49,42 @@ def init_with(protocol: ir.ProtocolIR, on: Collection[str]) -> ir.Action:
 def at_switches(constants: Mapping[str, int], expr: ir.Expr) -> ir.Expr:
     """An expression from outside a protocol's IR, at a scope. A dropped switch is off."""
     values = {n.name: bool(constants.get(n.name)) for n in ir.walk(expr) if is_switch(n)}
-    found: ir.Expr = _Setter(values).visit(expr)
-    return found
+    switched: ir.Expr = _Setter(values).visit(expr)
+    return switched
 
 
 def without_switches(protocol: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
     """The IR in which these switches are permanently off. The others stay switches."""
-    found = _with_values(protocol, dict.fromkeys(names, False))
-    return replace(found, switches=tuple(item for item in found.switches if item[0] not in names))
+    rest = _with_values(protocol, dict.fromkeys(names, False))
+    return replace(rest, switches=tuple(item for item in rest.switches if item[0] not in names))
 
 
 def _with_values(protocol: ir.ProtocolIR, values: Mapping[str, bool]) -> ir.ProtocolIR:
     setter = _Setter(values)
-    found = replace(
+    new = replace(
         protocol,
         init=setter.visit(protocol.init),
         actions=tuple(a for a in setter.visit(protocol.actions) if not setter.forbids(a)),
         properties=tuple(p for p in setter.visit(protocol.properties) if not setter.empties(p)),
         refinements=setter.visit(protocol.refinements),
     )
-    unused = _variables_in(protocol) - _variables_in(found)
+    unused = _variables_in(protocol) - _variables_in(new)
     # `init` loses only its plain assignments. A variable that it sets in another way stays.
-    unused -= {
-        name for s in found.init.body if not isinstance(s, ir.Store) for name in ir.written(s)
-    }
-    init = replace(found.init, body=tuple(s for s in found.init.body if not ir.written(s) & unused))
-    variables = tuple(v for v in found.variables if v.name not in unused)
-    return replace(found, init=init, variables=variables)
+    unused -= {name for s in new.init.body if not isinstance(s, ir.Store) for name in ir.written(s)}
+    init = replace(new.init, body=tuple(s for s in new.init.body if not ir.written(s) & unused))
+    variables = tuple(v for v in new.variables if v.name not in unused)
+    return replace(new, init=init, variables=variables)
 
 
 def switches_for(protocol: ir.ProtocolIR, rule: str, scope: Scope) -> dict[str, int]:
     """The fewest switches that a scope must flip, so that some step uses a rule."""
+    return switches_until(protocol, scope, lambda switched: rule in rules_in(switched))
 
-    def meets_rule(found: ir.ProtocolIR) -> bool:
-        nodes = ir.walk_all((found.init, *found.actions))
-        return any(isinstance(n, ir.Require | ir.InForce) and n.rule == rule for n in nodes)
 
-    return switches_until(protocol, scope, meets_rule)
+def rules_in(protocol: ir.ProtocolIR) -> set[str]:
+    """The rules that some step of a protocol uses."""
+    nodes = ir.walk_once((protocol.init, *protocol.actions))
+    return {node.rule for node in nodes if isinstance(node, ir.Require | ir.InForce)}
 
 
 def switches_until(

@@ -27,11 +27,10 @@ from ionian.spec.language.parsing.expressions.names import Names
 from ionian.spec.language.parsing.expressions.operators import REFERENCE, Operators
 from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
 from ionian.spec.language.parsing.idioms import closures
-from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import Stores
-from ionian.spec.language.parsing.statements.bodies import Statements
-from ionian.spec.language.parsing.statements.helper_bodies import HelperBody
+from ionian.spec.language.parsing.statements.bodies import HelperBody, Statements
 from ionian.spec.language.parsing.statements.inherited import Inherited
 from ionian.spec.language.parsing.statements.local_names import Assigned, LocalNames
 from ionian.spec.language.parsing.tuples import rebuilt

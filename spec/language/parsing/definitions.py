@@ -51,6 +51,7 @@ class Definitions:
         self.functions: dict[FunctionType, Definition] = {}
         """The helpers outside the class."""
         self.numbers: dict[str, object] = {}
+        """The attributes of the class that the spec reads: numbers, and other fixed values."""
         self.rules: dict[str, str] = {}
         self.rules_of_parts: dict[str, str] = {}
         """The rules of the optional parts that the class does not inherit. They come last."""
@@ -66,6 +67,7 @@ class Definitions:
         self.signatures: dict[str, dict[str, Type]] = {}
         """The parameters of each helper as they are written, before any tuple is split."""
         self.texts: dict[str, Definition] = {}
+        """The source of each helper, by its name in the IR."""
         self.errors: list[SpecError] = []
         """What the language refuses.
 

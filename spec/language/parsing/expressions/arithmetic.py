@@ -20,7 +20,7 @@ from ionian.spec.language.parsing.expressions.coercions import as_number, coerce
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, number
 from ionian.spec.language.parsing.expressions.operators import size_of
 from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
-from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.scope_bounds.conditions import choice, negated, where
 from ionian.spec.language.types import (
     BOOL,
@@ -59,7 +59,10 @@ class Arithmetic(Part):
             return ir.Concat(type=rest.type, left=front, right=rest)
         left = empty_sequence(self.parser, node.left, expected) or self.parser.value(node.left)
         if isinstance(left.type, SeqType) and isinstance(node.op, ast.Add):
-            return self._joined(node, left, left.type)
+            if isinstance(node.right, ast.List | ast.Tuple):
+                return self.sequences.appended(left, node.right)
+            rest = self.parser.parse(node.right, left.type)
+            return ir.Concat(type=left.type, left=left, right=rest)
         if left.type != INT and not is_ordered(left.type):
             return self._set_operation(node, expected)
         operator = _ARITHMETIC[type(node.op)]
@@ -106,13 +109,6 @@ class Arithmetic(Part):
         elif type_ == BOOL and type(node.op) in of_bools:
             instead = f"write {ast.unparse(of_bools[type(node.op)])}"
         self.source.refuse(node, "is not allowed in a spec", instead)
-
-    def _joined(self, node: ast.BinOp, left: ir.Expr, type_: SeqType) -> ir.Expr:
-        """The concatenation of two sequences."""
-        if isinstance(node.right, ast.List | ast.Tuple):
-            return self.sequences.appended(left, node.right)
-        right = self.parser.parse(node.right, type_)
-        return ir.Concat(type=type_, left=left, right=right)
 
     def unary(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:
         """`not x` or `-x`."""

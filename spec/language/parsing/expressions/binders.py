@@ -15,7 +15,7 @@ from ionian.spec.language.parsing.environment import Environment, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.names import entry_of, unpacked
-from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.parsing.sharing.notes import Iterated, Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.rewriting.conversions import Site

@@ -32,7 +32,7 @@ from ionian.spec.language.parsing.expressions.usage import (
     usage_of,
     usage_of_method,
 )
-from ionian.spec.language.parsing.idioms.calls import simplified, with_defaults
+from ionian.spec.language.parsing.idioms.rewrites import simplified, with_defaults
 from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed

@@ -11,7 +11,7 @@ from typing import NoReturn
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import unwrapped
 from ionian.spec.language.parsing.context import Parser
-from ionian.spec.language.parsing.idioms.calls import with_defaults
+from ionian.spec.language.parsing.idioms.rewrites import with_defaults
 from ionian.spec.language.parsing.signatures import check_arguments
 from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
 from ionian.spec.language.source import Source

@@ -11,7 +11,7 @@ from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.environment import Known, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number, coerce, common_type
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, number
-from ionian.spec.language.parsing.idioms.operands import as_choice
+from ionian.spec.language.parsing.idioms.rewrites import as_choice
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Branch

@@ -1,6 +1,5 @@
 """Parses the Python idioms whose meaning depends on types. `../../rewriting/` has the others.
 
-- `calls.py`, `operands.py`, `changes.py`: rewrite an idiom as simpler Python, which the parser
-  reads and CPython then runs.
+- `rewrites.py`: rewrites an idiom as simpler Python, which the parser reads and CPython then runs.
 - `closures.py`: translates an inner function directly into the IR, so CPython runs it as written.
 """

@@ -75,7 +75,7 @@ class Iterated(ir.Note):
 
 @dataclass(frozen=True)
 class OneNewEntry(ir.Note):
-    """This map is `{**old, key: value}` (`idioms/operands.py`)."""
+    """This map is `{**old, key: value}` (`idioms/rewrites.py`)."""
 
 
 @dataclass(frozen=True, eq=False)

@@ -1,8 +1,7 @@
 """Parses the bodies of methods. Start at `bodies.py`.
 
-- `bodies.py`: blocks, guards and calls, including `send` and `receive`.
+- `bodies.py`: blocks, guards and calls, with `send` and `receive`; a helper as one expression.
 - `local_names.py`, `assignments.py`: assignments to local names, and to variables.
 - `loops.py`, `loop_splitting.py`: `for`.
 - `inherited.py`: `super()`, and what a subclass may add to an action.
-- `helper_bodies.py`: turns a helper or a property into one expression.
 """

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any, NamedTuple
 
 from ionian.spec.language import ir
@@ -13,7 +14,7 @@ from ionian.spec.language.parsing.context import Part
 from ionian.spec.language.parsing.environment import after
 from ionian.spec.language.parsing.expressions.arithmetic import SET_OPERATORS
 from ionian.spec.language.parsing.expressions.names import map_keys, unpacked, variable_read
-from ionian.spec.language.parsing.idioms.changes import as_assignment
+from ionian.spec.language.parsing.idioms.rewrites import as_assignment
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.local_names import LocalNames
 from ionian.spec.language.parsing.tuples import parts, tuple_of
@@ -217,14 +218,11 @@ class Stores(Part):
             elements = [self.parser.kept(e, type_.of) for e in node.value.elts]
             # One by one, unless a later element or key would see what an earlier one has changed.
             if len(elements) == 1 or variable not in ir.reads(*keys, *elements):
-                return [
-                    ir.Insert(
-                        variable=variable, keys=keys, element=e, is_further=i > 0, place=place
-                    )
-                    if operator == "|"
-                    else ir.Remove(variable=variable, keys=keys, element=e, place=place)
-                    for i, e in enumerate(elements)
-                ]
+                if operator == "-":
+                    remove = partial(ir.Remove, variable=variable, keys=keys, place=place)
+                    return [remove(element=e) for e in elements]
+                insert = partial(ir.Insert, variable=variable, keys=keys, place=place)
+                return [insert(element=e, is_further=i > 0) for i, e in enumerate(elements)]
         current = ir.Read(type=type_, variable=variable, keys=keys, place=place)
         other = self.parser.parse(node.value, type_)
         new = ir.SetOperation(type=type_, operator=operator, left=current, right=other, place=place)

@@ -1,10 +1,11 @@
-"""Parses blocks, guards and calls, including `send` and `receive`, and hands on all other lines."""
+"""Parses the body of a method: into statements for an action, and into one value for a helper."""
 
 from __future__ import annotations
 
 import ast
 from collections.abc import Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from typing import NoReturn
 
 from ionian.spec.language import ir, values
@@ -21,21 +22,29 @@ from ionian.spec.language.parsing.expressions.operators import REFERENCE
 from ionian.spec.language.parsing.expressions.sequences import end_of
 from ionian.spec.language.parsing.expressions.usage import has_method, other_form
 from ionian.spec.language.parsing.idioms import closures
-from ionian.spec.language.parsing.idioms.changes import as_assignment
+from ionian.spec.language.parsing.idioms.rewrites import as_assignment
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.statements.assignments import Stores
 from ionian.spec.language.parsing.statements.inherited import Inherited
 from ionian.spec.language.parsing.statements.local_names import LocalNames, names_set_by
-from ionian.spec.language.parsing.statements.loops import parse_loop
+from ionian.spec.language.parsing.statements.loops import loop_binders, parse_loop
 from ionian.spec.language.rewriting.conversions import Site
-from ionian.spec.language.rewriting.desugaring import free_names, stored_names, with_rest
+from ionian.spec.language.rewriting.desugaring import (
+    always_returns,
+    free_names,
+    stored_names,
+    with_rest,
+    without_jumps,
+)
+from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.rewriting.templates import expression
-from ionian.spec.language.scope_bounds.conditions import assertion, compare
-from ionian.spec.language.types import BOOL, MapType, SeqType, SetType, are_channels
+from ionian.spec.language.scope_bounds.conditions import assertion, choice, compare, exists
+from ionian.spec.language.source import without_docstring
+from ionian.spec.language.types import BOOL, MapType, SeqType, SetType, Type, are_channels
 
 
 class Statements(Part):
-    """Turns the statements of one definition into IR."""
+    """Turns blocks, guards and calls into IR, and hands all other lines to their parts."""
 
     binders: Binders
     local_names: LocalNames
@@ -239,6 +248,81 @@ class Statements(Part):
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
         condition = self.parser.condition(call.args[0])
         return ir.Require(condition=condition, rule=name, place=self.source.place(call))
+
+
+class HelperBody(Part):
+    """Parses statements that return a value of the expected type.
+
+    The result of a property `is_tested`, like the condition of an `if`.
+    """
+
+    statements: Statements
+    expected: Type | None
+    whole: ast.AST
+    is_tested: bool
+
+    def value(self, nodes: list[ast.stmt]) -> ir.Expr:
+        """The value that some statements return."""
+        parser, error = self.parser, self.source.error
+        nodes = [node for node in without_docstring(nodes) if not isinstance(node, ast.Pass)]
+        if not nodes:
+            problem = "a method that returns a value must end with `return` in every branch"
+            error(self.whole, problem, "add `return ...`")
+        node, rest = nodes[0], nodes[1:]
+        match node:
+            case ast.Return(value=ast.expr() as value):
+                if rest:
+                    error(rest[0], "this line comes after `return` and never runs", "remove it")
+                if self.is_tested:
+                    return parser.condition(value)
+                return parser.kept(value, self.expected)
+            case _ if closures.define(parser, node):
+                return self.value(rest)
+            case ast.Assert():
+                return parser.after_evaluating([self.statements.asserted(node)], self.value(rest))
+            case _ if self.statements.local_names.only_sets_names(node):
+                lets = [let for let in parser.statements([node]) if isinstance(let, ir.Let)]
+                return ir.below(lets, self.value(rest))
+            case ast.If():
+                return self._choice(node, rest)
+            case ast.For():
+                return self._search(node, rest)
+        line = ast.unparse(node).splitlines()[0]
+        problem = f"`{line}` is not allowed in a method that returns a value"
+        error(node, problem, "use only local names, `if` and `return`")
+
+    def _choice(self, node: ast.If, rest: list[ast.stmt]) -> ir.Expr:
+        test = self.statements.branch_condition(node.test)
+
+        def branch(body: list[ast.stmt], outcome: bool) -> ir.Expr:
+            with self.env.inner(shown(test, outcome)):
+                return self.value(body if not rest or always_returns(body) else body + rest)
+
+        then, otherwise = branch(node.body, True), branch(node.orelse, False)
+        return choice(test, then, otherwise, self.source.place(node))
+
+    def _search(self, node: ast.For, rest: list[ast.stmt]) -> ir.Expr:
+        """A loop that returns a constant as soon as it finds something. That is an `any`."""
+        parser, loop = self.parser, copy_tree(node)
+        returns = [part for part in ast.walk(loop) if isinstance(part, ast.Return)]
+        results = set(map(ast.unparse, returns))
+        with parser.env.inner():
+            binders = loop_binders(self.statements.binders, node)
+            if len(results) != 1 or not isinstance(returns[0].value, ast.Constant):
+                problem = "a `for` in a method that returns a value can only return one constant"
+                instead = "use a set comprehension, or sum, min, max or first with a `for` inside"
+                self.source.error(node, problem, instead)
+            for part in returns:
+                part.value = ast.Constant(True)
+            body = without_jumps(loop.body, ast.Continue)
+            if not always_returns(body):
+                body = [*body, ast.Return(ast.Constant(False))]
+            finds = replace(self, expected=BOOL).value(body)
+        place = self.source.place(node)
+        # Each `return` may need a conversion of its own.
+        written = [part for part in ast.walk(node) if isinstance(part, ast.Return)]
+        then, *_ = [self.value([part]) for part in written]
+        return choice(exists(binders, finds, place), then, self.value(rest), place)
 
 
 def _passes_name_on(choice: ast.If, rest: list[ast.stmt]) -> bool:

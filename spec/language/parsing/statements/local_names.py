@@ -19,7 +19,7 @@ from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.comparisons import listed_as
 from ionian.spec.language.parsing.expressions.fixed_values import number
 from ionian.spec.language.parsing.expressions.names import unpacked
-from ionian.spec.language.parsing.idioms.calls import simplified
+from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.tuples import is_split
 from ionian.spec.language.rewriting.conversions import Site

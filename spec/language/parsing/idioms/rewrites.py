@@ -1,17 +1,28 @@
-"""Rewrites calls such as `x.copy()`, `list(x)` and `filter(f, x)` as simpler expressions."""
+"""Rewrites an idiom as simpler Python. The parser reads the result, and CPython runs it.
+
+The idioms are calls such as `x.copy()` and `filter(f, x)`, operators such as `{*a, b}` and
+`x or 0`, and changes in place such as `x[a][b] = v` and `x.pop()`.
+"""
 
 from __future__ import annotations
 
 import ast
 import copy
+import functools
 import itertools
 
 from ionian.spec.language.parsing.context import Parser
-from ionian.spec.language.parsing.idioms.operands import with_entry, without_operator
-from ionian.spec.language.rewriting.origins import ORIGINS, origin_of
-from ionian.spec.language.rewriting.templates import expression, moved, names_in
+from ionian.spec.language.rewriting.desugaring import used_as, written_out
+from ionian.spec.language.rewriting.origins import ORIGINS, Origin, origin_of
+from ionian.spec.language.rewriting.templates import (
+    assignment,
+    expression,
+    moved,
+    names_in,
+    union_of,
+)
 from ionian.spec.language.source import Source
-from ionian.spec.language.types import MapType, OptionType, SeqType, SetType
+from ionian.spec.language.types import MapType, OptionType, SeqType, SetType, is_ordered
 
 
 def simplified(parser: Parser, node: ast.expr) -> ast.expr:
@@ -173,3 +184,109 @@ def _means_the_same(parser: Parser, value: ast.expr, origin: Source) -> bool:
     names = names_in(value)
     is_hidden = names & {*parser.env.locals, *parser.env.states, *parser.source.local}
     return not is_hidden and all(parser.source.names.get(n) is origin.names.get(n) for n in names)
+
+
+# --- operators
+
+
+def without_operator(node: ast.expr) -> ast.expr | None:
+    """An expression of the same value without `*` or `/`. None if there is none."""
+    match node:
+        case ast.Compare(left, [order], [ast.BinOp(whole, ast.Div(), ast.Constant(int(n)))]) if n:
+            product = expression(left, f"{n} * int(A)", A=left)
+            return moved(ast.Compare(product, [order], [whole]), node, "without /")
+        case ast.Set(members) if any(isinstance(member, ast.Starred) for member in members):
+            return _joined(members, "set(X)", "{X}", "A | B")
+        case ast.List(entries) if any(isinstance(entry, ast.Starred) for entry in entries):
+            return _joined(entries, "X[:]", "[X]", "A + B")
+        case ast.Call(ast.Attribute(some, "union"), [ast.Starred(sets)], []):
+            if isinstance(sets, ast.GeneratorExp | ast.ListComp):
+                more = union_of(sets.elt, sets.generators)
+            else:
+                more = expression(sets, "{each for some in S for each in some}", S=sets)
+            return expression(node, "A | B", A=some, B=more)
+    return None
+
+
+def _joined(parts: list[ast.expr], starred: str, single: str, both: str) -> ast.expr:
+    operands = (
+        expression(part, starred, X=part.value)
+        if isinstance(part, ast.Starred)
+        else expression(part, single, X=part)
+        for part in parts
+    )
+    return functools.reduce(lambda a, b: expression(b, both, A=a, B=b), operands)
+
+
+def as_choice(parser: Parser, node: ast.BoolOp) -> ast.expr | None:
+    """`x if x else y` for `x or y`, where x is an Option."""
+    option, other, *more = node.values
+    is_read = isinstance(option, ast.Name | ast.Attribute | ast.Subscript)
+    if more or isinstance(node.op, ast.And) or not is_read:
+        return None
+    type_ = parser.trial(option).type
+    if not isinstance(type_, OptionType):
+        return None
+    test = "X is not None and X != 0" if is_ordered(type_.of) else "X is not None and X"
+    return expression(node, f"V if {test} else Y", X=option, V=moved(option, option, "or"), Y=other)
+
+
+def with_entry(parser: Parser, old: ast.expr, key: ast.expr, value: ast.expr) -> ast.expr | None:
+    """A map with one entry changed. The old entry is read, so the key must exist."""
+    type_ = None if parser.find_fixed(old) else parser.type_of(old)
+    if not isinstance(type_, MapType) or type_.keys[1:]:
+        return None
+    text = "{key: V if M[K] == each and key == L else each for key, each in M.items()}"
+    changed = expression(value, text, M=old, K=key, L=moved(key, key, "compared"), V=value)
+    ORIGINS[changed] = origin_of(changed)._replace(has_one_new_entry=True)
+    return changed
+
+
+# --- changes in place
+
+
+def as_assignment(parser: Parser, line: ast.stmt) -> ast.Assign | None:
+    """The assignment that a statement means. None if it is no such change."""
+    match line:
+        case ast.AugAssign(target=ast.Subscript(ast.Subscript())):
+            return as_assignment(parser, written_out(line))
+        case ast.Assign([ast.Subscript(ast.Subscript() as owner, key)], value):
+            row = with_entry(parser, owner, key, value)
+            meant = assignment(used_as(owner, ast.Store()), row) if row else None
+        case ast.Expr(ast.Call(ast.Attribute(owner, "clear" | "pop" | "extend")) as call):
+            meant = _after_call(parser, call, owner, None)
+        case ast.Assign([ast.Name() as name], ast.Call(ast.Attribute(owner, "pop")) as call):
+            meant = _after_call(parser, call, owner, name)
+        case _:
+            return None
+    if meant is not None:
+        ast.copy_location(meant, line)
+        ORIGINS[meant] = Origin(made=("assignment",))
+    return meant
+
+
+def _after_call(
+    parser: Parser, call: ast.Call, owner: ast.expr, result: ast.Name | None
+) -> ast.Assign | None:
+    assert isinstance(call.func, ast.Attribute)
+    if call.keywords or not isinstance(owner, ast.Attribute | ast.Subscript):
+        return None
+    if parser.find_fixed(owner) or (result and result.id in names_in(owner)):
+        return None
+    target = used_as(owner, ast.Store())
+    match parser.type_of(owner), call.func.attr, call.args:
+        case SetType(), "clear", []:
+            return assignment(target, expression(call, "set()"))
+        case SeqType(), "clear", []:
+            return assignment(target, expression(call, "[]"))
+        case SeqType(), "extend", [more] if isinstance(more, ast.List) or isinstance(
+            parser.type_of(more), SeqType
+        ):
+            return assignment(target, expression(call, "S + T", S=owner, T=more))
+        case SeqType(), "pop", [] | [ast.Constant(0)]:
+            entry, rest = ("S.head", "S.tail") if call.args else ("S[-1]", "S.part(1, S.last - 1)")
+            if result is None:
+                return assignment(target, expression(call, rest, S=owner))
+            both = ast.copy_location(ast.Tuple([result, target], ast.Store()), result)
+            return assignment(both, expression(call, f"{entry}, {rest}", S=owner))
+    return None
