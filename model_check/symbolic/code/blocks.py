@@ -81,10 +81,10 @@ def mark_of(node: ast.AST) -> Mark | None:
     return MARKS.get(node)
 
 
-def copied(tree: N) -> N:
+def copied(root: N) -> N:
     """A deep copy of a tree, with its marks."""
-    new = copy.deepcopy(tree)
-    pairs = zip(ast.walk(tree), ast.walk(new), strict=True)
+    new = copy.deepcopy(root)
+    pairs = zip(ast.walk(root), ast.walk(new), strict=True)
     MARKS.update({twin: MARKS[node] for node, twin in pairs if node in MARKS})
     return new
 
