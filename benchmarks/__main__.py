@@ -25,7 +25,7 @@ _PAGE = """\
 `python -m benchmarks`. {machine}
 
 Each explorer visits the same states of Paxos with three acceptors and two values, one by one:
-without reductions or decision diagrams. Each row is one run, without compiling. Spin runs
+without reductions or decision diagrams. Each row is one run, without compilation time. Spin runs
 [a model written for speed](../../benchmarks/paxos.pml), and compares whole states; Ionian compares
 64-bit fingerprints. One protocol does not show which tool is faster on your spec.
 

@@ -39,7 +39,7 @@ _PAGE = """\
 `python -m benchmarks.code_proofs`. {machine}
 
 Times run from start to exit, on all cores. Memory is that of all processes together.
-A row with a function repeats the first proof after a change to that function.
+A row that names a function repeats the first proof after an edit of that function.
 
 {rows}
 """

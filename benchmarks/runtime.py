@@ -216,7 +216,7 @@ def growth(found: Found) -> None:
             sizes["disk"].append(max(map(cluster.disk, cluster.members)))
     for name, seen in sizes.items():
         early, late = max(seen[:100]), max(seen)
-        what = f"most {name} of a node, up to {100 * step:,} and {1000 * step:,} commands"
+        what = f"peak {name} use of a node, up to {100 * step:,} and {1000 * step:,} commands"
         found.rows.append((what, f"{early / 1e6:.2f} MB and {late / 1e6:.2f} MB"))
         found.aim(f"{name} grows at most 1.2 times", late / early, late <= 1.2 * early)
 
