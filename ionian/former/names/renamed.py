@@ -181,12 +181,23 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explain_proofs.property_record": {"": "Story=Scenario Moment=Phase"},
     "model_check.explain_proofs.property_summary": {"": "Scene=PhaseEnd StoryRun=ScenarioRun"},
-    "model_check.explore.certify.checker.kernel.memory": {
-        "": "MOST_WORDS=MAX_WORDS",
-        "model_check.explore.certify.checker.kernel.records": (
-            "At=Memory Scratch=Memory MOST_STEPS=MAX_STEPS Question"
-        ),
+    "model_check.explore.certify.checker.kernel.closure": {
+        "model_check.explore.certify.checker.kernel.memory": "intersect=Bits.intersects",
+        "model_check.explore.certify.checker.kernel.records": "Obligation",
     },
+    "model_check.explore.certify.checker.kernel.memory": {
+        "": (
+            "MOST_WORDS=MAX_WORDS allocate=Allocator.allocate fail=Allocator.fail "
+            "append=Scratch.append copy=Scratch.assign sort_unique=Scratch.sort_unique "
+            "zeros=Scratch.zeros slot_of=Table.slot_of recall=Table.get remember=Table.put "
+            "intern=Values.intern"
+        ),
+        "model_check.explore.certify.checker.kernel.records": (
+            "At=Memory MOST_STEPS=MAX_STEPS Question"
+        ),
+        "model_check.explore.certify.checker.kernel.rows": "list_at",
+    },
+    "model_check.explore.certify.checker.kernel.rows": {"": "successor=successors"},
     "model_check.explore.common.contract": {
         "model_check.simulation.simulate": "interruptible with_some_engine",
         "": "FLEETS=BACKENDS",

@@ -19,12 +19,12 @@ class CompiledSteps:
 
     def are_exactly(self, state: State, successors: set[State]) -> bool:
         """Whether the code finds these successors of a state, and no others."""
-        memory, found = self.worker.memory, set[tuple[int, ...]]()
+        memory, rows = self.worker.memory, set[tuple[int, ...]]()
         self.worker.put_row(state)
         for number, group in enumerate(self.checker.program.actions):
             for mover in group.movers:
                 question = Question.SUCCESSORS, memory.row.address, number, mover
                 count = self.checker.code.answer(self.worker.words, *question)
                 for low, high in itertools.pairwise(memory.offsets[: count + 1]):
-                    found.add(tuple(memory.successors[low:high]))
-        return found == {tuple(self.worker.layout.pack(after)) for after in successors}
+                    rows.add(tuple(memory.successors[low:high]))
+        return rows == {tuple(self.worker.layout.pack(after)) for after in successors}

@@ -13,8 +13,7 @@ import numpy as np
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel.boxes import check_boxes
-from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS
-from ionian.model_check.explore.certify.checker.kernel.records import Failure
+from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, Failure
 from ionian.model_check.explore.certify.checker.kernel.states import check_states, index_states
 from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
 from ionian.model_check.explore.certify.checker.program import Program
@@ -60,10 +59,8 @@ def _compiled(loop: Loop, _mode: str | None) -> Loop:
 def compile_loops(for_boxes: bool, is_small: bool) -> None:
     """Begin to compile the loops, which suit every spec, while the search is prepared."""
     loop: Loop = check_boxes if for_boxes else check_states
-    hints = NUMBER if for_boxes else WORDS
-    types = (WORDS, WORDS, WORDS, hints, NUMBER, NUMBER)
     level = Level.QUICK if is_small else Level.CHEAP
-    compile_ahead(_compiled(loop, os.environ.get("IONIAN_PROGRAM")), types, level)
+    compile_ahead(_compiled(loop, os.environ.get("IONIAN_PROGRAM")), (WORDS,) * 4, level)
 
 
 class Checker:
@@ -88,12 +85,12 @@ class Checker:
         """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
         loop: Loop = check_boxes if self.certificate.node else check_states
         if not self.certificate.node:
-            self._index = np.zeros(4 * self._count + 2, np.int64)
+            self._index = np.zeros(8 * self._count + 4, np.int64)
             self._for_all_entries(index_states, 1, poll)
         worker = Worker(self.program, self.certificate)
         for state in self.claim.initial_states:
             worker.put_row(state)
-            self._call(loop, worker, range(-1, 0))
+            self._call(loop, worker, range(0))
         self._for_all_entries(loop, min(workers, 1 + self._count // ENTRIES_PER_WORKER), poll)
 
     def _for_all_entries(self, loop: Loop, workers: int, poll: Callable[[], None]) -> None:
@@ -110,7 +107,7 @@ class Checker:
                 with self._lock:
                     self._left = [range(0)] * workers  # so that the other threads end too
 
-    def _take(self, own: int, most: int) -> range:
+    def _take(self, own: int, limit: int) -> range:
         """A worker's next entries. Neighbours share results, so it keeps to one range.
 
         If its own is empty, it takes the second half of the longest one.
@@ -122,7 +119,7 @@ class Checker:
                 longest = left[other]
                 left[other] = longest[: len(longest) // 2]
                 left[own] = longest[len(longest) // 2 :]
-            taken, left[own] = left[own][:most], left[own][most:]
+            taken, left[own] = left[own][:limit], left[own][limit:]
         return taken
 
     def _work(self, loop: Loop, own: int) -> None:
@@ -140,9 +137,10 @@ class Checker:
         # The program is optimized once it has been called often.
         seconds, memory.questions = memory.questions * _SECONDS_PER_ANSWER, 0
         memory.program = address_of(self.code.answer, _ANSWER, seconds)
-        hints = certificate.initial_links if certificate.node else self._index
+        positions = certificate.entries[numbers.start : numbers.stop]
+        others = certificate.entries if certificate.node else self._index
         run = _compiled(loop, os.environ.get("IONIAN_PROGRAM"))
-        run(worker.words, certificate.data, certificate.entries, hints, numbers.start, numbers.stop)
+        run(worker.words, certificate.data, positions, others)
         if memory.failure == Failure.TOO_LARGE:
             raise TooLarge("a state or a box has too many steps for the checker")
         if memory.failure:

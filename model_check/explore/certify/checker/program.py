@@ -12,10 +12,7 @@ from ionian.model_check.explore.certify.checker.kernel import records
 from ionian.model_check.explore.certify.checker.locality import Footprint, Locality, conjuncts
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
-from ionian.model_check.explore.native.generating.actions import (
-    ActionTranslator,
-    define,
-)
+from ionian.model_check.explore.native.generating.actions import ActionTranslator, define
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.properties import (

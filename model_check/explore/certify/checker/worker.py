@@ -9,8 +9,9 @@ from typing import Any
 import numpy as np
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
-from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, allocate
-from ionian.model_check.explore.certify.checker.kernel.records import Memory, Obligation, Row
+from ionian.model_check.explore.certify.checker.kernel.loading import new_box
+from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, Values
+from ionian.model_check.explore.certify.checker.kernel.records import Memory, Obligation
 from ionian.model_check.explore.certify.checker.locality import Locality
 from ionian.model_check.explore.certify.checker.program import Group, Program
 from ionian.model_check.explore.certify.checker.symmetry import renamings
@@ -19,11 +20,8 @@ from ionian.model_check.explore.native.compiling.kernel import REMOVED_RULES
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
-from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import Items, List
+from ionian.model_check.explore.native.records import List
 from ionian.spec.language import State
-
-_FIRST_TABLE = 1 << 12
 
 
 class Worker:
@@ -32,12 +30,13 @@ class Worker:
     def __init__(self, program: Program, certificate: Certificate) -> None:
         self.layout = program.layout
         self.certificate = certificate
-        self.width = len(certificate.messages) // 64 + 1
         self._lists: dict[tuple[object, ...], List[Any]] = {}
         self.words = reserved(MAX_WORDS, Memory.SIZE)
         self.memory = memory = Memory(self.words)
-        memory.size, memory.top = self.words.size, Memory.SIZE + _FIRST_TABLE
-        memory.table, memory.table_size = Items[Word](memory, Memory.SIZE), _FIRST_TABLE
+        memory.size, memory.top = self.words.size, Memory.SIZE
+        for field in (getattr(memory, name) for name in Memory.LAYOUT):
+            if isinstance(field, Values):
+                field.header = field.ELEMENT.HEADER
         memory.fixed = self.layout.fixed_words
         protocol = program.claim.protocol
         for bit, (rule, _) in enumerate(protocol.ir.rules[:SWITCHES]):
@@ -60,8 +59,8 @@ class Worker:
         memory, listed, sets = self.memory, self.certificate.messages, self.certificate.message_sets
         if not len(listed) == len(set(listed)) == self._messages_in(sets).bit_count():
             raise Rejected("its list of messages is malformed")
-        memory.width = self.width
-        memory.messages = self._list([0, *listed, *[0] * 63][: 64 * self.width])
+        memory.width = len(listed) // 64 + 1
+        memory.messages = self._list([0, *listed, *[0] * 63][: 64 * memory.width])
         memory.message_mask = self._list(self._mask(sets))
         others = (slot for slot in self.layout.tagged if slot.variable.name not in sets)
         memory.other_tags = sum(1 << slot.tag for slot in others)
@@ -78,9 +77,11 @@ class Worker:
 
     def _describe_boxes(self, program: Program, locality: Locality) -> None:
         memory, nodes = self.memory, range(locality.nodes)
-        if memory.other_tags or not 0 < self.certificate.effect_rows <= 64 * self.width:
+        if memory.other_tags or not 0 < self.certificate.effect_rows <= 64 * memory.width:
             raise Rejected("its boxes do not fit the spec")
         memory.nodes = locality.nodes
+        memory.initial_links = self.certificate.initial_links
+        memory.wanted = new_box(memory)
         memory.effect_rows = self.certificate.effect_rows
         memory.shared_mask = self._list(self._mask(locality.shared))
         memory.node_masks = self._list([self._view(locality.local, node) for node in nodes])
@@ -97,12 +98,12 @@ class Worker:
         self, number: int, group: Group, mover: int, viewed: Iterable[int]
     ) -> Obligation:
         memory, reads = self.memory, group.footprint
-        new = Obligation(memory, allocate(memory, Obligation.SIZE + memory.nodes))
+        new = Obligation(memory, memory.allocate(Obligation.SIZE + memory.nodes))
         new.group, new.mover, new.reads_shared = number, mover, reads.shared
         one_of = self._messages_in(reads.one_of) | 1
-        new.one_of = self._bits(one_of, self.width if reads.one_of else 1)
+        new.one_of = self._bits(one_of, memory.width if reads.one_of else 1)
         if reads.all_of:
-            new.all_of = self._bits(self._messages_in(reads.all_of), self.width)
+            new.all_of = self._bits(self._messages_in(reads.all_of), memory.width)
         for node in viewed if reads.view else ():
             new.views[node] = self._view(reads.view, node)
         return new
@@ -110,28 +111,28 @@ class Worker:
     def _messages_in(self, variables: frozenset[str]) -> int:
         """The listed messages of some sets, as bits."""
         tags = {slot.tag for slot in self.layout.tagged if slot.variable.name in variables}
-        mask = sum(bits << 64 * j for j, bits in self.layout.cover(variables).items())
-        found = 0
+        mask = sum(part << 64 * j for j, part in self.layout.cover(variables).items())
+        bits = 0
         for number, word in enumerate(self.certificate.messages if variables else (), 1):
             belongs = mask >> ~word & 1 if word < 0 else word >> TAG_SHIFT in tags
-            found |= belongs << number
-        return found
+            bits |= belongs << number
+        return bits
 
     def _mask(self, variables: frozenset[str]) -> list[int]:
         masks = self.layout.cover(variables)
         return [masks.get(word, 0) for word in range(self.layout.fixed_words)]
 
-    def _view(self, variables: frozenset[str], node: int) -> Row:
+    def _view(self, variables: frozenset[str], node: int) -> Any:
         return self._list(self.layout.mask_of_key(variables, node))
 
-    def _bits(self, bits: int, width: int) -> List[Word]:
+    def _bits(self, bits: int, width: int) -> Any:
         data = bits.to_bytes(8 * width, "little")
         return self._list(np.frombuffer(data, "<i8").tolist())
 
-    def _list(self, items: Sequence[Any]) -> List[Any]:
+    def _list(self, items: Sequence[Any]) -> Any:
         """A list that never changes. Equal lists are one record, so they share their results."""
         if tuple(items) not in self._lists:
-            new = List[Any](self.memory, allocate(self.memory, 1 + len(items)) + 1)
+            new = List[Any](self.memory, self.memory.new_list(List.HEADER, len(items)))
             self._lists[tuple(items)] = self._fill(new, items)
         return self._lists[tuple(items)]
 

@@ -13,7 +13,7 @@ places in an array of 32-bit numbers.
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import numpy as np
 
@@ -42,6 +42,13 @@ def lowest_bit(mask: Word | Hash) -> Word:
     """The number of the lowest bit that is set in a positive mask (de Bruijn multiplication)."""
     low = Hash(mask & -mask)
     return _BIT_OF[Word((low * _DE_BRUIJN) >> _S58)]
+
+
+def numbers_in(bits: Word, j: Word) -> Iterator[Word]:
+    """The members of a set of bits that lie in its word j, in ascending order."""
+    while bits != 0:
+        yield j << 6 | lowest_bit(bits)
+        bits &= bits - 1
 
 
 def count_bits(mask: Word | Hash) -> Word:

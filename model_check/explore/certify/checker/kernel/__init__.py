@@ -2,10 +2,10 @@
 
 They are independent of the spec, so they are compiled once. Each worker has a heap `H` for its
 records, and reads the certificate from the array `data`. A function that finds an error calls
-`fail`, and returns a harmless value. Each module uses only those before it:
+`H.fail`, and returns a harmless value. Each module uses only those before it:
 
+- `memory.py`: lists and hash tables.
 - `records.py`: the records, and the layout of the heap.
-- `memory.py`: lists, and the memo table.
 - `rows.py`: evaluates the spec on one state.
 - `states.py`: checks a certificate that lists states.
 - `loading.py`, `closure.py`, `boxes.py`: the same for boxes.

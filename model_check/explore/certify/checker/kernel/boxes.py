@@ -9,49 +9,35 @@ from __future__ import annotations
 
 from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.native.records import NULL, Items, List, PackedList
+from ionian.model_check.explore.native.records import NULL, PackedList
 
 from .closure import build_row, check_closure, find_absent, is_contained
-from .loading import (
-    clear_messages,
-    grouped,
-    load_box,
-    load_links,
-    local_in,
-    masked,
-    messages_of,
-    shared_in,
-    singleton,
-)
-from .memory import Kind, add_bit, append, copy, fail, intern, pair, recall, remember, zeros
-from .records import Bits, Context, Failure, Interned, LocalSet, Memory, Obligation, Part, Row
+from .loading import grouped, load_box, load_links, local_in, masked, shared_in, singleton
+from .memory import Bits, Failure, add_bit, pair
+from .records import Context, LocalSet, Memory, Obligation, Part, Row
 from .rows import check_state, list_messages
 
 _MAX_COMBINATIONS = 1 << 22
 
 
 def check_boxes(
-    words: Array[Word],
-    data: Array[Word],
-    entries: Array[Word],
-    initial_links: Word,
-    low: Word,
-    high: Word,
+    words: Array[Word], data: Array[Word], positions: Array[Word], entries: Array[Word]
 ) -> None:
-    """Check some of the boxes. Number -1 means the initial state in `H.row`."""
+    """Check the boxes at some positions; without any, the initial state in `H.row`."""
     H = Memory(words)
-    for number in range(low, high):
+    if positions.size == 0:
         H.boxes.count = 0
-        if number < 0:
-            load_links(H, data, entries, initial_links)
-            if not H.failure and not contains_row(H):
-                fail(H, Failure.NOT_CONTAINED)
-            continue
-        load_box(H, data, entries[number], 0)
+        load_links(H, data, entries, H.initial_links)
+        if not H.failure and not contains_row(H):
+            H.fail(Failure.NOT_CONTAINED)
+    for i in range(positions.size):
+        H.boxes.count = 0
+        load_box(H, data, positions[i], 0)
         if H.failure:
             return
-        load_links(H, data, entries, data[entries[number] + BoxEntry.LINKS])
-        find_absent(H, H.absent, H.box.sets, messages_of(H, H.box))
+        H.box = H.boxes[0]
+        load_links(H, data, entries, data[positions[i] + BoxEntry.LINKS])
+        find_absent(H, H.absent, H.box.sets, H.box.messages)
         for obligation in H.obligations:
             if not H.failure:
                 check_obligation(H, obligation)
@@ -65,104 +51,68 @@ def contains_row(H: Memory) -> bool:
         if not local.effects:
             return False
         H.wanted.sets[node] = singleton(H, local)
-    messages = clear_messages(H, H.wanted)
-    list_messages(H, H.sent, H.row)
-    for message in H.sent:
-        add_bit(messages, message)
+    H.wanted.messages.zeros(H.width)
+    for message in list_messages(H, H.row):
+        add_bit(H.wanted.messages, message)
     return is_contained(H, H.wanted)
 
 
 def check_obligation(H: Memory, obligation: Obligation) -> None:
     """Check some steps or properties in all states of the current box."""
     combinations = 1
-    # In place of each view, this context has the address of the node's partition.
-    partitions = begin_context(H, H.partitions, obligation).views
     for node in range(H.nodes):
         H.parts[node] = H.box.sets[node]
         if obligation.views[node]:
-            partition = partition_of(H, H.parts[node], obligation.views[node])
-            partitions[node] = partition.address
-            combinations *= partition.count // Part.SIZE
+            H.partitions[node] = partition_of(H, H.parts[node], obligation.views[node])
+            combinations *= H.partitions[node].count // Part.SIZE
         if combinations > _MAX_COMBINATIONS:
-            fail(H, Failure.TOO_LARGE)
+            H.fail(Failure.TOO_LARGE)
             return
-    needs_only_views = obligation.mover < 0 and not obligation.all_of
-    if needs_only_views and not is_new(intern(H, Kind.PARTITIONS, H.partitions)):
-        return
     for number in range(combinations):
-        interned = choose_parts(H, obligation, partitions, number)
-        context = Context(H, interned.address)
+        context = choose_parts(H, obligation, number)
         if H.failure:
             return
         if obligation.mover >= 0:
             check_closure(H, context, obligation.mover)
-        elif is_new(interned):
+        elif not context.is_checked:
+            context.is_checked = True
             build_row(H, context, NULL)
             check_state(H, obligation.group)
 
 
-def is_new(value: Interned) -> bool:
-    """Whether this is the first call for a value."""
-    value.note += 1
-    return value.note == 1
-
-
-def begin_context(H: Memory, scratch: List[Word], obligation: Obligation) -> Context:
-    """A context in the current box, still without views and messages."""
-    context = Context(H, zeros(scratch, Context.SIZE + H.nodes).address)
-    context.obligation = obligation
-    if obligation.reads_shared:
-        context.shared = H.box.shared
-    return context
-
-
-def choose_parts(
-    H: Memory, obligation: Obligation, partitions: Items[Word], number: Word
-) -> Interned:
-    """Put a combination of parts into `H.parts`, and return its interned context."""
-    context = begin_context(H, H.context, obligation)
+def choose_parts(H: Memory, obligation: Obligation, number: Word) -> Context:
+    """Put a combination of the parts of `H.partitions` into `H.parts`, and return its context."""
+    key = H.context.zeros(2)
+    key[0], key[1] = obligation, H.box.shared if obligation.reads_shared else NULL
     for node in range(H.nodes):
-        partition = PackedList[Part](H, partitions[node])
-        if partition:
-            count = partition.count // Part.SIZE
-            part = partition[number % count]
+        if obligation.views[node]:
+            count = H.partitions[node].count // Part.SIZE
+            part = H.partitions[node][number % count]
             number //= count
-            context.views[node], H.parts[node] = part.key, part.members
-    if obligation.all_of:
-        context.messages = possible_messages(H, obligation.all_of)
-    return intern(H, Kind.CONTEXT, H.context)
+            H.parts[node] = part.members
+            key.append(part.key)
+    messages = possible_messages(H, obligation.all_of) if obligation.all_of else NULL
+    key.append(messages)
+    context = H.contexts.intern(key)
+    context.obligation, context.messages = obligation, messages
+    return context
 
 
 def partition_of(H: Memory, members: LocalSet, view: Row) -> PackedList[Part]:
     """The members of a set, grouped by their value of a view."""
-    key = pair(members.address, view.address)
-    found = recall(H, Kind.PARTITION, key)
-    if not found:
-        H.pairs.count = 0
-        for local in members:
-            seen = intern(H, Kind.LIST, masked(H, local, view))
-            append(H, H.pairs, pair(seen.address, local.address))
-        found = remember(H, Kind.PARTITION, key, grouped(H, H.pairs))
-    return PackedList[Part](H, found)
+    partition = H.partition_of.get(pair(members, view))
+    if partition:
+        return partition
+    H.pairs.count = 0
+    for local in members:
+        H.pairs.append(pair(H.rows.intern(masked(H, local, view)), local))
+    return H.partition_of.put(pair(members, view), grouped(H, H.pairs))
 
 
 def possible_messages(H: Memory, among: Bits) -> Bits:
     """Some messages, without those that are live but unsent in all states of `H.parts`."""
-    possible, sent = copy(H.bits, among, H.width), messages_of(H, H.box)
+    possible = H.bits.assign(among, H.width)
     for members in H.parts[: H.nodes]:
-        live = always_live(H, members)
         for j in range(H.width):
-            possible[j] &= sent[j] | ~live[j]
-    return intern(H, Kind.LIST, possible)
-
-
-def always_live(H: Memory, members: LocalSet) -> Bits:
-    """The messages that are live in each local state of a set."""
-    found = recall(H, Kind.ALWAYS_LIVE, members.address)
-    if not found:
-        live = copy(H.key, members.effects, H.width)
-        for local in members:
-            for j in range(H.width):
-                live[j] &= local.effects[j]
-        found = remember(H, Kind.ALWAYS_LIVE, members.address, intern(H, Kind.LIST, live).address)
-    return Bits(H, found)
+            possible[j] &= H.box.messages[j] | ~members.always_live[j]
+    return H.bit_sets.intern(possible)

@@ -12,50 +12,21 @@ that the step is seen. `leads_inside` > `contains` then looks for a box for each
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import NULL, Items, List, PackedList, copy_items
+from ionian.model_check.explore.native.records import NULL, List, PackedList
 
-from .loading import grouped, local_in, messages_of, shared_in, singleton, union
-from .memory import (
-    Kind,
-    add_bit,
-    allocate,
-    append,
-    copy,
-    fail,
-    has_bit,
-    intern,
-    pair,
-    recall,
-    remember,
-    zeros,
-)
-from .records import (
-    Bits,
-    Box,
-    Context,
-    Failure,
-    Label,
-    Local,
-    LocalSet,
-    Memory,
-    Obligation,
-    Part,
-    Question,
-    Row,
-    Situation,
-    Step,
-    Steps,
-)
-from .rows import add_message, add_messages, ask, check_step, list_new_messages, successor
+from .loading import grouped, local_in, shared_in, singleton, union
+from .memory import Bits, Failure, Scratch, add_bit, has_bit, pair
+from .records import Box, Context, Label, Local, LocalSet, Memory, Part, Row, Situation, Step, Steps
+from .rows import add_message, check_step, list_new_messages, successors
 
 
 def check_closure(H: Memory, context: Context, mover: Word) -> None:
     """Each step of the moving node must lead into one of `H.boxes`."""
     # A label omits the messages that the row already has, so none of them may be absent.
-    if context.messages and intersect(H, context.messages, H.absent):
-        fail(H, Failure.EFFECTS)
+    if context.messages and context.messages.intersects(H.absent):
+        H.fail(Failure.EFFECTS)
     for exits in exits_of(H, context, H.parts[mover]):
         label = Label(H, exits.key)
         if leads_inside(H, mover, label, exits.members):
@@ -63,71 +34,68 @@ def check_closure(H: Memory, context: Context, mover: Word) -> None:
         # No single box contains all targets, but each target may have its own.
         for target in exits.members:
             if not leads_inside(H, mover, label, singleton(H, target)):
-                fail(H, Failure.NOT_CONTAINED)
+                H.fail(Failure.NOT_CONTAINED)
 
 
 def leads_inside(H: Memory, mover: Word, label: Label, targets: LocalSet) -> bool:
     """Whether one box contains the states after some exits with the same label."""
-    after, last = H.wanted, label.count - 1
-    after.shared = Row(H, label[last]) if label[last] else H.box.shared
-    copy_items(after.sets, H.parts, H.nodes)
+    after = H.wanted
+    after.shared = label.shared if label.shared else H.box.shared
+    after.sets.assign(H.parts, H.nodes)
     after.sets[mover] = targets
-    messages = messages_of(H, after)
-    copy_items(messages, messages_of(H, H.box), H.width)
-    for message in label[:last]:
-        add_bit(messages, message)
+    after.messages.assign(H.box.messages, H.width)
+    for message in label[1:]:
+        add_bit(after.messages, message)
     return is_contained(H, after)
 
 
 def exits_of(H: Memory, context: Context, members: LocalSet) -> PackedList[Part]:
     """The result of `find_exits`, which is the same in all boxes that look alike to the node."""
     received = received_by(H, context, members)
-    key = copy(H.key, received, received.count)
-    append(H, key, pair(context.address, members.address))
-    situation = Situation(H, intern(H, Kind.SITUATION, key).address)
-    found = recall(H, Kind.EXITS, with_absent(H, situation)) if situation.sent else 0
-    if not found:
-        found = grouped(H, find_exits(H, context, members, received))
-        situation.sent = intern(H, Kind.LIST, H.bits)
-        remember(H, Kind.EXITS, with_absent(H, situation), found)
-    return PackedList[Part](H, found)
+    H.key.assign(received, received.count).append(pair(context, members))
+    situation = H.situations.intern(H.key)
+    exits = H.exits_of.get(with_absent(H, situation)) if situation.sent else NULL
+    if not exits:
+        exits = grouped(H, find_exits(H, context, members, received))
+        situation.sent = H.bit_sets.intern(H.bits)
+        H.exits_of.put(with_absent(H, situation), exits)
+    return exits
 
 
-def received_by(H: Memory, context: Context, members: LocalSet) -> List[Word]:
+def received_by(H: Memory, context: Context, members: LocalSet) -> Bits:
     """The messages of the current box that have an effect on some local state of a set."""
-    one_of, messages = context.obligation.one_of, messages_of(H, H.box)
-    received = copy(H.received, one_of, one_of.count)
-    for j in range(received.count):
+    one_of = context.obligation.one_of
+    H.received.count = one_of.count
+    for j in range(one_of.count):
         effective = 0
         for row in range(H.effect_rows):
             effective |= members.effects[row * H.width + j]
-        received[j] &= effective & messages[j]
-    return received
+        H.received[j] = one_of[j] & effective & H.box.messages[j]
+    return H.received
 
 
 def with_absent(H: Memory, situation: Situation) -> Word:
     """A key for a situation and for those of its sent messages that are absent."""
-    absent = copy(H.key, H.absent, H.width)
+    absent = H.key.assign(H.absent, H.width)
     for j in range(H.width):
         absent[j] &= situation.sent[j]
-    return pair(situation.address, intern(H, Kind.LIST, absent).address)
+    return pair(situation, H.bit_sets.intern(absent))
 
 
-def find_exits(H: Memory, context: Context, members: LocalSet, received: List[Word]) -> List[Word]:
+def find_exits(H: Memory, context: Context, members: LocalSet, received: Bits) -> Scratch[Word]:
     """The `pair(label, target)` of each exit. `H.bits` gets all that any step sends."""
-    exits, sent = zeros(H.pairs, 0), zeros(H.bits, H.width)
+    exits, sent = H.pairs.zeros(0), H.bits.zeros(H.width)
     for local in members:
-        step = steps_of(H, context, local, received)
+        step = steps_of(H, context, local, received).first
         while step:
             if step.mask & received[step.word] != 0:
                 label, target = step.label, step.target
-                last = label.count - 1
-                stays = label[last] == 0 and (target == local or is_member(target, members))
-                for message in label[:last]:
+                stays = not label.shared and (target == local or is_member(target, members))
+                for message in label[1:]:
                     add_bit(sent, message)
                     stays &= not has_bit(H.absent, message)
                 if not stays:
-                    append(H, exits, pair(label.address, target.address))
+                    exits.append(pair(label, target))
             step = step.next
     return exits
 
@@ -137,64 +105,63 @@ def find_exits(H: Memory, context: Context, members: LocalSet, received: List[Wo
 
 def build_row(H: Memory, context: Context, local: Local) -> None:
     """Make `H.row` a state of the parts, in which the moving node has a given local state."""
-    copy(H.row, H.box.shared, H.fixed)
+    H.row.assign(H.box.shared, H.fixed)
     for node in range(H.nodes):
         chosen = local if node == context.obligation.mover else H.parts[node][0]
         for j in range(H.fixed):
             H.row[j] |= chosen[j]
     if context.messages:
-        add_messages(H, context.messages)
+        for message in context.messages.members():
+            add_message(H, H.row, message)
 
 
-def steps_of(H: Memory, context: Context, local: Local, messages: List[Word]) -> Step:
-    """The first step of a local state, in a list with all that some messages enable."""
-    key = pair(context.address, local.address)
-    steps = Steps(H, recall(H, Kind.STEPS, key))
+def steps_of(H: Memory, context: Context, local: Local, messages: Bits) -> Steps:
+    """The steps of a local state: at least those that some messages enable."""
+    steps = H.steps_of.get(pair(context, local))
     if not steps:
-        steps = Steps(H, remember(H, Kind.STEPS, key, allocate(H, Steps.SIZE + messages.count)))
+        steps = Steps(H, H.new_list(Steps.HEADER, messages.count))
+        H.steps_of.put(pair(context, local), steps)
         # A state may have any message that is not live, so each of these must be harmless.
         receive_all(H, context, local, context.obligation.one_of, local.effects, NULL)
-    receive_all(H, context, local, messages, steps.tried, steps)
+    receive_all(H, context, local, messages, steps, steps)
     for j in range(messages.count):
-        steps.tried[j] |= messages[j]
-    return steps.first
+        steps[j] |= messages[j]
+    return steps
 
 
 def receive_all(
-    H: Memory, context: Context, local: Local, messages: List[Word], excluded: Bits, steps: Steps
+    H: Memory, context: Context, local: Local, messages: Bits, excluded: Bits, steps: Steps
 ) -> None:
     """Let a local state receive each of some messages, except the excluded ones."""
-    size = 0
+    H.core.count = 0
     for j in range(messages.count):
-        bits = messages[j] & ~excluded[j]
-        while bits != 0:
-            if size == 0:
+        for message in numbers_in(messages[j] & ~excluded[j], j):
+            if H.core.count == 0:  # most calls have no message, and need no row
                 build_row(H, context, local)
-                size = copy(H.core, H.row, H.row.count).count
-            message = j << 6 | lowest_bit(bits)
-            bits &= bits - 1
-            add_message(H, copy(H.row, H.core, size), message)
-            receive(H, context.obligation, local, message, steps)
+                H.core.assign(H.row, H.row.count)
+            add_message(H, H.row.assign(H.core, H.core.count), message)
+            receive(H, context, local, message, steps)
 
 
-def receive(H: Memory, obligation: Obligation, local: Local, message: Word, steps: Steps) -> None:
+def receive(H: Memory, context: Context, local: Local, message: Word, steps: Steps) -> None:
     """Check the steps of `H.row`, and add them to `steps` unless that is NULL."""
-    mover = obligation.mover
-    for k in range(ask(H, Question.SUCCESSORS, H.row, obligation.group, mover)):
-        after, size = successor(H, k)
+    mover = context.obligation.mover
+    for after in successors(H, context.obligation.group, mover):
         target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
-        shared = shared_in(H, after).address if differs(H, after, H.shared_mask) else 0
-        list_new_messages(H, H.sent, after, size, H.row)
-        changes = target != local or shared != 0
+        shared = shared_in(H, after) if differs(H, after, H.shared_mask) else NULL
+        H.sent[0], H.sent.count = shared.address, 1
+        list_new_messages(H, H.sent, after, H.row)
+        changes = target != local or shared != NULL
         if changes:  # any other step is a stutter for the properties
-            check_step(H, after, size)
+            check_step(H, after)
         check_effects(H, local, message, target, changes)
-        if steps and not H.failure and (changes or H.sent.count != 0):
-            append(H, H.sent, shared)
-            add_step(H, steps, message, Label(H, intern(H, Kind.LIST, H.sent).address), target)
+        if steps and not H.failure and (changes or H.sent.count > 1):
+            label = H.labels.intern(H.sent)
+            label.shared = shared
+            add_step(H, steps, message, label, target)
 
 
-def differs(H: Memory, after: Items[Word], mask: Row) -> bool:
+def differs(H: Memory, after: Row, mask: Row) -> bool:
     """Whether a successor differs from `H.row` in some bits."""
     difference = 0
     for j in range(H.fixed):
@@ -206,20 +173,20 @@ def check_effects(H: Memory, local: Local, message: Word, target: Local, changes
     """Effects must not grow, and a message that is not live may only cause the replies they name.
 
     Such a reply is not absent, unless the message is absent too or belongs to the box. So only
-    the messages of the box can lead out of it.
+    the messages of the box can lead out of it. `H.sent` has the words of the step's label.
     """
     effects = local.effects
     if not target.effects:  # no box that was loaded so far has the target
-        fail(H, Failure.NOT_CONTAINED)
+        H.fail(Failure.NOT_CONTAINED)
     elif union(H, effects, target.effects) != effects:
-        fail(H, Failure.EFFECTS)
+        H.fail(Failure.EFFECTS)
     if has_bit(effects, message):
         return
     if changes:
-        fail(H, Failure.EFFECTS)
-    for reply in H.sent:
+        H.fail(Failure.EFFECTS)
+    for reply in H.sent[1:]:
         if reply >= H.effect_rows or not has_bit(effects[reply * H.width :], message):
-            fail(H, Failure.EFFECTS)
+            H.fail(Failure.EFFECTS)
 
 
 def add_step(H: Memory, steps: Steps, message: Word, label: Label, target: Local) -> None:
@@ -228,7 +195,7 @@ def add_step(H: Memory, steps: Steps, message: Word, label: Label, target: Local
     while step and not (step.label == label and step.target == target and step.word == word):
         step = step.next
     if not step:
-        step = Step(H, allocate(H, Step.SIZE))
+        step = Step(H, H.allocate(Step.SIZE))
         step.next, steps.first = steps.first, step
         step.word, step.label, step.target = word, label, target
     step.mask |= Word(1) << (message & 63)
@@ -247,46 +214,35 @@ def is_member(local: Local, members: LocalSet) -> bool:
     return rest[0] == local
 
 
-def is_subset(H: Memory, some: LocalSet, members: LocalSet) -> bool:
+def is_subset(some: LocalSet, members: LocalSet) -> bool:
     """Whether a set of local states is within another one."""
-    if some == members or recall(H, Kind.SUBSET, pair(some.address, members.address)):
-        return True
-    for local in some:
-        if not is_member(local, members):
-            return False
-    remember(H, Kind.SUBSET, pair(some.address, members.address), True)
+    if some != members:
+        for local in some:
+            if not is_member(local, members):
+                return False
     return True
 
 
-def find_absent(H: Memory, scratch: List[Word], sets: Items[LocalSet], messages: Bits) -> Bits:
+def find_absent(H: Memory, absent: Bits, sets: List[LocalSet], messages: Bits) -> Bits:
     """A superset of the absent messages of each combination of some sets, one for each node."""
-    width, rows = H.width, H.effect_rows
-    absent, done = zeros(scratch, width), zeros(H.key, width)
-    row = 0
-    while row < rows:
-        for members in sets[: H.nodes]:
-            causes = members.effects[row * width :]
+    width, reply = H.width, 0
+    absent, done = absent.zeros(width), H.key.zeros(width)
+    while reply < H.effect_rows:
+        for members in sets:
+            causes = members.effects[reply * width :]
             for j in range(width):
                 absent[j] |= causes[j] & ~messages[j]
-        add_bit(done, row)
-        row = least_outside(H, absent, done)
+        add_bit(done, reply)
+        reply = least_outside(absent, done)
     return absent
 
 
-def least_outside(H: Memory, messages: Bits, others: Bits) -> Word:
+def least_outside(messages: Bits, others: Bits) -> Word:
     """The least message of a set that another set lacks; beyond all messages if there is none."""
-    for j in range(H.width):
-        if messages[j] & ~others[j] != 0:
-            return j << 6 | lowest_bit(messages[j] & ~others[j])
-    return H.width << 6
-
-
-def intersect(H: Memory, messages: Bits, others: Bits) -> bool:
-    """Whether two sets of messages have one in common."""
-    common = 0
-    for j in range(H.width):
-        common |= messages[j] & others[j]
-    return common != 0
+    for j in range(messages.count):
+        for message in numbers_in(messages[j] & ~others[j], j):
+            return message
+    return messages.count << 6
 
 
 def contains(H: Memory, box: Box, wanted: Box) -> bool:
@@ -300,10 +256,9 @@ def contains(H: Memory, box: Box, wanted: Box) -> bool:
     if box.shared != wanted.shared:
         return False
     for node in range(H.nodes):
-        if not is_subset(H, wanted.sets[node], box.sets[node]):
+        if not is_subset(wanted.sets[node], box.sets[node]):
             return False
-    absent = find_absent(H, H.bits, wanted.sets, messages_of(H, box))
-    return not intersect(H, messages_of(H, wanted), absent)
+    return not wanted.messages.intersects(find_absent(H, H.bits, wanted.sets, box.messages))
 
 
 def is_contained(H: Memory, wanted: Box) -> bool:

@@ -1,72 +1,132 @@
-"""Lists, allocation, and one memo table. Equality never depends on a hash alone."""
+"""Allocation, lists, sets of bits and hash tables. Equality never depends on a hash alone."""
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import copy_words, mix, stir
-from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
-from ionian.model_check.explore.native.records import Items, List, T, array_of, copy_items
+from collections.abc import Iterator
+from typing import Any, Generic, Self
 
-from .records import ROOM, Failure, Interned, Memory
+from ionian.model_check.explore.native.compiling.runtime import mix, numbers_in, stir
+from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
+from ionian.model_check.explore.native.records import (
+    Container,
+    Heap,
+    Items,
+    List,
+    Packed,
+    Record,
+    T,
+    array_of,
+    copy_items,
+    inline,
+)
 
 ADDRESS_BITS = 29
 MAX_WORDS = 1 << ADDRESS_BITS
+ROOM = 1 << 20
+"""The maximum number of words of a scratch list."""
 
 
-class Kind:
-    """What a key of the table refers to: a kind of value, or the result of a function."""
+class Failure:
+    """Why a certificate is not accepted. `../checking.py` has a sentence for each."""
 
-    LIST, LOCAL, SET, CONTEXT, PARTITIONS, SITUATION = range(1, 7)
-    LOADED_SHARED, LOADED_EFFECTS, LOADED_LOCAL, LOADED_SET = range(7, 11)
-    NUMBER, IMAGES, UNION, SUBSET, PARTITION, ALWAYS_LIVE, STEPS, EXITS = range(11, 19)
+    TOO_LARGE, MALFORMED, NOT_CONTAINED, STATE, STEP, UNDEFINED, MESSAGE, EFFECTS = range(1, 9)
 
 
-def fail(H: Memory, failure: Word) -> None:
-    """Record the first failure."""
-    if H.failure == 0:
-        H.failure = failure
+class Allocator(Heap):
+    """The start of the heap. Its first words stay 0, so a table without slots reads as empty."""
+
+    words: Items[Word] = inline(8)
+    size: Word
+    top: Word
+    failure: Word
+
+    def fail(self, failure: Word) -> None:
+        """Record the first failure."""
+        if self.failure == 0:
+            self.failure = failure
+
+    def allocate(self, count: Word) -> Word:
+        """The address of new zeros. After a failure, there is room to finish the current box."""
+        self.top += count
+        if self.top > self.size // 3:
+            self.fail(Failure.TOO_LARGE)
+        return self.top - count
+
+    def new_list(self, header: Word, count: Word) -> Word:
+        """The address of a new list of zeros, whose class has a `HEADER` of some words."""
+        new = List[Word](self, self.allocate(header + count) + header)
+        new.count = count
+        return new.address
 
 
-def zeros(scratch: List[Word], count: Word) -> List[Word]:
-    """Fill a scratch list with this many zeros, and return it."""
-    scratch.count = count
-    for i in range(count):
-        scratch[i] = 0
-    return scratch
+class Scratch(List[T]):
+    """A list that is reused for temporary results."""
+
+    def zeros(self, count: Word) -> Self:
+        """Replace the contents by zeros."""
+        self.count = count
+        for i in range(count):
+            Items[Word](self, self.address)[i] = 0
+        return self
+
+    def assign(self, source: Items[T], count: Word) -> Self:
+        """Replace the contents by the first elements of another list."""
+        self.count = count
+        copy_items(self, source, count)
+        return self
+
+    def append(self, item: T) -> None:
+        """Add an element."""
+        if self.count == ROOM:
+            Allocator(self).fail(Failure.TOO_LARGE)
+        else:
+            self[self.count] = item
+            self.count += 1
+
+    def sort_unique(self) -> None:
+        """Sort the elements as numbers (Shellsort), and remove duplicates."""
+        items, gap = List[Word](self, self.address), self.count
+        while gap > 1:
+            gap = gap // 3 | 1
+            for i in range(gap, items.count):
+                word, j = items[i], i
+                while j >= gap and items[j - gap] > word:
+                    items[j] = items[j - gap]
+                    j -= gap
+                items[j] = word
+        kept = min(items.count, 1)
+        for word in items[1:]:
+            if word != items[kept - 1]:
+                items[kept] = word
+                kept += 1
+        items.count = kept
 
 
-def copy(scratch: List[Word], source: Items[Word], count: Word) -> List[Word]:
-    """Fill a scratch list with some words, and return it."""
-    scratch.count = count
-    copy_items(scratch, source, count)
-    return scratch
+class Bits(Scratch[Word]):
+    """A set of numbers, with one bit for each."""
+
+    def intersects(self, other: Bits) -> bool:
+        """Whether another set, with at least as many words, has one of the members."""
+        common = 0
+        for j in range(self.count):
+            common |= self[j] & other[j]
+        return common != 0
+
+    def members(self) -> Iterator[Word]:
+        """The numbers, in ascending order."""
+        for j in range(self.count):
+            for number in numbers_in(self[j], j):
+                yield number
 
 
-def append(H: Memory, scratch: List[T], item: T) -> None:
-    """Append to a scratch list."""
-    if scratch.count == ROOM:
-        fail(H, Failure.TOO_LARGE)
-    else:
-        scratch[scratch.count] = item
-        scratch.count += 1
+def add_bit(bits: Items[Word], number: Word) -> None:
+    """Set one bit of some words."""
+    bits[number >> 6] |= Word(1) << (number & 63)
 
 
-def sort_unique(items: List[Word]) -> None:
-    """Sort a list (Shellsort), and remove its duplicates."""
-    count = gap = items.count
-    while gap > 1:
-        gap = gap // 3 | 1
-        for i in range(gap, count):
-            word, j = items[i], i
-            while j >= gap and items[j - gap] > word:
-                items[j] = items[j - gap]
-                j -= gap
-            items[j] = word
-    kept = min(count, 1)
-    for word in items[1:]:
-        if word != items[kept - 1]:
-            items[kept] = word
-            kept += 1
-    items.count = kept
+def has_bit(bits: Items[Word], number: Word) -> bool:
+    """Whether one bit of some words is set."""
+    return bits[number >> 6] >> (number & 63) & 1 != 0
 
 
 def equals(items: List[Word], other: Array[Word]) -> bool:
@@ -82,89 +142,72 @@ def begins_with(items: Items[Word], other: Array[Word]) -> bool:
     return difference == 0
 
 
-def add_bit(bits: Items[Word], number: Word) -> None:
-    """Add a number to a set of bits."""
-    bits[number >> 6] |= Word(1) << (number & 63)
+def pair(first: Any, second: Any) -> Word:
+    """Two records, or numbers below MAX_WORDS, as one key."""
+    return int(first) << ADDRESS_BITS | int(second)
 
 
-def has_bit(bits: Items[Word], number: Word) -> bool:
-    """Whether a set of bits has a number."""
-    return bits[number >> 6] >> (number & 63) & 1 != 0
+class Slot(Record, Generic[T]):
+    """A place in a table. It is free while its key is 0."""
+
+    key: Word
+    value: T
 
 
-def allocate(H: Memory, count: Word) -> Word:
-    """Allocate zeroed words. After a failure, there is room left to finish the current box."""
-    H.top += count
-    if H.top > H.size // 3:
-        fail(H, Failure.TOO_LARGE)
-    return H.top - count
+class Table(Record, Generic[T]):
+    """A hash table with linear probing. No key is 0."""
+
+    slots: Packed[Slot[T]]
+    mask: Word
+    count: Word
+
+    def slot_of(self, key: Word) -> Slot[T]:
+        """The slot that has a key, or the free one where it belongs."""
+        slots, i = self.slots, Word(mix(key)) & self.mask
+        while slots[i].key != key and slots[i].key != 0:
+            i = i + 1 & self.mask
+        return slots[i]
+
+    def get(self, key: Word) -> T:
+        """The value of a key; 0 or NULL if it has none."""
+        return self.slot_of(key).value
+
+    def put(self, key: Word, value: T) -> T:
+        """Store a value, and return it."""
+        self.count += 1
+        old, size = self.slots, self.mask + 1
+        if 3 * self.count > 2 * size:
+            self.mask = 2 * size - 1 | 63
+            address = Allocator(self).allocate(Slot.SIZE * (self.mask + 1))
+            self.slots = Packed[Slot[T]](self, address)
+            for entry in old[:size]:
+                if entry.key != 0:
+                    slot = self.slot_of(entry.key)
+                    slot.key, slot.value = entry.key, entry.value
+        slot = self.slot_of(key)
+        slot.key, slot.value = key, value
+        return value
 
 
-def pair(first: Word, second: Word) -> Word:
-    """Two numbers below MAX_WORDS, such as addresses, in one word."""
-    return first << ADDRESS_BITS | second
+class Values(Container[T]):
+    """Lists of class T, with one copy of each. `header` is the `HEADER` of that class."""
 
+    header: Word
+    by_hash: Table[List[Word]] = inline()
 
-def slot_of(H: Memory, tagged_key: Word) -> Items[Word]:
-    """The slot of the table that has a key and its result, or the empty one where they belong."""
-    table, mask = H.table, H.table_size - 2
-    slot = Word(mix(tagged_key)) & mask
-    while table[slot] != tagged_key and table[slot] != 0:
-        slot = slot + 2 & mask
-    return table[slot:]
-
-
-def recall(H: Memory, kind: Word, key: Word) -> Word:
-    """The result for a key of up to 58 bits; 0 if there is none."""
-    return slot_of(H, key << 5 | kind)[1]
-
-
-def remember(H: Memory, kind: Word, key: Word, result: Word) -> Word:
-    """Store a result, and return it."""
-    slot = slot_of(H, key << 5 | kind)
-    slot[0], slot[1] = key << 5 | kind, result
-    H.table_count += 1
-    old, size = H.table, H.table_size
-    if 3 * H.table_count > size:
-        H.table, H.table_size = Items[Word](H, allocate(H, 2 * size)), 2 * size
-        for i in range(0, size, 2):
-            if old[i] != 0:
-                copy_items(slot_of(H, old[i]), old[i:], 2)
-    return result
-
-
-def hash_of(items: List[Word]) -> Word:
-    """A hash of a list, with 56 bits."""
-    total = items.count
-    for word in items:
-        # Each word is mixed by itself, so that the multiplications need not wait for each other.
-        total = 33 * total ^ Word(stir(Hash(word)))
-    return Word(mix(total) >> 8)
-
-
-def intern(H: Memory, kind: Word, items: List[Word]) -> Interned:
-    """The one value of a kind that equals a list."""
-    key = hash_of(items)
-    value = Interned(H, recall(H, kind, key))
-    while value and not equals(value, array_of(items, items.count)):
-        key += 1
-        value = Interned(H, recall(H, kind, key))
-    if not value:
-        value = Interned(H, allocate(H, Interned.HEADER + items.count) + Interned.HEADER)
-        remember(H, kind, key, copy(value, items, items.count).address)
-    return value
-
-
-def list_at(H: Memory, data: Array[Word], position: Word, least: Word) -> bool:
-    """Whether the certificate has a list of at least this many words at a position."""
-    count = data[position - 1] if position > 0 and position <= data.size else -1
-    if count < least or count > ROOM or position + count > data.size:
-        fail(H, Failure.MALFORMED)
-    return H.failure == 0
-
-
-def read(scratch: List[Word], data: Array[Word], start: Word, count: Word) -> List[Word]:
-    """Fill a scratch list with some words of the certificate, and return it."""
-    scratch.count = count
-    copy_words(array_of(scratch, count), 0, data, start, count)
-    return scratch
+    def intern(self, items: List[Any]) -> T:
+        """The one value that has the elements of a list. A new one has zeros in its fields."""
+        words = List[Word](self, items.address)
+        key = words.count
+        for word in words:
+            # Each word is mixed by itself, so that no multiplication waits for another one.
+            key = 33 * key ^ Word(stir(Hash(word)))
+        key = Word(mix(key) >> 8) + 1
+        value = self.by_hash.get(key)
+        while value and not equals(value, array_of(words, words.count)):
+            key += 1  # another list has the same hash
+            value = self.by_hash.get(key)
+        if not value:
+            value = List[Word](self, Allocator(self).new_list(self.header, words.count))
+            copy_items(self.by_hash.put(key, value), words, words.count)
+        return self.element_at(value.address)

@@ -1,31 +1,30 @@
 """The records of the checker, and the layout of a worker's heap.
 
 Values are *interned*: the heap has one copy of each, so equal values are the same record.
+
+A set of messages is `Bits` of `Memory.width` words. Message 0 means none. It is always live, in
+each box, and in each `Obligation.one_of`. A matrix of effects is `Memory.effect_rows` such sets,
+end to end. It begins with the live messages, so it also serves as their set.
 """
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import Heap, Items, List, Packed, Record, inline
+from typing import Any
 
-ROOM = 1 << 20
-"""The maximum number of words of a scratch list."""
+from ionian.model_check.explore.native.kernel_types import Word
+from ionian.model_check.explore.native.records import (
+    Items,
+    List,
+    PackedList,
+    Record,
+    inline,
+)
+
+from .memory import ROOM, Allocator, Bits, Scratch, Table, Values
+
 MAX_STEPS = 1 << 14
 _GAP = ROOM + 71
 """Not a power of two, or all scratch lists would compete for the same cache lines."""
-
-Row = List[Word]
-"""A packed state: `Memory.fixed` words, then the members of its large sets, the *tail*."""
-Bits = Items[Word]
-"""A set of messages, with one bit for each, in `Memory.width` words.
-
-Message 0 means none. It is always live, in each box, and in each `Obligation.one_of`.
-"""
-Effects = List[Word]
-"""A matrix of effects: `Memory.effect_rows` sets of messages, end to end.
-
-As `Bits`, it is its first row: the live messages.
-"""
 
 
 class Question:
@@ -34,40 +33,39 @@ class Question:
     SUCCESSORS, STATE, STEP, RENAME, SIGNATURE = range(5)
 
 
-class Failure:
-    """Why a certificate is not accepted. `../checking.py` has a sentence for each."""
-
-    TOO_LARGE, MALFORMED, NOT_CONTAINED, STATE, STEP, UNDEFINED, MESSAGE, EFFECTS = range(1, 9)
-
-
-class Interned(List[Word]):
-    """The layout of all interned values. Each class of values has its own use for the note."""
-
-    note: Word
+class Row(Scratch[Word]):
+    """A packed state: `Memory.fixed` words, then the members of its large sets, the *tail*."""
 
 
 class Local(List[Word]):
     """A local state: a row with zeros for all other variables, then the number of its node."""
 
-    effects: Effects
+    effects: Bits
     """NULL if no box has listed this local state so far."""
 
 
 class LocalSet(List[Local]):
-    """A set of local states, sorted by address. It has the union of their effects."""
+    """A set of local states, sorted by address."""
 
-    effects: Effects
+    effects: Bits
+    """The union of their effects."""
+    always_live: Bits
+    """The messages that are live in each of them."""
 
 
 class Box(Record):
-    """A shared value and a set for each node. Its messages follow (`loading.messages_of`)."""
+    """A shared value, a set for each node, and some messages."""
 
     shared: Row
-    sets: Items[LocalSet] = inline()
+    sets: Scratch[LocalSet]
+    messages: Bits
 
 
 class Label(List[Word]):
-    """The messages that a step sends, then the address of its new shared value or 0."""
+    """What others see of a step: the address of `shared`, then the messages that it sends."""
+
+    shared: Row
+    """The new shared value, or NULL."""
 
 
 class Part(Record):
@@ -84,22 +82,21 @@ class Obligation(Record):
     mover: Word
     """The node that takes the steps; -1 for properties."""
     reads_shared: bool
-    one_of: List[Word]
-    """The messages of which a step reads a single one. Message 0 means none."""
+    one_of: Bits
+    """The messages of which a step reads a single one."""
     all_of: Bits
     """The messages that it may read together, or NULL."""
     views: Items[Row] = inline()
     """For each node, a mask of the bits that are read, or NULL."""
 
 
-class Context(Record):
-    """The values that an obligation reads, except the moving node and one message."""
+class Context(List[Word]):
+    """An obligation and the values that it reads, except the moving node and one message."""
 
     obligation: Obligation
-    shared: Row
     messages: Bits
     """Those of `Obligation.all_of` that a state may have."""
-    views: Items[Word] = inline()
+    is_checked: bool
 
 
 class Situation(List[Word]):
@@ -119,11 +116,10 @@ class Step(Record):
     target: Local
 
 
-class Steps(Record):
-    """The linked list of the steps that the messages tried so far enable."""
+class Steps(Bits):
+    """The messages that a local state has received so far, and a linked list of their steps."""
 
     first: Step
-    tried: Bits = inline()
 
 
 class Wanted(Record):
@@ -131,33 +127,19 @@ class Wanted(Record):
 
     signature: Word
     ties: Word
-    state: List[Word] = inline()
+    state: Scratch[Word] = inline()
 
 
-class Recent(Record):
-    """A slot of the cache of states that were looked up."""
-
-    state: List[Word] = inline(39)
-
-
-class Memory(Heap):
+class Memory(Allocator):
     """The heap of one worker. `../worker.py` fills in the description of the claim."""
 
-    words: Items[Word] = inline(8)
-    """The whole heap, by address. Its first words stay 0, so no record is NULL."""
-    size: Word
-    top: Word
-    failure: Word
-    table: Items[Word]
-    table_size: Word
-    table_count: Word
     program: Word
     questions: Word
-
     fixed: Word
     width: Word
     effect_rows: Word
     nodes: Word
+    initial_links: Word
     messages: List[Word]
     """The word of each message in a row's tail, or the complement of its bit's number."""
     renamings: List[Items[Word]]
@@ -171,33 +153,54 @@ class Memory(Heap):
     # For the index: the ties of the last signature, and the size of the first renamed sort.
     ties: Word
     first_sort: Word
+    # The current box, and the states that some box must contain.
+    box: Box
+    wanted: Box
+
+    rows: Values[Row] = inline()
+    bit_sets: Values[Bits] = inline()
+    locals: Values[Local] = inline()
+    sets: Values[LocalSet] = inline()
+    labels: Values[Label] = inline()
+    groupings: Values[PackedList[Part]] = inline()
+    contexts: Values[Context] = inline()
+    situations: Values[Situation] = inline()
+
+    # Each cache has the results of the function of its name.
+    number_of: Table[Word] = inline()
+    message_images: Table[Items[Word]] = inline()
+    union: Table[Bits] = inline()
+    load_local: Table[Local] = inline()
+    load_set: Table[LocalSet] = inline()
+    load_shared: Table[Row] = inline()
+    steps_of: Table[Steps] = inline()
+    exits_of: Table[PackedList[Part]] = inline()
+    partition_of: Table[PackedList[Part]] = inline()
 
     # Scratch space. No function is recursive, so a few fixed lists are enough. `unused` takes the
-    # results that nobody reads, and `key`, `bits` and `image` hold results on their way.
+    # results that nobody reads, and `key`, `bits` and `image` hold intermediate ones.
     notes: Items[Word] = inline(_GAP)
     row: Row = inline(_GAP)
-    successors: Items[Word] = inline(_GAP)
+    successors: Row = inline(_GAP)
     offsets: Items[Word] = inline(_GAP)
     unused: Row = inline(_GAP)
-    sent: List[Word] = inline(_GAP)
+    sent: Scratch[Word] = inline(_GAP)
     core: Row = inline(_GAP)
     original: Row = inline(_GAP)
     renamed: Row = inline(_GAP)
-    image: List[Word] = inline(_GAP)
-    key: List[Word] = inline(_GAP)
-    bits: List[Word] = inline(_GAP)
+    image: Scratch[Any] = inline(_GAP)
+    key: Bits = inline(_GAP)
+    bits: Bits = inline(_GAP)
+    received: Bits = inline(_GAP)
     # For listed states.
-    queue: List[Wanted] = inline(_GAP)
+    queue: Scratch[Wanted] = inline(_GAP)
     waiting: List[Word] = inline(_GAP)
-    recent: Packed[Recent] = inline(_GAP)
-    # For boxes. `boxes` lists the current one and then its links, which lie behind it.
-    box: Box = inline(_GAP)
-    boxes: List[Box] = inline(_GAP)
-    absent: List[Word] = inline(_GAP)
-    parts: Items[LocalSet] = inline(_GAP)
-    wanted: Box = inline(_GAP)
-    members: List[Local] = inline(_GAP)
-    partitions: List[Word] = inline(_GAP)
-    context: List[Word] = inline(_GAP)
-    pairs: List[Word] = inline(_GAP)
-    received: List[Word] = inline(_GAP)
+    # For boxes. `boxes` has the current one, and then those that it links to.
+    boxes: Scratch[Box] = inline(_GAP)
+    absent: Bits = inline(_GAP)
+    live: Bits = inline(_GAP)
+    parts: Scratch[LocalSet] = inline(_GAP)
+    members: Scratch[Local] = inline(_GAP)
+    partitions: Items[PackedList[Part]] = inline(_GAP)
+    context: Scratch[Any] = inline(_GAP)
+    pairs: Scratch[Word] = inline(_GAP)

@@ -1,19 +1,37 @@
-"""Evaluates the spec on one state, `H.row`, and takes its successors apart."""
+"""Evaluates the spec on one state, `H.row`, and converts between rows and sets of messages."""
 
 from __future__ import annotations
+
+from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.kernel import FULL, UNDEFINED
 from ionian.model_check.explore.native.compiling.runtime import (
     TAG_SHIFT,
     call_at,
-    lowest_bit,
+    copy_words,
+    numbers_in,
     tail_insert,
 )
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 from ionian.model_check.explore.native.records import Items, List, array_of
 
-from .memory import Kind, add_bit, allocate, append, fail, recall, remember, zeros
-from .records import ROOM, Bits, Failure, Memory, Question, Row
+from .memory import ROOM, Failure, Scratch, add_bit
+from .records import Memory, Question, Row
+
+
+def list_at(H: Memory, data: Array[Word], position: Word, least: Word) -> bool:
+    """Whether the certificate has a list of at least this many words at a position."""
+    count = data[position - 1] if position > 0 and position <= data.size else -1
+    if count < least or count > ROOM or position + count > data.size:
+        H.fail(Failure.MALFORMED)
+    return H.failure == 0
+
+
+def read_row(row: Row, data: Array[Word], start: Word, count: Word) -> Row:
+    """Fill a scratch row with some words of the certificate."""
+    row.count = count
+    copy_words(array_of(row, count), 0, data, start, count)
+    return row
 
 
 def ask(H: Memory, question: Word, row: Row, first: Word, second: Word) -> Word:
@@ -21,34 +39,38 @@ def ask(H: Memory, question: Word, row: Row, first: Word, second: Word) -> Word:
     H.questions += 1
     result = call_at(H.program, array_of(H.words, H.size), question, row.address, first, second)
     if H.notes[FULL] != 0:
-        fail(H, Failure.TOO_LARGE)
+        H.fail(Failure.TOO_LARGE)
     if H.notes[UNDEFINED] != 0:
-        fail(H, Failure.UNDEFINED)
+        H.fail(Failure.UNDEFINED)
     return 0 if H.failure else result
 
 
 def check_state(H: Memory, group: Word) -> None:
     """The row must satisfy a group of properties."""
     if not ask(H, Question.STATE, H.row, group, 0):
-        fail(H, Failure.STATE)
+        H.fail(Failure.STATE)
 
 
-def successor(H: Memory, k: Word) -> tuple[Items[Word], Word]:
-    """A successor of the row, and its number of words."""
-    return H.successors[H.offsets[k] :], H.offsets[k + 1] - H.offsets[k]
-
-
-def check_step(H: Memory, after: Items[Word], size: Word) -> None:
+def check_step(H: Memory, after: Row) -> None:
     """The step to a successor must satisfy the action properties, and the refinement mapping."""
-    if not ask(H, Question.STEP, H.row, after.address, size):
-        fail(H, Failure.STEP)
+    if not ask(H, Question.STEP, H.row, after.address, after.count):
+        H.fail(Failure.STEP)
+
+
+def successors(H: Memory, group: Word, mover: Word) -> Iterator[Row]:
+    """The successors of the row by a group of actions. Each is valid until the next one."""
+    for k in range(ask(H, Question.SUCCESSORS, H.row, group, mover)):
+        # The program writes them end to end, so this count replaces the last word of the previous.
+        after = Row(H, H.successors.address + H.offsets[k])
+        after.count = H.offsets[k + 1] - H.offsets[k]
+        yield after
 
 
 def rename(H: Memory, row: Row, renaming: Word) -> Row:
     """A renamed row, which is valid until the next call."""
     if renaming == 0:
         return row
-    zeros(H.renamed, row.count)
+    H.renamed.zeros(row.count)
     ask(H, Question.RENAME, row, H.renamings[renaming][H.nodes :].address, 0)
     return H.renamed
 
@@ -63,47 +85,35 @@ def add_message(H: Memory, row: Row, message: Word) -> None:
         row.count = fixed + tail
 
 
-def add_messages(H: Memory, messages: Bits) -> None:
-    """Put a set of messages into the row."""
-    for j in range(H.width):
-        bits = messages[j]
-        while bits != 0:
-            add_message(H, H.row, j << 6 | lowest_bit(bits))
-            bits &= bits - 1
-
-
 def number_of(H: Memory, word: Word) -> Word:
     """The number of a message. The certificate must list it."""
-    key = word ^ word >> 32
-    number = recall(H, Kind.NUMBER, key)
+    number = H.number_of.get(word)
     if H.messages[number] == word:
         return number
     for number in range(H.messages.count):
         if H.messages[number] == word:
-            return remember(H, Kind.NUMBER, key, number)
-    fail(H, Failure.MESSAGE)
+            return H.number_of.put(word, number)
+    H.fail(Failure.MESSAGE)
     return 0
 
 
-def list_new_messages(H: Memory, new: List[Word], row: Items[Word], size: Word, old: Row) -> None:
-    """List the messages that a row of some size has, and an old one lacks."""
-    new.count = 0
+def list_new_messages(H: Memory, new: Scratch[Word], row: Row, old: Row) -> List[Word]:
+    """Append the messages that a row has, and an old one lacks, to a list."""
     for j in range(H.fixed):
-        bits = row[j] & ~old[j] & H.message_mask[j]
-        while bits != 0:
-            append(H, new, number_of(H, ~(j << 6 | lowest_bit(bits))))
-            bits &= bits - 1
+        for bit in numbers_in(row[j] & ~old[j] & H.message_mask[j], j):
+            new.append(number_of(H, ~bit))
     known = H.fixed
-    for word in row[H.fixed : size]:  # both tails are sorted
+    for word in row[H.fixed :]:  # both tails are sorted
         while known < old.count and old[known] < word:
             known += 1
         if (known == old.count or old[known] != word) and is_message(H, word):
-            append(H, new, number_of(H, word))
+            new.append(number_of(H, word))
+    return new
 
 
-def list_messages(H: Memory, messages: List[Word], row: Row) -> None:
-    """List all messages of a row."""
-    list_new_messages(H, messages, row, row.count, zeros(H.unused, H.fixed))
+def list_messages(H: Memory, row: Row) -> List[Word]:
+    """All messages of a row, as a scratch list."""
+    return list_new_messages(H, H.image.zeros(0), row, H.unused.zeros(H.fixed))
 
 
 def is_message(H: Memory, word: Word) -> bool:
@@ -114,22 +124,21 @@ def is_message(H: Memory, word: Word) -> bool:
 
 def message_images(H: Memory, renaming: Word) -> Items[Word]:
     """The renaming of each message."""
-    images = Items[Word](H, recall(H, Kind.IMAGES, renaming))
+    images = H.message_images.get(renaming + 1)
     if not images:
-        images = Items[Word](H, remember(H, Kind.IMAGES, renaming, allocate(H, H.messages.count)))
+        images = H.message_images.put(renaming + 1, Items[Word](H, H.allocate(H.messages.count)))
         for message in range(H.messages.count):
-            add_message(H, zeros(H.original, H.fixed), message)
-            list_messages(H, H.image, rename(H, H.original, renaming))
-            if H.image.count != 0:
-                images[message] = H.image[0]
+            add_message(H, H.original.zeros(H.fixed), message)
+            for image in list_messages(H, rename(H, H.original, renaming)):
+                images[message] = image
     return images
 
 
-def add_renamed(H: Memory, target: Bits, source: Array[Word], start: Word, renaming: Word) -> None:
+def add_renamed(
+    H: Memory, target: Items[Word], source: Array[Word], start: Word, renaming: Word
+) -> None:
     """Add the renaming of the set of messages at `start` of an array to another set."""
     images = message_images(H, renaming)
     for j in range(H.width):
-        bits = source[start + j]
-        while bits != 0:
-            add_bit(target, images[j << 6 | lowest_bit(bits)])
-            bits &= bits - 1
+        for message in numbers_in(source[start + j], j):
+            add_bit(target, images[message])
