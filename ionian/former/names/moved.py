@@ -230,6 +230,9 @@ MOVES: dict[str, dict[str, str]] = {
     "model_check.explore.native.boxes.kernel": {
         "model_check.explore.search.boxes.kernel": "shadows=message_masks"
     },
+    "model_check.explore.search.boxes.kernel": {
+        "model_check.explore.search.boxes.kernel": "export=catalog quorum_steps=steps",
+    },
     "model_check.explore.native.compiling": {
         "model_check.explore.native.compiling": "definitions=expressions",
         "model_check.explore.search.program": "search_kernel walk_kernel wide_kernel",

@@ -270,9 +270,11 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.boxes.kernel.closure": {"": "news_in=visible_part"},
     "model_check.explore.search.boxes.kernel.commands": {"": "loosen=relax"},
     "model_check.explore.search.boxes.kernel.cover": {"": "fresh_shadow=fresh_cover_mask"},
-    "model_check.explore.search.boxes.kernel.heap": {"": "MOST_HEAP=MAX_HEAP"},
     "model_check.explore.search.boxes.kernel.joint": {
-        "": "ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps"
+        "": (
+            "ways_of=joint_steps_of merge_ways=merge_joint_steps add_ways=add_joint_steps "
+            "joint_memo=joint_key"
+        )
     },
     "model_check.explore.search.boxes.kernel.message_masks": {
         "": (
@@ -283,11 +285,12 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     },
     "model_check.explore.search.boxes.kernel.records": {
         "": (
-            "MOST_DIALECTS=MAX_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW Trouble=Failure "
+            "MOST_DIALECTS=MAX_CATALOGS DOUBT=UNDECIDED FATE_VIEW=STATUS_VIEW "
             "Fates=Statuses Way=JointStep At=Memory Short=Memory Long=Memory MOST_NODES=MAX_NODES "
             "MOST_CATALOGS=MAX_CATALOGS MOST_COUNTED=MAX_COUNTED MOST_ITEMS=MAX_ITEMS "
             "MOST_STEPS=MAX_STEPS MOST_VIEWS=MAX_VIEWS MOST_WORDS=MAX_WORDS"
-        )
+        ),
+        "model_check.explore.search.storing.heap": "Arena Failure Trouble=Failure",
     },
     "model_check.explore.search.boxes.kernel.values": {"": "note_if_loose=note_if_relaxed"},
     "model_check.explore.search.boxes.message_classes": {
@@ -320,12 +323,20 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.decision_diagrams.kernel.counting": {
         "": "append_forks=append_vertices forks_of=vertices_of"
     },
+    "model_check.explore.search.decision_diagrams.kernel.heap": {
+        "model_check.explore.search.storing.heap": (
+            "allocate=Arena.reserve cleared=clear new_stamp=Store.new_stamp intern=Table.find "
+            "are_equal=has_contents"
+        ),
+        "": "put=remember",
+    },
     "model_check.explore.search.decision_diagrams.kernel.records": {
         "": (
-            "Fork=Vertex Parcel=PackedSet Trouble=Failure At=Memory Area=Memory "
+            "Fork=Vertex Parcel=PackedSet At=Memory Area=Memory "
             "MOST_CHOICES=MAX_CHOICES MOST_LEVELS=MAX_LEVELS MOST_LOCALS=MAX_LOCALS "
             "MOST_QUESTIONS=MAX_QUESTIONS MOST_WORDS=MAX_WORDS"
-        )
+        ),
+        "model_check.explore.search.storing.heap": "Failure Trouble=Failure",
     },
     "model_check.explore.search.decision_diagrams.kernel.serialization": {
         "": "place_forks=place_vertices write_fork=write_vertex"

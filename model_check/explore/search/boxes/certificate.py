@@ -150,7 +150,7 @@ class _Links:
 def _with_global_numbers(sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -> Rows:
     """Take the links out of a sweep, and number their boxes across all tasks."""
     starts = np.cumsum([0, *map(len, sweep.kept)])
-    found = []
+    parts = []
     for tasks in sweep.tasks_of.values():
         boxes = np.zeros(0, np.int64)
         for task in tasks:
@@ -161,8 +161,8 @@ def _with_global_numbers(sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -
             links[:, Link.PARENT] = np.where(
                 sources < 0, -1, starts[sources] + links[:, Link.PARENT]
             )
-            found.append(links)
-    return np.concatenate(found)
+            parts.append(links)
+    return np.concatenate(parts)
 
 
 def _compositions(program: BoxProgram) -> Rows:

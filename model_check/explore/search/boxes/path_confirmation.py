@@ -13,6 +13,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
+from ionian.model_check.explore.search.boxes.kernel.message_masks import cover_mask_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     UNDECIDED,
     Box,
@@ -59,11 +60,11 @@ class PathSearch:
         self.depths: dict[int, int] = {}
         self._label = functools.cache(self.heap.label)
 
-    def find(self, flag: int, most: int) -> Visit | None:
+    def find(self, flag: int, max_boxes: int) -> Visit | None:
         """A box with a flag; None if there is none near the path."""
         heap, seen, turns = self.heap, set[tuple[object, ...]](), itertools.count(1)
         waiting: list[tuple[int, int, int, Visit | None, Exit | None]] = [(0, 0, 0, None, None)]
-        while waiting and len(seen) < most:
+        while waiting and len(seen) < max_boxes:
             cost, _, position, before, step = heapq.heappop(waiting)
             box = box_behind(heap, before.box, step) if before and step else heap.box_of(self.first)
             visit = Visit(box, before.depth + 1 if before else 0, before, step)
@@ -84,7 +85,7 @@ class PathSearch:
     def _exits(self, box: Box, position: int) -> Iterator[tuple[Exit, int]]:
         """The exits that stay near the path, each with the position that it reaches."""
         heap = self.heap
-        cover_mask = heap.messages(box.messages[heap.capacity :])
+        cover_mask = heap.messages(cover_mask_of(heap.memory, box))
         ahead: list[tuple[int, Shared | None, int]] = []
         for further, (shared, messages) in enumerate(self.script[position:], position + 1):
             if shared or messages & ~cover_mask:
@@ -121,7 +122,7 @@ class PathSearch:
 
 def box_behind(heap: Heap, box: Box, step: Exit) -> Box:
     """The box after an exit, before it is saturated."""
-    move = Move(heap.memory, heap.allocate(Move.HEADER + heap.nodes) + Move.HEADER)
+    move = Move(heap.memory, heap.memory.permanent.new_list(Move.HEADER, heap.nodes))
     move.label = step.label
     for node, members in enumerate(step.sets):
         move[node] = members

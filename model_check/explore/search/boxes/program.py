@@ -33,9 +33,9 @@ from ionian.spec.language.types import RecordType, SortType
 
 @dataclass(frozen=True)
 class Probed:
-    """A property. `found` is the source of the condition under which it raises its flag."""
+    """A property. It raises its flag if the source `condition` is true."""
 
-    found: str
+    condition: str
     flag: int
     on_step: bool
     reach: Reach
@@ -144,22 +144,19 @@ class BoxProgram(Program):
         self.writer.line(f"flags = 0 if well_typed(C, c, m) else {UNDECIDED}")
         for p in probed:
             if p.on_step and p.reach.is_narrow:
-                self.writer.when(p.found, f"flags |= {p.flag}")
+                self.writer.when(p.condition, f"flags |= {p.flag}")
         self.writer.line("return flags")
 
     def _write_renaming(self, sorts: list[SortType]) -> None:
         """An order has the nodes' new names, then those of each symmetric sort."""
-        layout = self.layout
+        node = self.locality.node
         Orbit(self.writer, sorts).write_renamed_row()
         self.sorts = sorts
         self.orders: list[tuple[tuple[int, ...], ...]] = []
-        for parts in itertools.product(
-            *(itertools.permutations(range(layout.size(s))) for s in sorts)
-        ):
-            own = (
-                part for sort, part in zip(sorts, parts, strict=True) if sort == self.locality.node
-            )
-            self.orders.append((next(own, tuple(range(self.nodes))), *parts))
+        permutations = (itertools.permutations(range(self.layout.size(sort))) for sort in sorts)
+        for parts in itertools.product(*permutations):
+            nodes = parts[sorts.index(node)] if node in sorts else tuple(range(self.nodes))
+            self.orders.append((nodes, *parts))
 
     def _probed(self) -> Iterator[Probed]:
         chosen, locality = self.options.properties, self.locality
@@ -201,7 +198,7 @@ class BoxProgram(Program):
             with writer.block(f"if test == {number}:"):
                 for p in test.members:
                     flag = p.flag if p.on_step == test.on_step else UNDECIDED
-                    writer.when(f"wanted & {p.flag} != 0 and {p.found}", f"flags |= {flag}")
+                    writer.when(f"wanted & {p.flag} != 0 and {p.condition}", f"flags |= {flag}")
         writer.line("return flags")
 
 

@@ -17,7 +17,7 @@ from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.native.records import copy_items
 from ionian.model_check.explore.search.audit.reductions import includes
 from ionian.model_check.explore.search.boxes.kernel.commands import OF_QUORUMS, Command
-from ionian.model_check.explore.search.boxes.kernel.heap import clear
+from ionian.model_check.explore.search.boxes.kernel.message_masks import cover_mask_of
 from ionian.model_check.explore.search.boxes.kernel.records import (
     STEP_VIEW,
     VIOLATION,
@@ -29,6 +29,7 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 )
 from ionian.model_check.explore.search.boxes.path_confirmation import Exit, Visit, box_behind
 from ionian.model_check.explore.search.boxes.store import Heap, numbers_in
+from ionian.model_check.explore.search.storing.heap import clear
 from ionian.model_check.shared.running.evaluation import outcome, successors
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import State, Step
@@ -97,11 +98,11 @@ class Unfolding:
         heap, box = self.heap, self.box
         while heap.run(Command.ADVANCE, box.address):
             news = heap.messages(box.messages)
-            news &= ~heap.messages(box.messages[heap.capacity :])
+            news &= ~heap.messages(cover_mask_of(heap.memory, box))
             for node in range(heap.nodes):
                 closure, moves = box.closures[node], self._moves(node)
                 self.stages.append(_Stage(node, _spread(self.costs[node], moves), False))
-                eager = news & heap.messages(closure.bits, closure.width)
+                eager = news & heap.messages(closure.eager, closure.width)
                 news &= ~eager
                 for message in numbers_in(eager):
                     costs, last_moves = self._after(node, moves, None, 1 << message)
@@ -144,7 +145,7 @@ class Unfolding:
         """The moves of each local state of a node, in the current box."""
         heap, closure = self.heap, self.box.closures[node]
         clear(heap.memory.received, heap.capacity)
-        copy_items(heap.memory.received, closure.bits[closure.width :], closure.width)
+        copy_items(heap.memory.received, closure.received, closure.width)
         received = heap.messages(heap.memory.received)
         return {local: list(self._moves_of(local, received)) for local in closure.members}
 
@@ -152,8 +153,8 @@ class Unfolding:
         heap, actions = self.heap, sum(self.actions)
         counted = received & heap.messages(heap.memory.counted)
         for which in (0, 1, OF_QUORUMS) if heap.memory.counted_kinds else (0, 1):
-            found = heap.run(Command.STEPS_OF, local.address, which, self.box.shared.address)
-            steps = Steps(heap.memory, found)
+            address = heap.run(Command.STEPS_OF, local.address, which, self.box.shared.address)
+            steps = Steps(heap.memory, address)
             for step in steps.start[: steps.count]:
                 enabling = int(step.mask) % 2**64 << 64 * int(step.word) & received
                 if enabling and (target := step.target):
@@ -214,11 +215,10 @@ class Unfolding:
             if isinstance(stage, _JointStage):
                 moves.append(self._joint_move(stage, ends))
                 continue
-            while (not stage.sends or stage.sends & needed) and ends[
-                stage.node
-            ] in stage.last_moves:
-                moves.append(move := stage.last_moves[ends[stage.node]])
-                ends[stage.node] = move.source
+            node = stage.node
+            while (not stage.sends or stage.sends & needed) and ends[node] in stage.last_moves:
+                moves.append(move := stage.last_moves[ends[node]])
+                ends[node] = move.source
                 needed |= move.needs
                 if stage.is_one_move:
                     break

@@ -26,25 +26,24 @@ from ionian.model_check.explore.native.records import Items, List
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.kernel import commands
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.heap import MAX_HEAP, allocate
 from ionian.model_check.explore.search.boxes.kernel.records import (
     MAX_WORDS,
     UNDECIDED,
     Box,
     BoxRow,
-    Failure,
     Joint,
     Label,
     Local,
     Memory,
     Set,
     Shared,
+    Task,
     Test,
-    Vector,
 )
 from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGroup
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.program.engine import Engine, generating
+from ionian.model_check.explore.search.storing.heap import MAX_HEAP, Failure, Vector, as_array
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
@@ -104,8 +103,8 @@ class BoxEngine(Engine):
 
     def mask(self, names: frozenset[str]) -> list[int]:
         """The bits of some variables in a row."""
-        found = self.layout.cover(names)
-        return [found.get(word, 0) for word in range(self.layout.fixed_words)]
+        masks = self.layout.cover(names)
+        return [masks.get(word, 0) for word in range(self.layout.fixed_words)]
 
     def mask_of_node(self, node: int) -> list[int]:
         """The bits of a node's local state."""
@@ -122,6 +121,7 @@ class Heap:
         memory.size, size = len(self.words), (len(self.words) - Memory.SIZE) // 2
         for arena, start in (memory.permanent, Memory.SIZE), (memory.per_task, Memory.SIZE + size):
             arena.start, arena.next, arena.limit = start, start, start + size // 3
+        memory.task = Task(memory, memory.per_task.start - Task.SIZE)
         memory.nodes, memory.fixed = self.nodes, engine.layout.fixed_words
         memory.capacity, memory.width, memory.permits = capacity, 1, 1
         memory.box_size, memory.catalog_id = Box.SIZE + 2 * capacity, catalog_id
@@ -157,23 +157,18 @@ class Heap:
 
     def new_list(self, items: Sequence[Any] | Words) -> List[Any]:
         """A new list of numbers or records."""
-        new = List[Any](self.memory, self.allocate(1 + len(items)) + 1)
-        new.count = len(items)
-        self.words[new.address :][: len(items)] = list(map(int, items))
+        new = List[Any](self.memory, self.memory.permanent.new_list(List.HEADER, len(items)))
+        as_array(new, len(items))[:] = list(map(int, items))
         return new
-
-    def allocate(self, count: int) -> int:
-        """The address of some new zeros."""
-        return int(allocate(self.memory, self.memory.permanent, count))
 
     def items(self, items: List[Word]) -> list[int]:
         """The numbers of a list."""
-        found: list[int] = self.words[items.address : items.address + items.count].tolist()
-        return found
+        numbers: list[int] = as_array(items, items.count).tolist()
+        return numbers
 
     def vector(self, vector: Vector[Items[Word]]) -> Words:
         """The contents of a vector, until it grows."""
-        return self.words[vector.start.address :][: vector.count]
+        return as_array(vector.start, vector.count)
 
     def rows(self, vector: Vector[Items[Word]]) -> Rows:
         """A copy of the rows in a vector."""
@@ -181,7 +176,7 @@ class Heap:
 
     def messages(self, bits: Items[Word], width: int | None = None) -> int:
         """A set of messages, as the bits of one number."""
-        words = self.words[bits.address : bits.address + (width or self.capacity)]
+        words = as_array(bits, width or self.capacity)
         return int.from_bytes(words.astype("<i8").tobytes(), "little")
 
     def label(self, label: Label) -> tuple[Shared | None, int]:
@@ -221,15 +216,14 @@ class Heap:
         memory.shared_mask = self.new_list(engine.mask(locality.shared))
         memory.node_masks = self._new_lists(map(engine.mask_of_node, range(self.nodes)))
         memory.orders = self._new_lists(list(itertools.chain(*o)) for o in program.orders)
-        images = self.allocate(64 * self.capacity * len(program.orders))
-        memory.message_images = Items[Word](memory, images)
+        memory.message_images = memory.permanent.zeros(64 * self.capacity * len(program.orders))
         receipts = (owned.action for owned in locality.actions if owned.receives)
         memory.has_shared_receipts = any(map(locality.touches_shared, receipts))
         memory.counted_kinds = program.counted_kinds
         memory.messages.count = 1 + len(locality.joint)
 
     def _new_test(self, number: int, flags: int, view: int, group: TestGroup) -> Test:
-        test = Test(self.memory, self.allocate(Test.SIZE))
+        test = Test(self.memory, self.memory.permanent.allocate(Test.SIZE))
         test.number, test.flags, test.view, test.nodes = number, flags, view, group.nodes
         test.reads_shared, test.on_step = group.reads_shared, group.on_step
         test.reads_messages = group.reads_messages
@@ -252,14 +246,13 @@ class Heap:
         memory.tests = self.new_list(tests)
         joints = []
         for permit, owned in enumerate(program.locality.joint, 1):
-            joints.append(joint := Joint(memory, self.allocate(Joint.SIZE)))
+            joints.append(joint := Joint(memory, memory.permanent.allocate(Joint.SIZE)))
             joint.permit, joint.view = permit, view(owned.foreign)
             joint.is_relaxed = owned.relaxed is not None
             if not owned.owner:
                 whole = TestGroup(self.nodes, reads_shared=True, on_step=False)
-                joint.test = self._new_test(
-                    -program.joint_group(permit), UNDECIDED, joint.view, whole
-                )
+                number = -program.joint_group(permit)
+                joint.test = self._new_test(number, UNDECIDED, joint.view, whole)
         memory.joints = self.new_list(joints)
         memory.view_masks = self._new_lists(map(self.engine.mask, views))
 

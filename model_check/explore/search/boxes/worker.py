@@ -11,9 +11,7 @@ from typing import TypeVar
 import numpy as np
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.heap import MAX_HEAP
 from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
 from ionian.model_check.explore.search.boxes.store import (
     FIRST_CAPACITY,
@@ -22,6 +20,7 @@ from ionian.model_check.explore.search.boxes.store import (
     ManyMessages,
     Rows,
 )
+from ionian.model_check.explore.search.storing.heap import MAX_HEAP, as_array
 from ionian.model_check.explore.search.storing.table import Words
 
 T = TypeVar("T")
@@ -166,8 +165,8 @@ class BoxWorker:
         """Add pages to the catalogs."""
         for page in pages:
             self._catalog_ids.add(page.catalog_id)
-            at = self.heap.run(Command.GROW_CATALOG, page.catalog_id, len(page.words))
-            self.heap.words[at : at + len(page.words)] = page.words
+            start = self.heap.run(Command.GROW_CATALOG, page.catalog_id, len(page.words))
+            self.catalog(page.catalog_id)[start:] = page.words
             self.heap.run(Command.ADD_PAGES, page.catalog_id, len(page.words))
 
     def page(self) -> Page:
@@ -196,8 +195,8 @@ class BoxWorker:
             task.relaxation,
             int(ended.offers),
             int(ended.states),
-            np.array(array_of(ended.counts, 64)),
-            np.array(array_of(ended.first_box, 64)),
+            as_array(ended.counts, 64).copy(),
+            as_array(ended.first_box, 64).copy(),
             heap.rows(ended.kept),
             sent[np.argsort(sent[:, BoxRow.SHARED], kind="stable")],
             links.astype(np.int32) if self.engine.options.certify else None,

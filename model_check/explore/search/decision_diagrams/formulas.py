@@ -72,10 +72,10 @@ class Formulas(ActionTranslator):
         if not needed:
             yield
             return
-        trail = self.writer.local("np.empty(Trail.SIZE, np.int64)", "trail")
+        trail = self.writer.local(f"H.trails[{self.writer.depth}]", "trail")
         self.writer.line(f"first_case({trail}, {states})")
         loop = self.writer.block(f"while next_case(H, {trail}):")
-        with loop, self.assuming(f"{trail}[Trail.STATES]", trail=trail):
+        with loop, self.assuming(f"{trail}.states", trail=trail):
             yield
 
     # --- conditions as diagrams
@@ -91,14 +91,14 @@ class Formulas(ActionTranslator):
                 case ir.Call() if not self.varies(*e.arguments):
                     return self._inside(e).diagram(e.helper.body, truth)
                 case ir.Junction():
-                    found, means = self._all(e.operands, e.operator == "and"), e.operator == "and"
+                    result, means = self._all(e.operands, e.operator == "and"), e.operator == "and"
                 case ir.Quantifier():
-                    found, means = self._any(e), e.operator == "any"
+                    result, means = self._any(e), e.operator == "any"
                 case ir.Member(set=ir.Read() as read) if not self.varies(e.element, *read.keys):
-                    found, means = self._having(read, self._named(e.element)), True
+                    result, means = self._having(read, self._named(e.element)), True
                 case _:
-                    found, means = self._by_cases(e), True
-        return found if means == truth else f"minus(H, FULL, {found})"
+                    result, means = self._by_cases(e), True
+        return result if means == truth else f"minus(H, FULL, {result})"
 
     def _inside(self, e: ir.Call) -> Formulas:
         inner = copy.copy(self)
@@ -108,26 +108,26 @@ class Formulas(ActionTranslator):
         return inner
 
     def _all(self, operands: Sequence[ir.Expr], truth: bool) -> str:
-        found = self.writer.local(self.diagram(operands[0], truth), "d")
+        result = self.writer.local(self.diagram(operands[0], truth), "d")
         for operand in operands[1:]:
-            with self.within(found):
-                self.writer.line(f"{found} = meet(H, {found}, {self.diagram(operand, truth)})")
-        return found
+            with self.within(result):
+                self.writer.line(f"{result} = meet(H, {result}, {self.diagram(operand, truth)})")
+        return result
 
     def _any(self, e: ir.Quantifier) -> str:
         """The states with an example of `any`, or with a counterexample of `all`."""
-        found, since = self.writer.local("EMPTY", "d"), len(self.given) + 1
-        with self.assuming(f"minus(H, FULL, {found})"), self.bound(e.binders, f"{found} == FULL"):
+        result, since = self.writer.local("EMPTY", "d"), len(self.given) + 1
+        with self.assuming(f"minus(H, FULL, {result})"), self.bound(e.binders, f"{result} == FULL"):
             body = self.diagram(e.body, e.operator == "any")
             with self.within(body):
-                self.writer.line(f"{found} = join(H, {found}, {self.states(since)})")
-        return found
+                self.writer.line(f"{result} = join(H, {result}, {self.states(since)})")
+        return result
 
     def _by_cases(self, e: ir.Expr) -> str:
-        found = self.writer.local("EMPTY", "d")
+        result = self.writer.local("EMPTY", "d")
         with self.cases():
-            self.writer.when(self.value(e), f"{found} = join(H, {found}, {self.given[-1]})")
-        return found
+            self.writer.when(self.value(e), f"{result} = join(H, {result}, {self.given[-1]})")
+        return result
 
     def _having(self, read: ir.Read, element: str) -> str:
         """Source of the states in which a set variable has an element."""
@@ -316,27 +316,27 @@ class Formulas(ActionTranslator):
     def _Total(self, e: ir.Total) -> str:
         if not self.varies(e):
             return super()._Total(e)
-        found = self.writer.local("0", "total")
+        result = self.writer.local("0", "total")
         with self._tallied(e.binders, e.body, sums=True) as total:
-            self.writer.line(f"{found} = {total}")
-        return found
+            self.writer.line(f"{result} = {total}")
+        return result
 
     def _SetComprehension(self, e: ir.SetComprehension) -> str:
         if not self.varies(e):
             return super()._SetComprehension(e)
         assert isinstance(e.type, SetType)
         self.layout.width(e.type)
-        found = self.writer.local("0", "set")
+        result = self.writer.local("0", "set")
         with self._tallied(e.binders, e.element, sums=False) as member:
-            self.writer.line(f"{found} |= 1 << {self.rank(e.type.of, member)}")
-        return found
+            self.writer.line(f"{result} |= 1 << {self.rank(e.type.of, member)}")
+        return result
 
     def _ExtremumOver(self, e: ir.ExtremumOver) -> str:
         if not self.varies(e):
             return super()._ExtremumOver(e)
         best, there = self.writer.local("0", "best"), self.writer.local("False", "b")
-        with self._tallied(e.binders, e.body, sums=False) as found:
-            self.writer.line(f"{best} = {e.operator}({best}, {found}) if {there} else {found}")
+        with self._tallied(e.binders, e.body, sums=False) as result:
+            self.writer.line(f"{best} = {e.operator}({best}, {result}) if {there} else {result}")
             self.writer.line(f"{there} = True")
         self._undefined_if(f"not {there}", e.place, "pass")
         return best

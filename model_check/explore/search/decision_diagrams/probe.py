@@ -19,7 +19,6 @@ from ionian.model_check.explore.search.audit.sample import SEED
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     FULL,
     MAX_LOCALS,
-    Local,
     Vertex,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import child_at
@@ -27,6 +26,7 @@ from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep
 from ionian.model_check.explore.search.decision_diagrams.task import Heap
+from ionian.model_check.explore.search.storing.heap import as_array
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.spec.language import State
 
@@ -62,11 +62,7 @@ class DiagramProbe:
         if state in self.audited:
             return
         self.audited[state] = None
-        reference, worker_pool, pack = (
-            self.reference,
-            self.sweep.worker_pool,
-            self.split.layout.pack,
-        )
+        reference, pack = self.reference, self.split.layout.pack
         reference.demand_properties(state, "a state of the diagrams")
         enabled = reference.steps(state).enabled
         if not enabled and reference.options.deadlock and is_deadlock(reference.protocol, state):
@@ -74,7 +70,7 @@ class DiagramProbe:
         rows = {each: pack(each) for each in dict.fromkeys((state, *enabled.values()))}
         holders = {each: self._holder(each, row) for each, row in rows.items()}
         ours = Steps((step.action, tuple(rows[after])) for step, after in enabled.items())
-        theirs = worker_pool.do(partial(_steps_of, holders[state], rows[state]))
+        theirs = self.sweep.worker_pool.do(partial(_steps_of, holders[state], rows[state]))
         for action, _ in (ours - theirs) + (theirs - ours):
             raise AuditError.at(state, f"the diagrams take `{action}` differently from CPython")
 
@@ -88,7 +84,7 @@ class DiagramProbe:
 def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
     """The steps of one state, when the spec is evaluated for all local states of its task."""
     heap.list_steps(holder)
-    memory, found = heap.memory, Steps()
+    memory, steps = heap.memory, Steps()
     numbers = [_number_of(heap, level, row) for level in range(heap.split.levels)]
     for question in memory.questions[: memory.question_count]:
         topic, guard = heap.engine.program.topics[question.topic], question.guard
@@ -96,18 +92,13 @@ def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
             top = Vertex(memory, guard)
             guard = child_at(top, numbers[top.level])
         if guard == FULL and topic.kind is Kind.STEP:
-            sure, possible = heap.words[question.effect.view.address :][: 2 * len(row)].reshape(
-                2, -1
-            )
-            found[topic.name, tuple((possible & row | sure).tolist())] += 1
-    return found
+            sure, possible = as_array(question.effect, 2 * len(row)).reshape(2, -1)
+            steps[topic.name, tuple((possible & row | sure).tolist())] += 1
+    return steps
 
 
 def _number_of(heap: Heap, level: int, row: list[int]) -> int:
     """The number of a node's local state."""
-    words, part = heap.words, np.array(heap.split.owned[level], np.int64) & row
-    records = words[heap.memory.locals[level * MAX_LOCALS :].address :][
-        1 : heap.memory.sizes[level]
-    ]
-    rows = words[records[:, None] + Local.SIZE + np.arange(len(row))]
-    return 1 + int((rows == part).all(1).argmax())
+    key = np.array([*np.array(heap.split.owned[level], np.int64) & row, level])
+    known = heap.memory.locals[level * MAX_LOCALS :][1 : heap.memory.sizes[level]]
+    return next(int(local.number) for local in known if (as_array(local, len(key)) == key).all())

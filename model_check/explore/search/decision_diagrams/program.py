@@ -119,11 +119,10 @@ class DiagramProgram:
         writer.line("before = H.question_count")
         writer.line(f"step_{topic}(S, notes, S, o, FULL)")
         writer.line("minds_stutter = H.question_count != before")
-        writer.line("H.question_count, effect = before, H.effects")
-        with writer.block("while effect:"):
-            test = f"step_{topic}(S, notes, S, effect.view.address, effect.guard)"
-            writer.when(f"minds_stutter or touches(H, effect.view, {read})", test)
-            writer.line("effect = effect.next")
+        writer.line("H.question_count = before")
+        with writer.block("for effect in effects_of(H):"):
+            test = f"step_{topic}(S, notes, S, effect.address, effect.guard)"
+            writer.when(f"minds_stutter or touches(H, effect, {read})", test)
 
     def _ends(self) -> int:
         """Classify the terminal states: allowed by `@may_end`, due to the scope, or deadlocked."""

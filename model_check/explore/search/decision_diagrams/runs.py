@@ -11,6 +11,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import C
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.sweep import Source, Sweep
 from ionian.model_check.explore.search.decision_diagrams.task import Heap, Orders
+from ionian.model_check.explore.search.storing.heap import as_array
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.spec.language import State
 
@@ -45,7 +46,7 @@ def _row_before(layer: list[Source], row: list[int], heap: Heap) -> list[int]:
     for source in layer:
         if key in source.targets:
             heap.open(None, [source.states], Orders(saturates=False, wanted={}))
-            heap.words[heap.memory.draft.address :][: len(row)] = row
+            as_array(heap.memory.draft, len(row))[:] = row
             if origins := heap.obey(Command.ORIGINS):
                 return heap.packed(origins).pick(random.Random(0))
     raise AuditError("no step leads to a state of the diagrams")

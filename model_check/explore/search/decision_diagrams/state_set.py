@@ -18,7 +18,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.table import Words
 
-_SIZE, _ROOT, _, _LEVELS, _SHARED = (field.offset for field in PackedSet.LAYOUT.values())
+_, _SIZE, _ROOT, _, _LEVELS, _SHARED = (field.offset for field in PackedSet.LAYOUT.values())
 
 
 @dataclass(frozen=True, eq=False, slots=True)

@@ -20,7 +20,6 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     MAX_LEVELS,
     MAX_WORDS,
     Command,
-    Failure,
     Memory,
     PackedSet,
     Question,
@@ -35,6 +34,7 @@ from ionian.model_check.explore.search.decision_diagrams.program import (
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.program.engine import generating
+from ionian.model_check.explore.search.storing.heap import Failure, as_array
 from ionian.spec.language import Protocol
 
 UNLIMITED = 1 << 62
@@ -98,15 +98,16 @@ class Heap:
         self.engine, self.split = engine, engine.program.split
         self.notes = engine.program.new_notes()
         try:
-            self.words = words = reserved(1 << ADDRESS_BITS, Memory.SIZE)
+            self.words = words = reserved(3 << ADDRESS_BITS - 1, Memory.SIZE)
         except MemoryError as error:
             raise Unsuited("this process cannot reserve enough address space") from error
         self.memory = memory = Memory(words)
         Vertex(memory, EMPTY).level = Vertex(memory, FULL).level = MAX_LEVELS
         memory.levels, memory.width = self.split.levels, self.split.layout.fixed_words
-        memory.limit = words.size - _SPARE_WORDS
+        # The last third has room for a table that grows beyond the limit.
+        memory.per_task.limit = words.size * 2 // 3 - _SPARE_WORDS
         for level, row in enumerate(self.split.owned):
-            words[memory.owned.address + level * MAX_WORDS :][: len(row)] = row
+            as_array(memory.owned[level * MAX_WORDS :], len(row))[:] = row
         self._kernel = with_arrays(engine.obey, words)
         self._program = with_arrays(engine.code.evaluate, words, self.notes)
 
@@ -152,7 +153,7 @@ class Heap:
         memory, end = self.memory, Memory.SIZE
         for packed_set in packed_sets:
             start, end = end, end + packed_set.words.size
-            if end > memory.limit:
+            if end > memory.per_task.limit:
                 raise MemoryError
             self.words[start:end] = packed_set.words
         memory.max_work = orders.most_work
@@ -163,9 +164,9 @@ class Heap:
 
     def obey(self, command: int, first: int = 0, second: int = 0) -> int:
         """Call the kernel."""
-        found = self._kernel(command, int(first), int(second))
+        result = self._kernel(command, int(first), int(second))
         self._raise_failure()
-        return int(found)
+        return int(result)
 
     def _evaluate(self, part: int) -> None:
         try:
@@ -187,16 +188,16 @@ class Heap:
 
     def _column(self, name: str) -> list[int]:
         """A field of all queries."""
-        start = self.memory.questions.address + Question.LAYOUT[name].offset
-        found: list[int] = self.words[start :: Question.SIZE][: self.memory.question_count].tolist()
-        return found
+        words = as_array(self.memory.questions, self.memory.question_count * Question.SIZE)
+        column: list[int] = words[Question.LAYOUT[name].offset :: Question.SIZE].tolist()
+        return column
 
     def packed(self, diagram: int) -> States:
         """The states of a diagram that is not empty."""
         return self._copied(PackedSet(self.memory, self.obey(Command.PACK, diagram)))
 
     def _copied(self, packed_set: PackedSet) -> States:
-        return States(self.split, self.words[packed_set.address :][: packed_set.size].copy())
+        return States(self.split, as_array(packed_set.words, packed_set.size).copy())
 
     def _answer(self, report: Report) -> None:
         report.states, *answers = self._counts()
@@ -220,17 +221,15 @@ class Heap:
 
     def _counts(self) -> list[int]:
         """The number of new states, then the answer to each query."""
-        most = math.prod(self.words[self.memory.sizes.address :][: self.split.levels].tolist())
-        if most < UNLIMITED:
+        bound = math.prod(map(int, self.memory.sizes[: self.split.levels]))
+        if bound < UNLIMITED:
             return self._remainders(0)
         # The Chinese remainder theorem, one prime after the other.
         counts, modulus = self._remainders(_PRIMES[0]), _PRIMES[0]
         for prime in _PRIMES[1:]:
-            if modulus <= most:
-                pairs, inverse = (
-                    zip(counts, self._remainders(prime), strict=True),
-                    pow(modulus, -1, prime),
-                )
+            if modulus <= bound:
+                pairs = zip(counts, self._remainders(prime), strict=True)
+                inverse = pow(modulus, -1, prime)
                 counts = [old + (new - old) * inverse % prime * modulus for old, new in pairs]
                 modulus *= prime
         return counts

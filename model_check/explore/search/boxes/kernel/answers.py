@@ -15,27 +15,12 @@ from ionian.model_check.explore.native.compiling.kernel import (
 )
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
 from ionian.model_check.explore.native.records import array_of
+from ionian.model_check.explore.search.storing.heap import MAX_ITEMS
 
-from .records import MAX_ITEMS, MAX_STEPS, MAX_WORDS, UNDECIDED, Memory, Question
+from .records import MAX_STEPS, MAX_WORDS, UNDECIDED, Memory, Question
 
 # Placeholders for the generated functions and constants (`../program.py`).
-own_steps: Callable[
-    [
-        Word,
-        Array[Word],
-        Word,
-        Word,
-        Hash,
-        Word,
-        Array[Word],
-        Array[Word],
-        Array[Hash],
-        Array[Word],
-        Array[Word],
-        Array[Word],
-    ],
-    None,
-] = generated
+own_steps: Callable[..., None] = generated
 left_scope: Callable[[Array[Word]], Word] = generated
 step_flags: Callable[[Array[Word], Word, Word, Array[Word], Word, Word, Array[Word]], Word] = (
     generated

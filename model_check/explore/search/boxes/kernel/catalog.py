@@ -1,20 +1,22 @@
 """Serializes boxes as rows that other heaps can read, and deserializes them.
 
 Each heap appends the values of its rows to a *catalog*, each value once. A row refers to them by
-their offsets, and to the catalog by its id. The `value` of an entry is its address in this heap, or
-0 until it is read. The entry of a message set lists labels, each with up to 64 of the messages.
+their offsets, and to the catalog by its id. The entry of a message set lists labels, each with up
+to 64 of the messages.
 """
 
 from __future__ import annotations
 
 from typing import Any
 
-from ionian.model_check.explore.native.compiling.runtime import lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.native.records import List, copy_items
+from ionian.model_check.explore.native.records import NULL, List, copy_items
+from ionian.model_check.explore.search.storing.heap import Vector, Words, clear
 
-from .heap import add_bit, clear, extend, intern, push
+from .message_masks import statuses_of_view
 from .records import (
+    STATUS_VIEW,
     Bits,
     Box,
     BoxRow,
@@ -26,10 +28,18 @@ from .records import (
     Set,
     Shared,
     V,
-    Vector,
-    Words,
 )
-from .values import begin_label, end_label, kept_label, local_of, message_of, set_of, shared_of
+from .values import (
+    add_bit,
+    begin_label,
+    end_label,
+    kept_label,
+    local_of,
+    message_of,
+    set_of,
+    shared_of,
+    view_of,
+)
 
 
 def entry_at(H: Memory, catalog: Words, place: Word) -> Entry:
@@ -50,7 +60,7 @@ def new_entry(H: Memory, value: Item[Any], count: Word) -> Entry:
     """A value's new entry. It is valid until the next entry is made."""
     catalog = H.catalogs[H.catalog_id]
     value.written = catalog.count + Entry.HEADER
-    extend(H, H.permanent, catalog, Entry.HEADER + count, 1)
+    catalog.extend(Entry.HEADER + count, 1)
     entry = entry_at(H, catalog.start, value.written)
     entry.value, entry.count = value.address, count
     return entry
@@ -95,31 +105,28 @@ def message_set_of(H: Memory, messages: Bits) -> Item[Word]:
     count = H.width
     while count > 0 and messages[count - 1] == 0:
         count -= 1
-    return Item[Word](H, intern(H, H.message_sets, messages, count, Item.HEADER))
+    return H.message_sets.intern(messages, count, Item.HEADER)
 
 
 def write_message_set(H: Memory, message_set: Item[Word]) -> Word:
     """The place of a set of messages."""
     if message_set.written == 0:
-        labels = List[Label](H, H.mapped.address)
-        labels.count = 0
+        H.labels.count = 0
         for j in range(message_set.count):
-            begin_label(H, 0)
-            bits = message_set[j]
-            while bits != 0:
-                push(H, H.label, j << 6 | lowest_bit(bits))
-                bits &= bits - 1
+            begin_label(H, NULL)
+            for message in numbers_in(message_set[j], j):
+                H.label.append(message)
             label = end_label(H)
             if label:
                 write_label(H, label)
-                push(H, labels, label)
-        write_list(H, message_set, labels)
+                H.labels.append(label)
+        write_list(H, message_set, H.labels)
     return message_set.written
 
 
 def write_row(H: Memory, rows: Vector[Words], box: Box) -> None:
     """Append the row of a box to a vector. Of a covered box, only its origin still matters."""
-    row = Words(H, extend(H, H.per_task, rows, BoxRow.SETS + H.nodes, 1))
+    row = Words(H, rows.extend(BoxRow.SETS + H.nodes, 1))
     row[BoxRow.SOURCE], row[BoxRow.PARENT], row[BoxRow.ORDER] = box.source, box.parent, box.order
     row[BoxRow.DEPTH], row[BoxRow.IS_COVERED] = box.depth, box.is_covered
     row[BoxRow.CATALOG_ID] = H.catalog_id
@@ -148,7 +155,7 @@ def read_set(H: Memory, catalog: Words, place: Word) -> Set[Local]:
             local = entry_at(H, catalog, part)
             if local.value == 0:
                 local.value = local_of(H, local, local[H.fixed]).address
-            push(H, H.mapped, Local(H, local.value))
+            H.mapped.append(Local(H, local.value))
         entry.value = set_of(H, H.mapped).address
     return Set[Local](H, entry.value)
 
@@ -157,9 +164,9 @@ def read_label(H: Memory, catalog: Words, place: Word) -> Label:
     """The label at a place."""
     entry = entry_at(H, catalog, place)
     if entry.value == 0:
-        begin_label(H, read_shared(H, catalog, entry[0]).address if entry[0] != 0 else 0)
+        begin_label(H, read_shared(H, catalog, entry[0]) if entry[0] != 0 else NULL)
         for word in entry[1:]:
-            push(H, H.label, message_of(H, word))
+            H.label.append(message_of(H, word))
         entry.value = kept_label(H).address
     return Label(H, entry.value)
 
@@ -180,7 +187,7 @@ def read_row(H: Memory, rows: Array[Int32], number: Word) -> None:
     """Make `H.offer` the box of a row."""
     box, row = H.offer, number * (BoxRow.SETS + H.nodes)
     catalog = H.catalogs[rows[row + BoxRow.CATALOG_ID]].start
-    clear(H.words[box.address :], H.box_size)
+    clear(box.words, H.box_size)
     box.source, box.parent = rows[row + BoxRow.SOURCE], rows[row + BoxRow.PARENT]
     box.order, box.depth = rows[row + BoxRow.ORDER], rows[row + BoxRow.DEPTH]
     box.is_covered = rows[row + BoxRow.IS_COVERED] != 0
@@ -191,3 +198,61 @@ def read_row(H: Memory, rows: Array[Int32], number: Word) -> None:
         copy_items(box.messages, message_set, message_set.count)
         for node in range(H.nodes):
             box.sets[node] = read_set(H, catalog, rows[row + BoxRow.SETS + node])
+
+
+# --- The lists of a certificate (`common/certificate.py`). They need a heap of their own, whose
+# per-task arena then holds these lists and nothing else.
+
+
+def export_rows(H: Memory, rows: Array[Int32], effect_rows: Word) -> None:
+    """Replace the shared value, the messages and the sets of each row by positions of lists."""
+    size = BoxRow.SETS + H.nodes
+    for number in range(rows.size // size):
+        read_row(H, rows, number)
+        row, box = number * size, H.offer
+        rows[row + BoxRow.SHARED] = export_words(H, box.shared, H.fixed)
+        rows[row + BoxRow.MESSAGE_SET] = export_words(H, message_set_of(H, box.messages), H.width)
+        for node in range(H.nodes):
+            rows[row + BoxRow.SETS + node] = export_set(H, box.sets[node], effect_rows)
+
+
+def begin_export(H: Memory, value: Item[Any], count: Word) -> List[Word]:
+    """The new list for a value."""
+    new = List[Word](H, H.per_task.new_list(List.HEADER, count))
+    value.written = new.address - H.per_task.start
+    return new
+
+
+def export_words(H: Memory, value: Item[Word], count: Word) -> Word:
+    """The position of a value's words, cut or padded to a length."""
+    if value.written == 0:
+        copy_items(begin_export(H, value, count), value, min(count, value.count))
+    return value.written
+
+
+def export_set(H: Memory, members: Set[Local], effect_rows: Word) -> Word:
+    """The position of a set of local states."""
+    if members.written == 0:
+        positions = begin_export(H, members, members.count)
+        for i in range(members.count):
+            local = members[i]
+            if local.written == 0:
+                new = begin_export(H, local, 1 + H.fixed)
+                new[0] = export_effects(H, view_of(H, local, STATUS_VIEW), effect_rows)
+                copy_items(new[1:], local, H.fixed)
+            positions[i] = local.written
+    return members.written
+
+
+def export_effects(H: Memory, view: Local, effect_rows: Word) -> Word:
+    """The position of what the tables of dead messages say about a view."""
+    known = H.tested.cell_of(view, 0, 0)
+    if known.value == 0:
+        statuses, size = statuses_of_view(H, view), effect_rows * H.width
+        clear(H.whole, size)
+        copy_items(H.whole, statuses.live, H.width)
+        for waiting in statuses.waiting.start[: statuses.waiting.count]:
+            H.whole[waiting.answer * H.width + waiting.word] |= waiting.mask
+        matrix = H.matrices.intern(H.whole, size, Item.HEADER)
+        known.value = export_words(H, matrix, size)
+    return known.value

@@ -3,33 +3,16 @@
 from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import NULL, PackedList
+from ionian.model_check.explore.native.records import NULL, List, PackedList
+from ionian.model_check.explore.search.storing.heap import MAX_ITEMS, Cell, Failure, clear
 
-from .heap import (
-    add_bit,
-    allocate,
-    clear,
-    has_bit,
-    hashed,
-    intern,
-    is_too_much,
-    memo,
-    new_list,
-    new_stamp,
-    push,
-    sort_by_hash,
-)
 from .message_masks import cover_mask_of, fill_cover_mask, statuses_of
-from .quorum_steps import quorum_steps_of
 from .records import (
-    MAX_ITEMS,
     MAX_WORDS,
     STEP_VIEW,
     Box,
-    Cell,
     Closure,
     Exit,
-    Failure,
     Label,
     Local,
     Memory,
@@ -39,8 +22,21 @@ from .records import (
     Transition,
     Visible,
 )
-from .steps import steps_of
-from .values import are_marked, begin_label, end_label, mark_all, plain_set_of, set_of, view_of
+from .steps import quorum_steps_of, steps_of
+from .values import (
+    add_bit,
+    are_marked,
+    begin_label,
+    end_label,
+    has_bit,
+    hashed,
+    is_too_much,
+    mark_all,
+    plain_set_of,
+    set_of,
+    sort_by_hash,
+    view_of,
+)
 
 
 def saturate(H: Memory, box: Box) -> None:
@@ -66,7 +62,7 @@ def advance(H: Memory, box: Box) -> bool:
         changes |= box.sets[node] != closure.members
         box.sets[node], box.closures[node] = closure.members, closure
         for j in range(closure.width):
-            news = closure.bits[j] & ~cover_mask[j]
+            news = closure.eager[j] & ~cover_mask[j]
             box.messages[j] |= news
             changes |= news
     return changes != 0
@@ -75,9 +71,9 @@ def advance(H: Memory, box: Box) -> bool:
 def closure_of(H: Memory, box: Box, node: Word) -> Closure:
     """The closure of a node's set in a box. Boxes that look alike to the node share it."""
     members = box.sets[node]
-    live, cover_mask = statuses_of(H, members).live, cover_mask_of(H, box)
+    statuses, cover_mask = statuses_of(H, members), cover_mask_of(H, box)
     for j in range(H.width):
-        H.received[j] = box.messages[j] & (live[j] | live[H.capacity + j])
+        H.received[j] = box.messages[j] & (statuses.live[j] | statuses.all_waiting[j])
         H.there[j] = cover_mask[j] | H.relaxed[j]
     H.received[0] |= H.permits
     last = box.closures[node]
@@ -93,24 +89,22 @@ def closure_of(H: Memory, box: Box, node: Word) -> Closure:
 
 def still_fits(H: Memory, closure: Closure) -> bool:
     """Whether a closure was made for the current `H.received` and `H.there`."""
-    width, difference = closure.width, 0
-    received = closure.bits[width:]
-    sends, invisible = received[width:], received[2 * width :]
-    for j in range(width):
-        difference |= received[j] ^ H.received[j]
-        difference |= invisible[j] ^ (H.there[j] & sends[j])
-    for j in range(width, H.width):
+    difference = 0
+    for j in range(closure.width):
+        difference |= closure.received[j] ^ H.received[j]
+        difference |= closure.invisible[j] ^ (H.there[j] & closure.sends[j])
+    for j in range(closure.width, H.width):
         difference |= H.received[j]
     return difference == 0
 
 
 def closure_memo(H: Memory, members: Set[Local], node: Word) -> Cell[Closure]:
     """Where the closure is memoized. The key has everything that the closure depends on."""
-    H.key[0], H.key[1] = H.shared.address, members.address
+    H.key[0], H.key[1] = H.shared, members
     for j in range(H.width):
         H.key[2 + 2 * j] = H.received[j]
         H.key[3 + 2 * j] = H.there[j] & H.sent_by[MAX_WORDS * node + j]
-    return Cell[Closure](H, memo(H, H.task.closures, 2 + 2 * H.width))
+    return H.task.closures.cell(2 + 2 * H.width)
 
 
 def close(H: Memory, members: Set[Local]) -> Closure:
@@ -129,7 +123,7 @@ def close(H: Memory, members: Set[Local]) -> Closure:
             count += 1
     H.roots.count = count
     # Few other sets have a root, so it is the best sample for `cover.py`.
-    push(H, H.members, H.members[0])
+    H.members.append(H.members[0])
     H.members[0] = H.roots[0]
     return end_exits(H, set_of(H, H.members), flags)
 
@@ -147,8 +141,8 @@ def spread(H: Memory, root: Local, stamp: Word) -> Word:
     """Follow the silent steps from a root, breadth-first. Returns the flags of all steps met."""
     root.seen = root.root = stamp
     at, level, flags = H.members.count, 0, 0
-    push(H, H.roots, root)
-    push(H, H.members, root)
+    H.roots.append(root)
+    H.members.append(root)
     while at < H.members.count and not H.failure:
         if at >= level:
             level = H.members.count
@@ -183,7 +177,7 @@ def follow(H: Memory, local: Local, steps: Steps, root: Local, level: Word, stam
             add_exit(H, label, target, level, stamp)
         elif target.seen != stamp:
             target.seen = stamp
-            push(H, H.members, target)
+            H.members.append(target)
         elif target != root:
             target.root = 0
     return flags
@@ -191,11 +185,11 @@ def follow(H: Memory, local: Local, steps: Steps, root: Local, level: Word, stam
 
 def visible_part(H: Memory, label: Label) -> Label:
     """A label without its sent, dead or relaxed messages; NULL if its step is silent."""
-    begin_label(H, label.shared.address)
+    begin_label(H, label.shared)
     for message in label[1:]:
         add_bit(H.sends, message)
         if not has_bit(H.there, message):
-            push(H, H.label, message)
+            H.label.append(message)
     return label if H.label.count == label.count else end_label(H)
 
 
@@ -204,19 +198,19 @@ def add_transition(H: Memory, local: Local, target: Local, label: Label) -> None
     before, after = view_of(H, local, STEP_VIEW), view_of(H, target, STEP_VIEW)
     shared = label.shared if label else Shared(H, 0)
     if before != after or shared:  # each state is tested for a stutter anyway
-        H.key[0], H.key[1], H.key[2] = before.address, after.address, shared.address
-        new = Transition(H, intern(H, H.known_transitions, H.key, 3, Transition.HEADER))
+        H.key[0], H.key[1], H.key[2] = before, after, shared
+        new = H.known_transitions.intern(H.key, 3, Transition.HEADER)
         if new.hash == 0:
             new.before, new.after, new.shared = before, after, shared
             new.hash = hashed(hashed(before.hash, after.hash), shared.hash if shared else 0)
-        push(H, H.transitions, new)
+        H.transitions.append(new)
 
 
 def begin_exits(H: Memory) -> Word:
     """Begin to collect steps. Returns the stamp of this collection."""
     H.visible.count = H.labels.count = H.transitions.count = 0
     clear(H.sends, H.capacity)
-    return new_stamp(H)
+    return H.new_stamp()
 
 
 def add_exit(H: Memory, label: Label, target: Local, level: Word, stamp: Word) -> None:
@@ -226,7 +220,7 @@ def add_exit(H: Memory, label: Label, target: Local, level: Word, stamp: Word) -
         return
     if label.mark != stamp:
         label.mark, label.last = stamp, NULL
-        push(H, H.labels, label)
+        H.labels.append(label)
     new = Visible(H, H.visible.address + H.visible.count)
     H.visible.count += Visible.SIZE
     new.target, new.level, new.earlier = target, level, label.last
@@ -238,7 +232,7 @@ def list_targets(H: Memory, label: Label) -> None:
     step = best = label.last
     H.targets.count = 1
     while step:
-        push(H, H.targets, step.target)
+        H.targets.append(step.target)
         if step.level < best.level or step.target.hash < best.target.hash:
             best = step
         step = step.earlier
@@ -248,13 +242,13 @@ def list_targets(H: Memory, label: Label) -> None:
 def end_exits(H: Memory, members: Set[Local], flags: Word) -> Closure:
     """The closure with the collected steps. Joint steps have no `members`, and are all exits."""
     width = H.width
-    closure = Closure(H, allocate(H, H.per_task, Closure.SIZE + 4 * width))
-    bits = closure.bits
+    closure = Closure(H, H.per_task.allocate(Closure.SIZE + 4 * width))
+    closure.received, closure.sends = closure.eager[width:], closure.eager[2 * width :]
+    closure.invisible = closure.eager[3 * width :]
     for j in range(width):
-        sends = H.sends[j]
-        bits[j], bits[width + j] = sends & H.relaxed[j], H.received[j]
-        bits[2 * width + j], bits[3 * width + j] = sends, sends & H.there[j]
-    exits = PackedList[Exit](H, new_list(H, H.per_task, Exit.SIZE * H.labels.count).address)
+        closure.received[j], closure.sends[j] = H.received[j], H.sends[j]
+        closure.eager[j], closure.invisible[j] = H.sends[j] & H.relaxed[j], H.sends[j] & H.there[j]
+    exits = PackedList[Exit](H, H.per_task.new_list(List.HEADER, Exit.SIZE * H.labels.count))
     count = 0
     sort_by_hash(H, H.labels)
     for label in H.labels:
@@ -262,7 +256,7 @@ def end_exits(H: Memory, members: Set[Local], flags: Word) -> Closure:
         # Targets that include all roots lead to the whole set again. Such a step only sends.
         if members and not label.shared and are_marked(H.roots, mark_all(H, H.targets)):
             for message in label[1:]:
-                add_bit(bits, message)
+                add_bit(closure.eager, message)
         else:
             exits[count].label, exits[count].targets = label, set_of(H, H.targets)
             count += 1

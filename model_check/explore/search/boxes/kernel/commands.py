@@ -3,18 +3,17 @@
 from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.native.records import List
+from ionian.model_check.explore.native.records import NULL, List, copy_items
+from ionian.model_check.explore.search.storing.heap import clear
 
-from .catalog import add_pages, read_row
+from .catalog import add_pages, export_rows, read_row
 from .closure import advance, saturate
-from .export import export_rows
-from .heap import add_bit, allocate, clear, copy_box, extend, push
 from .properties import flags_of
-from .quorum_steps import quorum_steps_of
 from .records import Box, Label, Local, Memory, Move, Shared
-from .steps import steps_of, turn_to
+from .steps import quorum_steps_of, steps_of, turn_to
 from .task import begin, list_exits, send, take_exit, work
 from .values import (
+    add_bit,
     begin_label,
     first_message,
     kept_label,
@@ -52,7 +51,8 @@ def run(
     elif command == Command.RELAX:
         relax(H, first, second)
     elif command == Command.GROW_CATALOG:
-        return extend(H, H.permanent, H.catalogs[first], second, 1)
+        H.catalogs[first].extend(second, 1)
+        return H.catalogs[first].count - second
     elif command == Command.ADD_PAGES:
         add_pages(H, H.catalogs[first], second)
     elif command == Command.BOX_OF_STATE:
@@ -92,8 +92,8 @@ def relax(H: Memory, kinds: Word, permits: Word) -> None:
 
 def box_of_state(H: Memory, row: List[Word]) -> Box:
     """A new box with one state."""
-    box = Box(H, allocate(H, H.per_task, H.box_size))
-    begin_label(H, 0)
+    box = Box(H, H.per_task.allocate(H.box_size))
+    begin_label(H, NULL)
     box.shared, box.label = shared_of(H, row), kept_label(H)
     orders_of(H, box.shared)
     for node in range(H.nodes):
@@ -107,8 +107,8 @@ def box_of_state(H: Memory, row: List[Word]) -> Box:
 def box_after(H: Memory, box: Box, move: Move) -> Box:
     """A new box, after an exit."""
     take_exit(H, box, move)
-    after = Box(H, allocate(H, H.per_task, H.box_size))
-    copy_box(H, after, H.offer, H.box_size)
+    after = Box(H, H.per_task.allocate(H.box_size))
+    copy_items(after.words, H.offer.words, H.box_size)
     return after
 
 
@@ -121,7 +121,7 @@ def examine(H: Memory, box: Box) -> Word:
 
 def rename_label(H: Memory, label: Label, order: Word) -> Label:
     """A renamed label."""
-    begin_label(H, shared_image(H, label.shared, order).address if label.shared else 0)
+    begin_label(H, shared_image(H, label.shared, order) if label.shared else NULL)
     for message in label[1:]:
-        push(H, H.label, message_images(H, order)[message])
+        H.label.append(message_images(H, order)[message])
     return kept_label(H)

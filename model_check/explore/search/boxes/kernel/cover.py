@@ -9,43 +9,39 @@ boxes, and a summary word for each *superblock* of 64 blocks.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import Items
+from ionian.model_check.explore.native.records import Items, copy_items
+from ionian.model_check.explore.search.storing.heap import Vector, Words
 
-from .heap import add_bit, allocate, copy_box, extend, has_bit, push
 from .message_masks import cover_mask_of, fill_cover_mask
-from .records import Bits, Box, Column, Memory, Vector, Words
+from .records import Bits, Box, Column, Memory
 from .steps import renew
 from .values import (
+    add_bit,
+    has_bit,
     is_subset,
     local_image,
     message_images,
-    node_image,
     orders_of,
     rename_messages,
     set_image,
 )
 
 
-def box_at(H: Memory, number: Word) -> Box:
-    """A kept box of the current task."""
-    return H.task.boxes.start[number]
-
-
 def keep(H: Memory, offer: Box) -> Box:
     """Keep a copy of a box, and return it."""
     number = H.task.boxes.count
-    box = Box(H, allocate(H, H.per_task, H.box_size))
-    copy_box(H, box, offer, H.box_size)
-    extend(H, H.per_task, H.task.boxes, 1, 1)
+    box = Box(H, H.per_task.allocate(H.box_size))
+    copy_items(box.words, offer.words, H.box_size)
+    H.task.boxes.extend(1, 1)
     H.task.boxes.start[number] = box
     box.compared = number + 1
     for members in box.sets[: H.nodes]:
         for local in members:
             renew(H, local)
             if not local.column:
-                local.column = Column(H, allocate(H, H.per_task, Column.SIZE))
+                local.column = Column(H, H.per_task.allocate(Column.SIZE))
             column = local.column
             if column.boxes.count <= number >> 6:
                 begin_block(H, column, number >> 6)
@@ -57,23 +53,20 @@ def keep(H: Memory, offer: Box) -> Box:
 
 def begin_block(H: Memory, column: Column, block: Word) -> None:
     """Let a column reach a block."""
-    extend(H, H.per_task, column.boxes, block + 1 - column.boxes.count, 1)
-    extend(H, H.per_task, column.blocks, (block >> 6) + 1 - column.blocks.count, 1)
+    column.boxes.extend(block + 1 - column.boxes.count, 1)
+    column.blocks.extend((block >> 6) + 1 - column.blocks.count, 1)
     add_bit(column.blocks.start, block)
 
 
 def lacking(H: Memory, vector: Vector[Items[Words]], number: Word) -> Words:
-    """For a block: the boxes that lack each message.
-
-    For a superblock: the blocks in which all do.
-    """
+    """For each message: the boxes of a block that lack it, or the blocks in which all boxes do."""
     return vector.start[number] if number < vector.count else H.zeros[0:]
 
 
 def add_lacking(H: Memory, vector: Vector[Items[Words]]) -> None:
     """Append a block or a superblock that lacks nothing so far."""
-    extend(H, H.per_task, vector, 1, 1)
-    vector.start[vector.count - 1] = Words(H, allocate(H, H.per_task, 64 * H.capacity))
+    vector.extend(1, 1)
+    vector.start[vector.count - 1] = H.per_task.zeros(64 * H.capacity)
 
 
 def end_block(H: Memory, block: Word) -> None:
@@ -83,12 +76,10 @@ def end_block(H: Memory, block: Word) -> None:
     add_lacking(H, H.task.blocks)
     boxes, blocks = H.task.blocks.start[block], H.task.superblocks.start[block >> 6]
     for i in range(64):
-        cover_mask = fresh_cover_mask(H, box_at(H, block << 6 | i))
+        cover_mask = fresh_cover_mask(H, H.task.boxes.start[block << 6 | i])
         for j in range(H.width):
-            bits = ~cover_mask[j] & ~H.relaxed[j]
-            while bits != 0:
-                boxes[j << 6 | lowest_bit(bits)] |= Word(1) << i
-                bits &= bits - 1
+            for message in numbers_in(~cover_mask[j] & ~H.relaxed[j], j):
+                boxes[message] |= Word(1) << i
     for message in range(H.messages.count):
         if boxes[message] == -1:
             blocks[message] |= Word(1) << (block & 63)
@@ -101,10 +92,8 @@ def is_covered(H: Memory, box: Box, first: Word) -> bool:
         return False
     H.unrelaxed.count = 0
     for j in range(H.width - 1, -1, -1):
-        bits = box.messages[j] & ~H.relaxed[j]
-        while bits != 0:
-            push(H, H.unrelaxed, j << 6 | lowest_bit(bits))
-            bits &= bits - 1
+        for message in numbers_in(box.messages[j] & ~H.relaxed[j], j):
+            H.unrelaxed.append(message)
     # Most covers are recent. So all renamings try the newest superblock before older ones.
     high, span = (count + 4095) >> 12, 1
     while high > first >> 12:
@@ -132,9 +121,8 @@ def is_covered_as(H: Memory, box: Box, order: Word, first: Word, superblocks: Wo
             blocks &= bits[superblock]
         if blocks != 0:
             blocks = with_messages(H, blocks, lacking(H, H.task.superblocks, superblock), order)
-        while blocks != 0:
-            block, boxes = superblock << 6 | lowest_bit(blocks), -1
-            blocks &= blocks - 1
+        for block in numbers_in(blocks, superblock):
+            boxes = -1
             for bits in H.box_columns[:nodes]:
                 boxes &= bits[block]
             if boxes != 0 and any_covers(H, block, boxes, box, order, first):
@@ -145,10 +133,8 @@ def is_covered_as(H: Memory, box: Box, order: Word, first: Word, superblocks: Wo
 def any_covers(H: Memory, block: Word, boxes: Word, box: Box, order: Word, first: Word) -> bool:
     """Whether one of some boxes of a block covers a renamed box."""
     boxes = with_messages(H, boxes, lacking(H, H.task.blocks, block), order)
-    while boxes != 0:
-        number = block << 6 | lowest_bit(boxes)
-        boxes &= boxes - 1
-        if number >= first and box_covers(H, box_at(H, number), box, order):
+    for number in numbers_in(boxes, block):
+        if number >= first and box_covers(H, H.task.boxes.start[number], box, order):
             H.cover, H.cover_order = number, order
             return True
     return False
@@ -180,11 +166,9 @@ def has_messages(H: Memory, kept: Box, messages: Bits, order: Word) -> bool:
     """Whether some renamed messages are in the cover mask of a box."""
     cover_mask, images = fresh_cover_mask(H, kept), message_images(H, order)
     for j in range(H.width):
-        bits = messages[j] if order != 0 else messages[j] & ~cover_mask[j]
-        while bits != 0:
-            if not has_bit(cover_mask, images[j << 6 | lowest_bit(bits)]):
+        for message in numbers_in(messages[j] if order != 0 else messages[j] & ~cover_mask[j], j):
+            if not has_bit(cover_mask, images[message]):
                 return False
-            bits &= bits - 1
     return True
 
 
@@ -192,15 +176,15 @@ def has_sets(H: Memory, kept: Box, box: Box, order: Word) -> bool:
     """Whether a box has all local states of a renamed one."""
     for node in range(H.nodes):
         image = set_image(H, box.sets[node], order)
-        if not is_subset(H, image, kept.sets[node_image(H, node, order)]):
+        if not is_subset(H, image, kept.sets[H.orders[order][node]]):
             return False
     return True
 
 
 def rename_box(H: Memory, box: Box, order: Word) -> None:
     """Make `H.turned` the renaming of a box, apart from its shared value."""
-    copy_box(H, H.turned, box, Box.SIZE)
+    copy_items(H.turned.words, box.words, Box.SIZE)
     H.turned.order = order
     rename_messages(H, H.turned.messages, box.messages, order)
     for node in range(H.nodes):
-        H.turned.sets[node_image(H, node, order)] = set_image(H, box.sets[node], order)
+        H.turned.sets[H.orders[order][node]] = set_image(H, box.sets[node], order)

@@ -6,34 +6,20 @@ nodes keep only the local states whose views allowed the step. Nothing is approx
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import Any
 
-from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import count_bits, numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, Items, copy_items
+from ionian.model_check.explore.search.storing.heap import MAX_ITEMS, Failure, clear
 
 from .closure import add_exit, add_transition, begin_exits, end_exits
-from .heap import (
-    add_bit,
-    allocate,
-    clear,
-    hashed,
-    is_too_much,
-    memo,
-    memo_of,
-    new_stamp,
-    push,
-    put_key,
-    sort_by_hash,
-)
-from .properties import combinations, flags_of_steps, run_test
+from .properties import combinations, flags_of_steps, pick, run_test
 from .records import (
-    MAX_ITEMS,
     MAX_VIEWS,
     Box,
-    Cell,
     Closure,
-    Failure,
     Joint,
     JointStep,
     JointSteps,
@@ -43,18 +29,20 @@ from .records import (
     Move,
     Question,
     Set,
-    Table,
-    Words,
 )
 from .steps import label_of, steps_of, target_of
 from .values import (
+    add_bit,
     ask,
     first_message,
+    hashed,
+    is_too_much,
     kept_label,
     place_local,
     place_samples,
     plain_set_of,
     set_of,
+    sort_by_hash,
     view_of,
     views_of,
     with_view,
@@ -97,8 +85,7 @@ def candidates_of(H: Memory, joint: Joint, members: Set[Local]) -> Set[Local]:
     """The local states of a set that pass the action's guards on their own node, or NULL."""
     if not joint.is_relaxed:
         return members
-    table = H.task.candidates
-    known = Cell[Word](H, memo_of(H, table, joint.address, H.shared.address, members.address))
+    known = H.task.candidates.cell_of(joint, H.shared, members)
     if known.value == 0:
         clear(H.received, H.capacity)
         add_bit(H.received, joint.permit)
@@ -108,7 +95,7 @@ def candidates_of(H: Memory, joint: Joint, members: Set[Local]) -> Set[Local]:
                 steps = steps_of(H, local, is_shared, H.received)
                 for step in steps.start[: steps.count]:
                     if step.mask & H.received[step.word] != 0:
-                        push(H, H.members, local)
+                        H.members.append(local)
         known.value = 1 + plain_set_of(H, H.members).address
     return Set[Local](H, known.value - 1)
 
@@ -117,26 +104,26 @@ def joint_steps_of(
     H: Memory, joint: Joint, box: Box, node: Word, candidates: Set[Local]
 ) -> JointSteps:
     """The joint steps of a node."""
-    others, found = H.nodes - 1, H.joint_steps
+    others, steps = H.nodes - 1, H.joint_steps
     for i in range(others):
         H.chosen[i] = views_of(H, box.sets[other_than(node, i)], joint.view)
         if H.chosen[i].count > MAX_VIEWS:
             H.failure = Failure.TOO_LARGE
-    known = Cell[JointSteps](H, joint_memo(H, H.task.joint_steps, joint, candidates, H.chosen))
+    known = H.task.joint_steps.cell(joint_key(H, joint, candidates, H.chosen))
     if not known.value:
-        found.flags = found.count = 0
+        steps.flags = steps.count = 0
         count = combinations(H, others)
         for number in range(count):
             if not is_too_much(H, _WORK_OF_A_STEP * count * candidates.count):
-                try_views(H, joint, box, node, candidates, number)
+                pick(H, others, number)
+                try_views(H, joint, box, node, candidates)
         if H.failure:
-            found.count = 0
+            steps.count = 0
         for i in range(others):
-            merge_joint_steps(H, JointStep.SIZE + i)
-        at = allocate(H, H.per_task, JointSteps.HEADER + found.count)
-        known.value = JointSteps(H, at + JointSteps.HEADER)
-        known.value.flags, known.value.count = found.flags, found.count
-        copy_items(known.value, found, found.count)
+            merge_joint_steps(H, i)
+        known.value = JointSteps(H, H.per_task.new_list(JointSteps.HEADER, steps.count))
+        known.value.flags = steps.flags
+        copy_items(known.value, steps, steps.count)
     return known.value
 
 
@@ -145,26 +132,24 @@ def other_than(node: Word, number: Word) -> Word:
     return number if number < node else number + 1
 
 
-def joint_memo(
-    H: Memory, table: Table, joint: Joint, candidates: Set[Local], others: Items[Any]
-) -> Word:
-    """The address of the cell for some candidates' steps, given a value of each other node."""
-    H.key[0], H.key[1], H.key[2] = joint.address, H.shared.address, candidates.address
-    put_key(H, 3, others, H.nodes - 1)
-    return memo(H, table, 2 + H.nodes)
+def joint_key(H: Memory, joint: Joint, candidates: Set[Local], others: Items[Any]) -> Word:
+    """Write the key of some candidates' steps, for a value of each other node. Returns its size."""
+    H.key[0], H.key[1], H.key[2] = joint, H.shared, candidates
+    copy_items(H.key[3:], others, H.nodes - 1)
+    return 2 + H.nodes
 
 
-def try_views(
-    H: Memory, joint: Joint, box: Box, node: Word, candidates: Set[Local], number: Word
-) -> None:
-    """Add to `H.joint_steps` the steps for one combination of the views in `H.chosen`."""
-    others, found = H.nodes - 1, H.joint_steps
-    for i in range(others):
-        views = H.chosen[i]
-        position = number % views.count
-        H.picked[i], H.masks[i] = views[position], 1 << position
-        number //= views.count
-    known = Cell[Closure](H, joint_memo(H, H.task.outcomes, joint, candidates, H.picked))
+def each_step(H: Memory, steps: JointSteps) -> Iterator[JointStep]:
+    """The records of a list. Their size depends on the number of nodes."""
+    size = JointStep.SIZE + H.nodes - 1
+    for i in range(steps.count // size):
+        yield JointStep(H, steps.address + i * size)
+
+
+def try_views(H: Memory, joint: Joint, box: Box, node: Word, candidates: Set[Local]) -> None:
+    """Add to `H.joint_steps` the steps for the views in `H.picked`."""
+    others, steps = H.nodes - 1, H.joint_steps
+    known = H.task.outcomes.cell(joint_key(H, joint, candidates, H.picked))
     if not known.value:
         place_samples(H, box)
         for i in range(others):
@@ -173,20 +158,17 @@ def try_views(
         known.value = take_joint_steps(H, joint, node, candidates)
     if H.failure:
         return
-    found.flags |= known.value.flags
+    steps.flags |= known.value.flags
     for exits in known.value.exits:
-        if found.count + JointStep.SIZE + others > MAX_ITEMS:
+        if steps.count + JointStep.SIZE + others > MAX_ITEMS:
             H.failure = Failure.TOO_LARGE
             return
-        new = JointStep(H, found[found.count :].address)
-        found.count += JointStep.SIZE + others
-        new.label, new.targets, new.transitions = (
-            exits.label,
-            exits.targets,
-            known.value.transitions,
-        )
+        new = JointStep(H, steps.address + steps.count)
+        steps.count += JointStep.SIZE + others
+        new.label, new.targets = exits.label, exits.targets
+        new.transitions = known.value.transitions
         for i in range(others):
-            new.masks[i] = H.masks[i]
+            new.masks[i] = 1 << H.positions[i]
 
 
 def take_joint_steps(H: Memory, joint: Joint, node: Word, candidates: Set[Local]) -> Closure:
@@ -205,30 +187,27 @@ def take_joint_steps(H: Memory, joint: Joint, node: Word, candidates: Set[Local]
     return Closure(H, 0) if H.failure else end_exits(H, NULL, flags)
 
 
-def merge_joint_steps(H: Memory, field: Word) -> None:
-    """Merge the joint steps that differ only in one word, which has the views of one node."""
-    steps, size, stamp = H.joint_steps, JointStep.SIZE + H.nodes - 1, new_stamp(H)
-    at = end = 0
-    while at < steps.count:
-        put_key(H, 0, steps[at:], size)
-        H.key[field], H.key[size] = 0, stamp
-        first, mask = Cell[Words](H, memo(H, H.task.merged, size + 1)), steps[at + field]
+def merge_joint_steps(H: Memory, other: Word) -> None:
+    """Merge those of `H.joint_steps` that differ only in the views of one other node."""
+    size, stamp, end = JointStep.SIZE + H.nodes - 1, H.new_stamp(), 0
+    for step in each_step(H, H.joint_steps):
+        mask, step.masks[other] = step.masks[other], 0
+        copy_items(H.key, step.words, size)
+        H.key[size] = stamp
+        first = H.task.merged.cell(size + 1)
         if not first.value:
-            first.value = steps[end:]
-            copy_items(first.value, H.key, size)
+            first.value = JointStep(H, H.joint_steps.address + end)
+            copy_items(first.value.words, H.key, size)
             end += size
-        first.value[field] |= mask
-        at += size
-    steps.count = end
+        first.value.masks[other] |= mask
+    H.joint_steps.count = end
 
 
 def add_joint_steps(H: Memory, joint: Joint, box: Box, node: Word, steps: JointSteps) -> Word:
     """Add the moves of some joint steps to `H.joint`. Returns the flags of these steps."""
-    flags, at, after = steps.flags, 0, H.part
+    flags, after = steps.flags, H.part
     after.shared = H.shared
-    while at < steps.count:
-        step = JointStep(H, steps[at:].address)
-        at += JointStep.SIZE + H.nodes - 1
+    for step in each_step(H, steps):
         after.sets[node] = step.targets
         for i in range(H.nodes - 1):
             other = other_than(node, i)
@@ -238,7 +217,7 @@ def add_joint_steps(H: Memory, joint: Joint, box: Box, node: Word, steps: JointS
         move.hash = hashed(0, step.label.hash)
         for members in move:
             move.hash = hashed(move.hash, members.hash)
-        push(H, H.joint, move)
+        H.joint.append(move)
     return flags
 
 
@@ -247,16 +226,15 @@ def narrowed(H: Memory, members: Set[Local], view: Word, mask: Word) -> Set[Loca
     views = views_of(H, members, view)
     if count_bits(mask) == views.count:
         return members
-    known = Cell[Set[Local]](H, memo_of(H, H.task.parts, members.address, view, mask))
+    known = H.task.parts.cell_of(members, view, mask)
     if not known.value:
-        stamp = new_stamp(H)
-        while mask != 0:
-            views[lowest_bit(mask)].mark = stamp
-            mask &= mask - 1
+        stamp = H.new_stamp()
+        for i in numbers_in(mask, 0):
+            views[i].mark = stamp
         H.members.count = 0
         for local in members:
             if view_of(H, local, view).mark == stamp:
-                push(H, H.members, local)
+                H.members.append(local)
         keeps_sample = H.members[0] == members[0]
         known.value = set_of(H, H.members) if keeps_sample else plain_set_of(H, H.members)
     return known.value

@@ -4,27 +4,36 @@ from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import copy_items
+from ionian.model_check.explore.search.storing.heap import clear
 
-from .heap import add_bit, allocate, clear, extend, has_bit
 from .records import STATUS_VIEW, Bits, Box, Local, Memory, Question, Set, Statuses, Waiting
-from .values import ask, first_message, message_of, node_of, place_message, views_of
+from .values import (
+    add_bit,
+    ask,
+    first_message,
+    has_bit,
+    message_of,
+    node_of,
+    place_message,
+    views_of,
+)
 
 
 def new_statuses(H: Memory) -> Statuses:
     """Statuses that know no message yet."""
-    statuses = Statuses(H, allocate(H, H.permanent, Statuses.SIZE + 2 * H.capacity))
-    statuses.known = first_message(H)
+    statuses = Statuses(H, H.permanent.allocate(Statuses.SIZE + 2 * H.capacity))
+    statuses.known, statuses.all_waiting = first_message(H), statuses.live[H.capacity :]
     return statuses
 
 
 def add_waiting(H: Memory, statuses: Statuses, answer: Word, word: Word, mask: Word) -> None:
     """Record that some messages of one word matter until an answer is sent."""
-    statuses.live[H.capacity + word] |= mask
+    statuses.all_waiting[word] |= mask
     for waiting in statuses.waiting.start[: statuses.waiting.count]:
         if waiting.answer == answer and waiting.word == word:
             waiting.mask |= mask
             return
-    waiting = Waiting(H, extend(H, H.permanent, statuses.waiting, 1, Waiting.SIZE))
+    waiting = Waiting(H, statuses.waiting.extend(1, Waiting.SIZE))
     waiting.answer, waiting.word, waiting.mask = answer, word, mask
 
 

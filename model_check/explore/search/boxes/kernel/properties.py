@@ -9,25 +9,12 @@ from __future__ import annotations
 
 from typing import Any
 
-from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import count_bits, numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, Items, copy_items
+from ionian.model_check.explore.search.storing.heap import MAX_ITEMS, Cell, Failure
 
-from .heap import memo, put_key
-from .records import (
-    MAX_ITEMS,
-    MAX_NODES,
-    UNDECIDED,
-    VIOLATION,
-    Box,
-    Cell,
-    Failure,
-    Memory,
-    Question,
-    Set,
-    Test,
-    Transition,
-)
+from .records import MAX_NODES, UNDECIDED, VIOLATION, Box, Memory, Question, Set, Test, Transition
 from .values import ask, place, place_all, place_local, place_samples, views_of
 
 
@@ -62,10 +49,9 @@ def run_test(H: Memory, test: Test, box: Box, mover: Word, transitions: Set[Tran
     for chosen in range(1 << H.nodes):
         if count_bits(chosen) != test.nodes or chosen & own != 0:
             continue
-        count, rest = 0, chosen
-        while rest != 0:
-            H.chosen[count] = views_of(H, box.sets[lowest_bit(rest)], test.view)
-            rest &= rest - 1
+        count = 0
+        for node in numbers_in(chosen, 0):
+            H.chosen[count] = views_of(H, box.sets[node], test.view)
             count += 1
         if mover >= 0:
             H.chosen[count] = transitions
@@ -80,19 +66,19 @@ def run_test(H: Memory, test: Test, box: Box, mover: Word, transitions: Set[Tran
 def absent_flags(H: Memory, box: Box, test: Test, values: Items[Any], count: Word) -> Cell[Word]:
     """Where to remember the flags that some views, or sets of views, do not cause."""
     reads_shared = test.reads_shared
-    H.key[0], H.key[1] = test.address, H.shared.address if reads_shared else 0
+    H.key[0], H.key[1] = test, H.shared if reads_shared else NULL
     for i in range(count):
         H.key[2 + i] = values[i]
     if test.reads_messages:
-        put_key(H, 2 + count, box.messages, H.width)
-        return Cell[Word](H, memo(H, H.task.tested, 2 + count + H.width))
-    return Cell[Word](H, memo(H, H.task.tested if reads_shared else H.tested, 2 + count))
+        copy_items(H.key[2 + count :], box.messages, H.width)
+        return H.task.tested.cell(2 + count + H.width)
+    return (H.task.tested if reads_shared else H.tested).cell(2 + count)
 
 
-def note_absent(absent: Cell[Word], wanted: Word, found: Word) -> None:
+def note_absent(absent: Cell[Word], wanted: Word, flags: Word) -> None:
     """Memoize the result of a test. After the flag UNDECIDED, nothing is certain."""
-    if found & UNDECIDED == 0:
-        absent.value |= wanted & ~found
+    if flags & UNDECIDED == 0:
+        absent.value |= wanted & ~flags
 
 
 def combinations(H: Memory, count: Word) -> Word:
@@ -106,20 +92,25 @@ def combinations(H: Memory, count: Word) -> Word:
     return total
 
 
+def pick(H: Memory, count: Word, number: Word) -> None:
+    """Put a combination of the sets `H.chosen` into `H.picked`. `H.positions` gets its indices."""
+    for i in range(count):
+        members = H.chosen[i]
+        H.positions[i] = number % members.count
+        H.picked[i] = members[H.positions[i]]
+        number //= members.count
+
+
 def try_combinations(H: Memory, test: Test, box: Box, count: Word, wanted: Word) -> Word:
     """The flags of all combinations of the sets in `H.chosen`."""
     flags = 0
     for number in range(combinations(H, count)):
-        rest = number
-        for i in range(count):
-            members = H.chosen[i]
-            H.picked[i] = members[rest % members.count]
-            rest //= members.count
+        pick(H, count, number)
         absent = absent_flags(H, box, test, H.picked, count)
         if wanted & ~absent.value != 0:
-            found = evaluate(H, test, box, wanted)
-            note_absent(absent, wanted, found)
-            flags |= found
+            caused = evaluate(H, test, box, wanted)
+            note_absent(absent, wanted, caused)
+            flags |= caused
     return flags
 
 

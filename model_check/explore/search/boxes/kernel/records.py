@@ -5,11 +5,10 @@ Values are hash-consed: a heap has one copy of each, so equal values are the sam
 
 from __future__ import annotations
 
-from typing import Any, Generic, TypeVar
+from typing import Any, TypeVar
 
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import (
-    Heap,
     Items,
     List,
     Packed,
@@ -18,14 +17,22 @@ from ionian.model_check.explore.native.records import (
     T,
     inline,
 )
+from ionian.model_check.explore.search.storing.heap import (
+    MAX_ITEMS,
+    Cell,
+    Memo,
+    Scratch,
+    Store,
+    Table,
+    Vector,
+    Words,
+)
 
 MAX_NODES = 8
 MAX_WORDS = 128
 """The maximum number of words of a row, and of a set of messages as bits."""
 MAX_VIEWS = 62
 """The maximum number of views of one node that a joint step tells apart. Each has a bit."""
-MAX_ITEMS = 1 << 20
-"""The limit on a list's length, and on the combinations that a property or step tries in a box."""
 MAX_COUNTED = 384
 """The maximum number of messages that a step gets at once. `Memory.row` has room for them."""
 MAX_STEPS = 1 << 12
@@ -40,15 +47,8 @@ search. Further flags represent witnesses and actions (`../program.py`).
 STATUS_VIEW, STEP_VIEW = range(2)
 """The first two views: what the tables of dead messages read, and what wide step tests read."""
 
-Words = Items[Word]
 Bits = Items[Word]
 """A set of messages. It has room for `Memory.capacity` words, and uses `Memory.width`."""
-
-
-class Failure:
-    """Why the loops have given up. They then return soon, and their results mean nothing."""
-
-    NO_MEMORY, MANY_MESSAGES, TOO_LARGE = range(1, 4)
 
 
 class Question:
@@ -76,38 +76,8 @@ class Link:
     RETIRED, REPEATED = -1, -2
 
 
-class Arena(Record):
-    """A region of the heap, in which `next` is the first free address."""
-
-    start: Word
-    next: Word
-    limit: Word
-
-
-class Vector(Record, Generic[T]):
-    """Elements that grow in number, and then move."""
-
-    start: T
-    count: Word
-    room: Word
-
-
-class Table(Record):
-    """A hash table of records."""
-
-    slots: Words
-    mask: Word
-    count: Word
-
-
-class Cell(Record, Generic[T]):
-    """A memoized result."""
-
-    value: T
-
-
 class Entry(List[Word]):
-    """A key of a table, or an entry of a catalog. `value` is the word of its `Cell`."""
+    """An entry of a catalog. `value` is the address of what it means in this heap, or 0."""
 
     value: Word
 
@@ -209,8 +179,8 @@ class Statuses(Record):
 
     known: Word
     waiting: Vector[Packed[Waiting]] = inline()
+    all_waiting: Bits
     live: Bits = inline()
-    """A second set follows, with all the messages of `waiting`."""
 
 
 class Visible(Record):
@@ -229,18 +199,19 @@ class Exit(Record):
 
 
 class Closure(Record):
-    """All steps of a node in a box.
-
-    `bits` has four sets of messages, each of `width` words: those that the box gets at once, those
-    that the node received, those that it sends, and those of the latter that add nothing.
-    """
+    """All steps of a node in a box. Its sets of messages have `width` words."""
 
     members: Set[Local]
     flags: Word
     exits: PackedList[Exit]
     transitions: Set[Transition]
     width: Word
-    bits: Bits = inline()
+    received: Bits
+    sends: Bits
+    invisible: Bits
+    """Those that it sends and that add nothing."""
+    eager: Bits = inline()
+    """Those that the box gets at once."""
 
 
 class Column(Record):
@@ -275,6 +246,7 @@ class Joint(Record):
 class JointStep(Record):
     """A joint step. For each other node, `masks` has the views that allow it."""
 
+    words: Words = inline()
     label: Label
     targets: Set[Local]
     transitions: Set[Transition]
@@ -290,6 +262,7 @@ class JointSteps(List[Word]):
 class Box(Record):
     """It came from box `parent` of task `source`, by a step with a label and then a renaming."""
 
+    words: Words = inline()
     source: Word
     parent: Word
     order: Word
@@ -307,14 +280,15 @@ class Box(Record):
 
 
 class Task(Record):
-    """The current task. It begins with zeros, and what it points to is in `Memory.per_task`."""
+    """The current task. It begins with zeros, and lies just before `Memory.per_task`."""
 
+    words: Words = inline()
     number: Word
     earlier: Word
     cursor: Word
     offers: Word
     states: Word
-    found: Word
+    flags: Word
     counts: Words = inline(64)
     first_box: Words = inline(64)
     boxes: Vector[Items[Box]] = inline()
@@ -323,21 +297,20 @@ class Task(Record):
     kept: Vector[Words] = inline()
     links: Vector[Words] = inline()
     sent: Vector[Words] = inline()
-    closures: Table = inline()
-    tested: Table = inline()
-    candidates: Table = inline()
-    joint_steps: Table = inline()
-    outcomes: Table = inline()
-    merged: Table = inline()
-    parts: Table = inline()
-    sent_boxes: Table = inline()
-    quorum_steps: Table = inline()
+    closures: Memo[Cell[Closure]] = inline()
+    tested: Memo[Cell[Word]] = inline()
+    candidates: Memo[Cell[Word]] = inline()
+    joint_steps: Memo[Cell[JointSteps]] = inline()
+    outcomes: Memo[Cell[Closure]] = inline()
+    merged: Memo[Cell[JointStep]] = inline()
+    parts: Memo[Cell[Set[Local]]] = inline()
+    sent_boxes: Memo[Cell[Word]] = inline()
+    quorum_steps: Memo[Cell[Steps]] = inline()
 
 
-class Memory(Heap):
+class Memory(Store):
     """The heap of one worker. `../store.py` fills in the description of the spec."""
 
-    words: Words = inline(2)
     size: Word
     nodes: Word
     fixed: Word
@@ -363,8 +336,7 @@ class Memory(Heap):
     permits: Word
     left_out: Word
 
-    failure: Word
-    stamp: Word
+    task: Task
     shared: Shared
     turn: Word
     """It changes with the current shared value."""
@@ -380,21 +352,18 @@ class Memory(Heap):
     violated: Test
     violating: Items[Local] = inline(MAX_NODES)
 
-    permanent: Arena = inline()
-    per_task: Arena = inline()
-    locals: Table = inline()
-    shared_values: Table = inline()
-    numbers: Table = inline()
-    known_labels: Table = inline()
-    sets: Table = inline()
-    subsets: Table = inline()
-    message_sets: Table = inline()
-    known_transitions: Table = inline()
-    tested: Table = inline()
-    task: Task = inline()
+    locals: Table[Local] = inline()
+    shared_values: Table[Shared] = inline()
+    numbers: Memo[Cell[Word]] = inline()
+    known_labels: Table[Label] = inline()
+    sets: Memo[Cell[Set[Any]]] = inline()
+    subsets: Memo[Cell[Word]] = inline()
+    message_sets: Table[Item[Word]] = inline()
+    known_transitions: Table[Transition] = inline()
+    tested: Memo[Cell[Word]] = inline()
+    matrices: Table[Item[Word]] = inline()
 
     # Scratch space. No function is recursive, so each use has a fixed place.
-    key: Words = inline(_SHORT)
     row: Words = inline(_SHORT)
     after: Words = inline(_SHORT)
     masked: Words = inline(_SHORT)
@@ -420,26 +389,26 @@ class Memory(Heap):
     new: Items[Closure] = inline(MAX_NODES)
     chosen: Items[Set[Any]] = inline(MAX_NODES)
     picked: Items[Local] = inline(MAX_NODES)
-    masks: Words = inline(MAX_NODES)
+    positions: Words = inline(MAX_NODES)
     box_columns: Items[Bits] = inline(MAX_NODES)
     block_columns: Items[Bits] = inline(MAX_NODES)
-    messages: List[Word] = inline(_LONG)
+    messages: Scratch[Word] = inline(_LONG)
     """The word of each message."""
-    listed: List[Word] = inline(_LONG)
-    label: List[Word] = inline(_LONG)
-    members: List[Local] = inline(_LONG)
-    roots: List[Local] = inline(_LONG)
+    listed: Scratch[Word] = inline(_LONG)
+    label: Scratch[Any] = inline(_LONG)
+    members: Scratch[Local] = inline(_LONG)
+    roots: Scratch[Local] = inline(_LONG)
     visible: PackedList[Visible] = inline(_LONG)
-    labels: List[Label] = inline(_LONG)
-    targets: List[Local] = inline(_LONG)
-    transitions: List[Transition] = inline(_LONG)
-    mapped: List[Local] = inline(_LONG)
+    labels: Scratch[Label] = inline(_LONG)
+    targets: Scratch[Local] = inline(_LONG)
+    transitions: Scratch[Transition] = inline(_LONG)
+    mapped: Scratch[Local] = inline(_LONG)
     joint_steps: JointSteps = inline(_LONG)
-    joint: List[Move] = inline(_LONG)
-    next: List[Move] = inline(_LONG)
+    joint: Scratch[Move] = inline(_LONG)
+    next: Scratch[Move] = inline(_LONG)
     moves: List[Word] = inline(3 * _LONG)
     """The memory of `joint` and `next`."""
-    unrelaxed: List[Word] = inline(_LONG)
+    unrelaxed: Scratch[Word] = inline(_LONG)
     successors: Words = inline(_LONG)
     offsets: Words = inline(_LONG)
     flags: List[Word] = inline(_LONG)

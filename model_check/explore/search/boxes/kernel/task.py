@@ -6,32 +6,20 @@ uncovered then send rows to other shared values.
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import lowest_bit
+from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.native.records import NULL, copy_items
+from ionian.model_check.explore.search.storing.heap import Words, clear
 
 from .catalog import message_set_of, read_row, write_row
 from .closure import saturate
-from .cover import box_at, is_covered, keep, rename_box
-from .heap import add_bit, clear, copy_box, extend, memo, push, put_key
+from .cover import is_covered, keep, rename_box
 from .joint import list_joint_steps, new_move
 from .message_masks import fill_cover_mask
 from .properties import flags_of
-from .records import (
-    MAX_NODES,
-    UNDECIDED,
-    VIOLATION,
-    Box,
-    BoxRow,
-    Cell,
-    Link,
-    Memory,
-    Move,
-    Task,
-    Words,
-)
+from .records import MAX_NODES, UNDECIDED, VIOLATION, Box, BoxRow, Link, Memory, Move, Task
 from .steps import turn_to
-from .values import orders_of
+from .values import add_bit, orders_of
 
 _MAX_COUNTED = 1 << 20
 _MAX_QUESTIONS = 100_000
@@ -41,23 +29,23 @@ _MAX_QUESTIONS = 100_000
 def begin(H: Memory, number: Word, earlier: Word, wanted: Word) -> None:
     """Begin a task. The first `earlier` rows are boxes that earlier tasks have kept."""
     H.per_task.next = H.per_task.start
-    clear(H.words[H.task.address :], Task.SIZE)
+    clear(H.task.words, Task.SIZE)
     H.task.number, H.task.earlier = number, earlier
     H.open, H.shared, H.violated = wanted | VIOLATION | UNDECIDED, NULL, NULL
 
 
-def work(H: Memory, rows: Array[Int32], most: Word) -> bool:
+def work(H: Memory, rows: Array[Int32], limit: Word) -> bool:
     """Continue the task for a limited number of boxes. Returns whether it has finished."""
     given, earlier = rows.size // (BoxRow.SETS + H.nodes), H.task.earlier
     enough = H.questions + _MAX_QUESTIONS
-    for _ in range(most):
+    for _ in range(limit):
         if H.questions > enough:
             break
         at, new = H.task.cursor, max(0, H.task.boxes.count - earlier)
         H.task.cursor += 1
         if H.failure:
             return True
-        if H.task.found & (VIOLATION | UNDECIDED) != 0 or at == given + 2 * new:
+        if H.task.flags & (VIOLATION | UNDECIDED) != 0 or at == given + 2 * new:
             for box in H.task.boxes.start[earlier : earlier + new]:
                 write_row(H, H.task.kept, box)
             return True
@@ -104,18 +92,16 @@ def offer(H: Memory) -> None:
 
 def link(H: Memory, source: Word, parent: Word, order: Word) -> None:
     """Record a `Link` to `H.cover`."""
-    new = Words(H, extend(H, H.per_task, H.task.links, Link.SIZE, 1))
+    new = Words(H, H.task.links.extend(Link.SIZE, 1))
     new[Link.SOURCE], new[Link.PARENT], new[Link.ORDER] = source, parent, order
     new[Link.COVER], new[Link.COVER_ORDER] = H.cover, H.cover_order
 
 
 def note(H: Memory, number: Word, flags: Word) -> None:
     """Count the flags of a new box, and remember the first box with each."""
-    H.task.found |= flags
+    H.task.flags |= flags
     H.open &= ~flags
-    while flags != 0:
-        flag = lowest_bit(flags)
-        flags &= flags - 1
+    for flag in numbers_in(flags, 0):
         if H.task.counts[flag] == 0:
             H.task.first_box[flag] = number
         H.task.counts[flag] += 1
@@ -123,7 +109,7 @@ def note(H: Memory, number: Word, flags: Word) -> None:
 
 def expand(H: Memory, number: Word, outwards: bool) -> None:
     """Follow those exits of a new box that change the shared value, or those that keep it."""
-    box = box_at(H, H.task.earlier + number)
+    box = H.task.boxes.start[H.task.earlier + number]
     if box.is_covered:
         return
     if is_covered(H, box, box.compared):
@@ -151,17 +137,17 @@ def list_exits(H: Memory, box: Box) -> Word:
         for exits in box.closures[mover].exits:
             move = new_move(H, exits.label, box.sets)
             move[mover] = exits.targets
-            push(H, H.next, move)
+            H.next.append(move)
     flags = list_joint_steps(H, box)
     for move in H.joint:
-        push(H, H.next, move)
+        H.next.append(move)
     return flags
 
 
 def take_exit(H: Memory, box: Box, move: Move) -> None:
     """Make `H.offer` the box after an exit."""
     after, label = H.offer, move.label
-    copy_box(H, after, box, H.box_size)
+    copy_items(after.words, box.words, H.box_size)
     copy_items(after.sets, move, H.nodes)
     after.label, after.order = label, 0
     after.depth += 1
@@ -175,9 +161,9 @@ def take_exit(H: Memory, box: Box, move: Move) -> None:
 def send(H: Memory, box: Box) -> None:
     """Write a box for the task of its least shared value, unless an equal one was written."""
     fill_cover_mask(H, box)
-    H.key[0], H.key[1] = box.shared.address, message_set_of(H, box.messages).address
-    put_key(H, 2, box.sets, H.nodes)
-    sender = Cell[Word](H, memo(H, H.task.sent_boxes, 2 + H.nodes))
+    H.key[0], H.key[1] = box.shared, message_set_of(H, box.messages)
+    copy_items(H.key[2:], box.sets, H.nodes)
+    sender = H.task.sent_boxes.cell(2 + H.nodes)
     if sender.value:
         H.cover = H.task.earlier + sender.value - 1
         link(H, box.source, box.parent, Link.REPEATED)

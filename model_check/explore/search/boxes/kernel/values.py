@@ -6,28 +6,27 @@ Within a heap it has a number. An *order* is the number of a renaming; 0 changes
 
 from __future__ import annotations
 
-from ionian.model_check.explore.native.compiling.runtime import call_at, lowest_bit, tail_insert
-from ionian.model_check.explore.native.kernel_types import Hash, Word
-from ionian.model_check.explore.native.records import Items, List, array_of, copy_items
+from collections.abc import Iterator
+from typing import Any
 
-from .heap import add_bit, allocate, clear, hashed, intern, memo, memo_of, new_list, new_stamp, push
-from .records import (
-    MAX_ITEMS,
-    Bits,
-    Box,
-    Cell,
-    Failure,
-    Item,
-    Label,
-    Local,
-    Memory,
-    Question,
-    Set,
-    Shared,
-    Table,
-    V,
-    Words,
+from ionian.model_check.explore.native.compiling.runtime import (
+    call_at,
+    mix,
+    numbers_in,
+    tail_insert,
 )
+from ionian.model_check.explore.native.kernel_types import Hash, Word
+from ionian.model_check.explore.native.records import List, array_of, copy_items
+from ionian.model_check.explore.search.storing.heap import (
+    MAX_ITEMS,
+    ODD,
+    Failure,
+    Table,
+    Words,
+    clear,
+)
+
+from .records import Bits, Box, Item, Label, Local, Memory, Question, Set, Shared, V
 
 
 def ask(H: Memory, question: Word, first: Word, second: Word, third: Word) -> Word:
@@ -36,18 +35,40 @@ def ask(H: Memory, question: Word, first: Word, second: Word, third: Word) -> Wo
     return call_at(H.program, array_of(H.words, H.size), question, first, second, third)
 
 
+def is_too_much(H: Memory, work: Word) -> bool:
+    """Give up before a loop that would take seconds, since nothing can interrupt it."""
+    if work > 1 << 30:
+        H.failure = Failure.TOO_LARGE
+    return H.failure != 0
+
+
+def hashed(before: Word, word: Word) -> Word:
+    """The hash of a sequence with one more word. It is never 0."""
+    return Word(mix(before * ODD + word)) | 1
+
+
+def add_bit(bits: Bits, number: Word) -> None:
+    """Add to a set of bits."""
+    bits[number >> 6] |= Word(1) << (number & 63)
+
+
+def has_bit(bits: Bits, number: Word) -> Word:
+    """Whether a set of bits has a number."""
+    return bits[number >> 6] >> (number & 63) & 1
+
+
 # --- Parts of rows
 
 
 def masked_value(
-    H: Memory, table: Table, row: Words, mask: Words, last: Word, header: Word
+    H: Memory, table: Table[Any], row: Words, mask: Words, last: Word, header: Word
 ) -> Word:
     """The address of the value with some bits of a row, and one more word."""
     fixed = H.fixed
     for j in range(fixed):
         H.masked[j] = row[j] & mask[j]
     H.masked[fixed] = last
-    value = Item[Word](H, intern(H, table, H.masked, fixed + 1, header))
+    value = Item[Word](H, table.find(H.masked, fixed + 1, header))
     if value.hash == 0:
         for word in value:
             value.hash = hashed(value.hash, word)
@@ -92,15 +113,12 @@ def place_message(H: Memory, row: Words, word: Word) -> Word:
 def place_all(H: Memory, row: Words, messages: Bits) -> Word:
     """Put a set of messages into a row that has none. Returns the length of the tail."""
     tail = 0
-    for j in range(H.width):
-        bits = messages[j]
-        while bits != 0:
-            word = H.messages[j << 6 | lowest_bit(bits)]
-            bits &= bits - 1
-            if word < 0:
-                add_bit(row, ~word)
-            else:
-                tail, _ = tail_insert(array_of(row, MAX_ITEMS), H.fixed, tail, word, Hash(0))
+    for message in messages_in(H, messages):
+        word = H.messages[message]
+        if word < 0:
+            add_bit(row, ~word)
+        else:
+            tail, _ = tail_insert(array_of(row, MAX_ITEMS), H.fixed, tail, word, Hash(0))
     return tail
 
 
@@ -114,16 +132,21 @@ def place_samples(H: Memory, box: Box) -> None:
 # --- Messages and labels
 
 
+def messages_in(H: Memory, messages: Bits) -> Iterator[Word]:
+    """The members of a set of messages."""
+    for j in range(H.width):
+        for message in numbers_in(messages[j], j):
+            yield message
+
+
 def list_words(H: Memory, row: Words, size: Word) -> List[Word]:
     """The words of the messages of a row, until the next call."""
     H.listed.count = 0
     for j in range(H.fixed):
-        bits = row[j] & H.message_mask[j]
-        while bits != 0:
-            push(H, H.listed, ~(j << 6 | lowest_bit(bits)))
-            bits &= bits - 1
+        for bit in numbers_in(row[j] & H.message_mask[j], j):
+            H.listed.append(~bit)
     for word in row[H.fixed : size]:
-        push(H, H.listed, word)
+        H.listed.append(word)
     return H.listed
 
 
@@ -137,20 +160,14 @@ def word_image(H: Memory, word: Word, order: Word) -> Word:
     """A renamed message."""
     ask(H, Question.RENAME, H.single.address, single_row(H, word), order)
     for j in range(H.fixed):
-        bits = H.renamed[j] & H.message_mask[j]
-        if bits != 0:
-            return ~(j << 6 | lowest_bit(bits))
+        for bit in numbers_in(H.renamed[j] & H.message_mask[j], j):
+            return ~bit
     return H.renamed[H.fixed]
-
-
-def number_cell(H: Memory, word: Word) -> Cell[Word]:
-    """Where the number of a message is kept."""
-    return Cell[Word](H, memo_of(H, H.numbers, word, 0, 0))
 
 
 def message_of(H: Memory, word: Word) -> Word:
     """The number of a message. All its renamings get their numbers with it."""
-    number, first = number_cell(H, word), H.messages.count
+    number, first = H.numbers.cell_of(word, 0, 0), H.messages.count
     if number.value != 0:
         return number.value
     for order in range(H.orders.count):
@@ -159,20 +176,20 @@ def message_of(H: Memory, word: Word) -> Word:
         note_if_relaxed(H, message)
         for order in range(H.orders.count):
             image = word_image(H, H.messages[message], order)
-            message_images(H, order)[message] = number_cell(H, image).value
+            message_images(H, order)[message] = H.numbers.cell_of(image, 0, 0).value
     return number.value
 
 
 def add_message(H: Memory, word: Word) -> None:
     """Give a message the next number, unless it has one."""
-    number, count = number_cell(H, word), H.messages.count
+    number, count = H.numbers.cell_of(word, 0, 0), H.messages.count
     if number.value != 0:
         return
     if count == 64 * H.capacity:
         H.failure = Failure.MANY_MESSAGES
         return
     number.value, H.width = count, (count >> 6) + 1
-    push(H, H.messages, word)
+    H.messages.append(word)
 
 
 def first_message(H: Memory) -> Word:
@@ -201,15 +218,12 @@ def rename_messages(H: Memory, target: Bits, messages: Bits, order: Word) -> Non
         return
     clear(target, H.capacity)
     images = message_images(H, order)
-    for j in range(H.width):
-        bits = messages[j]
-        while bits != 0:
-            add_bit(target, images[j << 6 | lowest_bit(bits)])
-            bits &= bits - 1
+    for message in messages_in(H, messages):
+        add_bit(target, images[message])
 
 
-def begin_label(H: Memory, shared: Word) -> None:
-    """Begin `H.label` with the address of a shared value, or 0. Its messages are pushed there."""
+def begin_label(H: Memory, shared: Shared) -> None:
+    """Begin `H.label` with a shared value, or NULL. Its messages are then appended."""
     H.label[0], H.label.count = shared, 1
 
 
@@ -220,7 +234,7 @@ def end_label(H: Memory) -> Label:
 
 def kept_label(H: Memory) -> Label:
     """The label in `H.label`, even if it is empty."""
-    label = Label(H, intern(H, H.known_labels, H.label, H.label.count, Label.HEADER))
+    label = H.known_labels.intern(H.label, H.label.count, Label.HEADER)
     if label.hash == 0:
         label.shared = Shared(H, label[0])
         label.hash = label.shared.hash if label.shared else 1
@@ -232,9 +246,21 @@ def kept_label(H: Memory) -> Label:
 # --- Sets
 
 
+def sort_by_hash(H: Memory, items: List[V]) -> None:
+    """Put a short list of values into the order that is the same in every heap."""
+    if is_too_much(H, items.count * items.count):
+        return
+    for i in range(1, items.count):
+        item, at = items[i], i
+        while at > 0 and items[at - 1].hash > item.hash:
+            items[at] = items[at - 1]
+            at -= 1
+        items[at] = item
+
+
 def mark_all(H: Memory, items: List[V]) -> Word:
     """Give some values a new mark, and return it."""
-    stamp = new_stamp(H)
+    stamp = H.new_stamp()
     for item in items:
         item.mark = stamp
     return stamp
@@ -250,7 +276,7 @@ def are_marked(items: List[V], stamp: Word) -> bool:
 
 def set_of(H: Memory, items: List[V]) -> Set[V]:
     """The set of a list's values, whose first one is the sample; NULL if the list is empty."""
-    stamp, count, total = new_stamp(H), 0, 0
+    stamp, count, total = H.new_stamp(), 0, 0
     for item in items:
         if item.mark != stamp:
             item.mark, items[count] = stamp, item
@@ -258,16 +284,16 @@ def set_of(H: Memory, items: List[V]) -> Set[V]:
             count += 1
     if count == 0:
         return Set[V](H, 0)
-    newest = Cell[Set[V]](H, memo_of(H, H.sets, items[0].address, count, total))
-    found = newest.value
-    while found and not are_marked(found, stamp):
-        found = found.same_hash
-    if not found:
-        found = Set[V](H, allocate(H, H.permanent, Set.HEADER + count) + Set.HEADER)
-        copy_items(found, items, count)
-        found.count, found.hash = count, hashed(total, items[0].hash)
-        found.same_hash, newest.value = newest.value, found
-    return found
+    newest = H.sets.cell_of(items[0], count, total)
+    known = Set[V](H, newest.value.address)
+    while known and not are_marked(known, stamp):
+        known = known.same_hash
+    if not known:
+        known = Set[V](H, H.permanent.new_list(Set.HEADER, count))
+        copy_items(known, items, count)
+        known.hash = hashed(total, items[0].hash)
+        known.same_hash, newest.value = newest.value, known
+    return known
 
 
 def plain_set_of(H: Memory, items: List[V]) -> Set[V]:
@@ -284,19 +310,14 @@ def is_subset(H: Memory, some: Set[Local], others: Set[Local]) -> bool:
         return True
     if some.count > others.count:
         return False
-    H.key[0], H.key[1] = some.address, others.address
-    known = Cell[Word](H, memo(H, H.subsets, 2))
+    H.key[0], H.key[1] = some, others
+    known = H.subsets.cell(2)
     if known.value == 0:
         known.value = 1 + are_marked(some, mark_all(H, others))
     return known.value == 2
 
 
 # --- Renamings and views
-
-
-def node_image(H: Memory, node: Word, order: Word) -> Word:
-    """A renamed node."""
-    return H.orders[order][node]
 
 
 def local_image(H: Memory, local: Local, order: Word) -> Local:
@@ -310,9 +331,9 @@ def local_image(H: Memory, local: Local, order: Word) -> Local:
 def new_image(H: Memory, local: Local, order: Word) -> Local:
     """The slow path is separate, so that `local_image` is short enough to be inlined."""
     if not local.images:
-        local.images = Items[Local](H, allocate(H, H.permanent, H.orders.count))
+        local.images = H.permanent.zeros(H.orders.count)
     ask(H, Question.RENAME, local.address, 0, order)
-    local.images[order] = local_of(H, H.renamed, node_image(H, node_of(H, local), order))
+    local.images[order] = local_of(H, H.renamed, H.orders[order][node_of(H, local)])
     return local.images[order]
 
 
@@ -321,11 +342,11 @@ def set_image(H: Memory, members: Set[Local], order: Word) -> Set[Local]:
     if order == 0:
         return members
     if not members.images:
-        members.images = Items[Set[Local]](H, allocate(H, H.permanent, H.orders.count))
+        members.images = H.permanent.zeros(H.orders.count)
     if not members.images[order]:
         H.mapped.count = 0
         for local in members:
-            push(H, H.mapped, local_image(H, local, order))
+            H.mapped.append(local_image(H, local, order))
         members.images[order] = set_of(H, H.mapped)
     return members.images[order]
 
@@ -341,23 +362,22 @@ def shared_image(H: Memory, shared: Shared, order: Word) -> Shared:
 def orders_of(H: Memory, shared: Shared) -> List[Word]:
     """The orders that turn a shared value into its least renaming."""
     if not shared.orders:
-        least, found = shared, List[Word](H, H.mapped.address)
-        found.count = 0
+        shared.least, H.listed.count = shared, 0
         for order in range(H.orders.count):
             image = shared_image(H, shared, order)
-            if image.hash < least.hash:
-                least, found.count = image, 0
-            if image == least:
-                push(H, found, order)
-        shared.least, shared.orders = least, new_list(H, H.permanent, found.count)
-        copy_items(shared.orders, found, found.count)
+            if image.hash < shared.least.hash:
+                shared.least, H.listed.count = image, 0
+            if image == shared.least:
+                H.listed.append(order)
+        shared.orders = List[Word](H, H.permanent.new_list(List.HEADER, H.listed.count))
+        copy_items(shared.orders, H.listed, H.listed.count)
     return shared.orders
 
 
 def view_of(H: Memory, local: Local, view: Word) -> Local:
     """A local state with zeros for all variables outside a view."""
     if not local.views:
-        local.views = Items[Local](H, allocate(H, H.permanent, H.view_masks.count))
+        local.views = H.permanent.zeros(H.view_masks.count)
     if not local.views[view]:
         mask, node = H.view_masks[view], node_of(H, local)
         local.views[view] = Local(H, masked_value(H, H.locals, local, mask, node, Local.HEADER))
@@ -367,11 +387,11 @@ def view_of(H: Memory, local: Local, view: Word) -> Local:
 def views_of(H: Memory, members: Set[Local], view: Word) -> Set[Local]:
     """The set of the views of some local states."""
     if not members.views:
-        members.views = Items[Set[Local]](H, allocate(H, H.permanent, H.view_masks.count))
+        members.views = H.permanent.zeros(H.view_masks.count)
     if not members.views[view]:
         H.mapped.count = 0
         for local in members:
-            push(H, H.mapped, view_of(H, local, view))
+            H.mapped.append(view_of(H, local, view))
         members.views[view] = plain_set_of(H, H.mapped)
     return members.views[view]
 

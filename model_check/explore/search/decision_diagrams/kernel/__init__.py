@@ -8,5 +8,5 @@ All work on `H`, the heap of one task. Each module imports only from those after
 - `steps.py`: takes steps in all states of a diagram.
 - `cases.py`: what the program of a spec calls while it evaluates an expression.
 - `set_operations.py`: builds diagrams, and computes union, intersection and difference.
-- `heap.py`, `records.py`: the memory and its layout.
+- `heap.py`, `records.py`: the memory and its layout. They extend `../../storing/heap.py`.
 """

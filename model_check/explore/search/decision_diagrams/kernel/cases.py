@@ -6,24 +6,25 @@ the first time, and no in a later run, and a trail keeps the states that fit all
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import NULL
+from ionian.model_check.explore.search.storing.heap import Failure, Words
 
-from .heap import UNKNOWN, allocate, borrow, intern, key_of, recall, remember, spend
+from .heap import UNKNOWN, borrow, key_of, recall, remember, spend
 from .records import (
     EMPTY,
     FULL,
+    MAX_CHOICES,
     MAX_QUESTIONS,
     MAX_WORDS,
     Diagram,
     Effect,
-    Failure,
-    Interned,
     Memo,
     Memory,
     Tally,
     Trail,
-    Words,
 )
 from .set_operations import is_flat, join, local_at, meet, minus, vertex
 
@@ -36,70 +37,62 @@ def with_bit(H: Memory, view: Word, word: Word, shift: Word) -> Diagram:
     if rows[word] >> shift & 1 != 0:
         return FULL
     key = key_of(Memo.BIT, H.epoch, 64 * word + shift)
-    found = recall(H, key)
-    if found != UNKNOWN:
-        return found
+    result = recall(H, key)
+    if result != UNKNOWN:
+        return result
     level = 0
     while H.owned[level * MAX_WORDS + word] >> shift & 1 == 0:
         level += 1
     children = borrow(H, H.sizes[level])
     for i in range(H.sizes[level]):
-        children[i] = local_at(H, level, i).row[word] >> shift & 1
+        children[i] = local_at(H, level, i)[word] >> shift & 1
     return remember(H, key, vertex(H, level, NULL, children))
 
 
-def first_case(trail: Array[Word], states: Diagram) -> None:
+def first_case(trail: Trail, states: Diagram) -> None:
     """Prepare to divide some states into cases."""
-    trail[Trail.FIRST], trail[Trail.KNOWN] = states, 0
+    trail.first, trail.known = states, -1
 
 
-def next_case(H: Memory, trail: Array[Word]) -> bool:
+def next_case(H: Memory, trail: Trail) -> bool:
     """Begin the next case. Returns whether there is one."""
     spend(H, 32)
-    known = Trail.CHOICES
-    if trail[Trail.KNOWN] != 0:
-        last = trail[Trail.KNOWN] - Trail.CHOICE
-        while last >= Trail.CHOICES and trail[last + Trail.OTHERWISE] == EMPTY:
-            last -= Trail.CHOICE
-        if last < Trail.CHOICES:
+    if trail.known >= 0:
+        while trail.known > 0 and trail.choices[trail.known - 1].otherwise == EMPTY:
+            trail.known -= 1
+        if trail.known == 0:
             return False
-        trail[last + Trail.TRUTH], trail[last + Trail.THEN] = 0, trail[last + Trail.OTHERWISE]
-        trail[last + Trail.OTHERWISE] = EMPTY
-        known = last + Trail.CHOICE
-    trail[Trail.TAKEN], trail[Trail.KNOWN] = Trail.CHOICES, known
-    trail[Trail.STATES] = trail[Trail.FIRST]
-    return trail[Trail.FIRST] != EMPTY and H.failure == 0
+        last = trail.choices[trail.known - 1]
+        last.truth, last.then, last.otherwise = 0, last.otherwise, EMPTY
+    trail.states, trail.taken, trail.known = trail.first, 0, max(0, trail.known)
+    return trail.first != EMPTY and H.failure == 0
 
 
-def decide(H: Memory, trail: Array[Word], condition: Diagram) -> Word:
+def decide(H: Memory, trail: Trail, condition: Diagram) -> Word:
     """Whether a condition is true in the current case."""
     if condition <= FULL:
         return condition
-    at = trail[Trail.TAKEN]
-    if at == Trail.SIZE:
+    if trail.taken == MAX_CHOICES:
         H.failure = Failure.TOO_LARGE
         return 0
-    if at == trail[Trail.KNOWN]:
-        states = Diagram(trail[Trail.STATES])
+    choice, states = trail.choices[trail.taken], trail.states
+    if trail.taken == trail.known:
         then = meet(H, states, condition)
         divides = then != EMPTY and then != states
-        trail[at + Trail.TRUTH] = then != EMPTY
-        trail[at + Trail.THEN] = then if divides else states
-        trail[at + Trail.OTHERWISE] = minus(H, states, condition) if divides else EMPTY
-        trail[Trail.KNOWN] += Trail.CHOICE
-    trail[Trail.STATES], trail[Trail.TAKEN] = trail[at + Trail.THEN], at + Trail.CHOICE
-    return trail[at + Trail.TRUTH]
+        choice.truth, choice.then = then != EMPTY, then if divides else states
+        choice.otherwise = minus(H, states, condition) if divides else EMPTY
+        trail.known += 1
+    trail.states, trail.taken = choice.then, trail.taken + 1
+    return choice.truth
 
 
-def narrow(H: Memory, trail: Array[Word], guard: Diagram) -> bool:
+def narrow(H: Memory, trail: Trail, guard: Diagram) -> bool:
     """Drop the states of the current case that fail a guard. Returns whether any are left."""
-    trail[Trail.STATES] = meet(H, Diagram(trail[Trail.STATES]), guard)
-    return trail[Trail.STATES] != EMPTY
+    trail.states = meet(H, trail.states, guard)
+    return trail.states != EMPTY
 
 
-def read_field(
-    H: Memory, trail: Array[Word], view: Word, word: Word, shift: Word, width: Word
-) -> Word:
+def read_field(H: Memory, trail: Trail, view: Word, word: Word, shift: Word, width: Word) -> Word:
     """A bit field of a view, in the current case."""
     code = 0
     for bit in range(width):
@@ -118,19 +111,19 @@ def tallied(H: Memory, tally: Tally, value: Word, states: Diagram) -> Tally:
             entry.states = join(H, entry.states, states)
             return tally
         entry = entry.next
-    entry = Tally(H, allocate(H, Tally.SIZE))
+    entry = Tally(H, H.per_task.reserve(Tally.SIZE))
     entry.value, entry.states, entry.next = value, states, tally
     return entry
 
 
 def summed(H: Memory, tally: Tally, value: Word, states: Diagram) -> Tally:
     """A tally of sums, after some states have added a value."""
-    found = Tally(H, 0)
+    sums = Tally(H, 0)
     while tally:
-        found = tallied(H, found, tally.value, minus(H, tally.states, states))
-        found = tallied(H, found, tally.value + value, meet(H, tally.states, states))
+        sums = tallied(H, sums, tally.value, minus(H, tally.states, states))
+        sums = tallied(H, sums, tally.value + value, meet(H, tally.states, states))
         tally = tally.next
-    return found
+    return sums
 
 
 def ask(H: Memory, topic: Word, guard: Diagram, effect: Effect) -> None:
@@ -148,11 +141,19 @@ def add_step(H: Memory, topic: Word, guard: Diagram) -> None:
     if H.failure != 0:
         return
     H.draft[2 * H.width] = H.epoch
-    effect = Effect(H, intern(H, Interned.EFFECT, H.draft, 2 * H.width + 1))
+    effect = H.known_effects.intern(H.draft, 2 * H.width + 1, Effect.HEADER)
     if effect.guard == EMPTY:
         effect.next, H.effects = H.effects, effect
     effect.guard = join(H, effect.guard, guard)
     ask(H, topic, guard, effect)
+
+
+def effects_of(H: Memory) -> Iterator[Effect]:
+    """The effects of the current epoch."""
+    effect = H.effects
+    while effect:
+        yield effect
+        effect = effect.next
 
 
 def touches(H: Memory, view: Words, bits: Array[Word]) -> bool:
@@ -166,19 +167,17 @@ def touches(H: Memory, view: Words, bits: Array[Word]) -> bool:
 def without_steps(H: Memory) -> Diagram:
     """The new states in which no step is enabled."""
     # Guards that read one node have a small union. It mostly leaves few states for the others.
-    moving, effect = EMPTY, H.effects
-    while effect:
+    moving = EMPTY
+    for effect in effects_of(H):
         if effect.guard == FULL:
             return EMPTY
         if is_flat(H, effect.guard):
             moving = join(H, moving, effect.guard)
-        effect = effect.next
-    found, effect = minus(H, H.new, moving), H.effects
-    while effect:
+    stuck = minus(H, H.new, moving)
+    for effect in effects_of(H):
         if not is_flat(H, effect.guard):
-            found = minus(H, found, effect.guard)
-        effect = effect.next
-    return found
+            stuck = minus(H, stuck, effect.guard)
+    return stuck
 
 
 def outside_topic(H: Memory, states: Diagram, topic: Word) -> Diagram:

@@ -7,21 +7,10 @@ from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List
+from ionian.model_check.explore.search.storing.heap import Words, clear
 
-from .heap import (
-    UNKNOWN,
-    allocate,
-    borrow,
-    cleared,
-    forget,
-    key_of,
-    new_stamp,
-    new_zeros,
-    recall,
-    remember,
-    spend,
-)
-from .records import EMPTY, FULL, MAX_LOCALS, Diagram, Memo, Memory, Partition, Vertex, Words
+from .heap import FIRST_SLOTS, UNKNOWN, borrow, forget, key_of, recall, remember, spend
+from .records import EMPTY, FULL, MAX_LOCALS, Diagram, Memo, Memory, Partition, Vertex
 from .set_operations import aligned, child_at, children_of, is_flat, local_at, width_of
 
 _FAR = 1 << 40
@@ -35,8 +24,8 @@ def reduced(H: Memory, number: Word) -> Word:
 def sizes_of(H: Memory, partition: Partition) -> Words:
     """The number of local states in each class."""
     if not partition.sizes:
-        sizes = partition.sizes = new_zeros(H, partition.width)
-        for number in partition.classes[: partition.count]:
+        sizes = partition.sizes = H.per_task.zeros(partition.width)
+        for number in partition:
             sizes[number] += 1
     return partition.sizes
 
@@ -47,16 +36,16 @@ def append_vertices(H: Memory, x: Vertex, mark: Word) -> Word:
     for child in x.children[: width_of(x)]:
         if child > FULL and Vertex(H, child).above != mark and H.failure == 0:
             append_vertices(H, Vertex(H, child), mark)
-    H.words[allocate(H, 1)] = x.address
-    return H.next
+    H.words[H.per_task.reserve(1)] = x.address
+    return H.per_task.next
 
 
 def vertices_of(H: Memory, x: Diagram) -> List[Vertex]:
     """The vertices of a diagram, each after its children."""
-    found = List[Vertex](H, allocate(H, List.HEADER) + List.HEADER)
-    end = append_vertices(H, Vertex(H, x), -new_stamp(H)) if x > FULL else H.next
-    found.count = end - found.address if H.failure == 0 else 0
-    return found
+    vertices = List[Vertex](H, H.per_task.reserve(List.HEADER) + List.HEADER)
+    end = append_vertices(H, Vertex(H, x), -H.new_stamp()) if x > FULL else H.per_task.next
+    vertices.count = end - vertices.address if H.failure == 0 else 0
+    return vertices
 
 
 def below(H: Memory, x: Diagram) -> Word:
@@ -87,7 +76,7 @@ def count_shares(H: Memory, vertices: List[Vertex], shares: Words) -> None:
             each[i] = reduced(H, above * below(H, child))
             if child > FULL:
                 Vertex(H, child).above += reduced(H, above * sizes[i])
-        own, classes = shares[x.level * MAX_LOCALS :], x.partition.classes
+        own, classes = shares[x.level * MAX_LOCALS :], x.partition
         for i in range(H.sizes[x.level]):
             own[i] += each[classes[i]]
 
@@ -124,12 +113,12 @@ def answer(H: Memory, modulus: Word) -> Word:
     """Answer all queries. Returns the number of new states."""
     H.modulus = modulus
     if modulus:
-        forget(H)
+        forget(H, FIRST_SLOTS)
     vertices = vertices_of(H, H.new)
     count_below(H, vertices)
     shares = borrow(H, H.levels * MAX_LOCALS)
     for level in range(H.levels):
-        cleared(shares[level * MAX_LOCALS :], H.sizes[level])
+        clear(shares[level * MAX_LOCALS :], H.sizes[level])
     count_shares(H, vertices, shares)
     for question in H.questions[: H.question_count]:
         question.answer = count_within(H, question.guard, shares)
@@ -137,14 +126,15 @@ def answer(H: Memory, modulus: Word) -> Word:
     return below(H, H.new)
 
 
-def measure(H: Memory, states: Diagram) -> None:
-    """Record the least and the greatest sum of heights among some states."""
+def measure(H: Memory, states: Diagram) -> Diagram:
+    """Record the least and the greatest sum of heights among some states, and return these."""
     for x in vertices_of(H, states):
-        level, least, most = x.level, _FAR, 0
+        level, least, greatest = x.level, _FAR, 0
         for i in range(H.sizes[level]):
             child, height = child_at(x, i), local_at(H, level, i).height
             if child != EMPTY:
                 least = min(least, height + (0 if child == FULL else Vertex(H, child).below))
-                most = max(most, height + (0 if child == FULL else Vertex(H, child).above))
+                greatest = max(greatest, height + (0 if child == FULL else Vertex(H, child).above))
         H.nearest = x.below = least
-        H.farthest = x.above = most
+        H.farthest = x.above = greatest
+    return states

@@ -1,4 +1,4 @@
-"""The memory of a task: a unique table, an operation cache, and a stack.
+"""The cache of operations and the stack of a task.
 
 Nothing is freed before the task ends. After a failure, results are meaningless but in bounds, and
 every loop ends soon.
@@ -9,41 +9,20 @@ from __future__ import annotations
 from typing import Any
 
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import NULL, Items, copy_items
+from ionian.model_check.explore.native.records import Items, Packed
+from ionian.model_check.explore.search.storing.heap import ODD, Failure
 
-from .records import ADDRESS_BITS, Diagram, Failure, Interned, Memory, Table, Words
+from .records import ADDRESS_BITS, Diagram, Memory, Slot
 
 UNKNOWN = Diagram(-1)
-_ODD = Word(0x5851F42D4C957F2D)
-_FIRST_SLOTS = 1024
-
-
-def allocate(H: Memory, count: Word) -> Word:
-    """The address of new words. Beyond its limit, the heap has room to end the current step."""
-    at = H.next
-    H.next = at + count
-    if at + count > H.limit:
-        H.failure = Failure.NO_MEMORY
-    return at
+FIRST_SLOTS = 1024
 
 
 def has_room(H: Memory, count: Word) -> bool:
     """Whether the task can continue, with room for a large array."""
-    if H.next + count > H.limit:
+    if H.per_task.next + count > H.per_task.limit:
         H.failure = Failure.NO_MEMORY
     return H.failure == 0
-
-
-def cleared(items: Items[Any], count: Word) -> Items[Any]:
-    """Fill some words with zeros, and return them."""
-    for i in range(count):
-        items[i] = 0
-    return items
-
-
-def new_zeros(H: Memory, count: Word) -> Items[Any]:
-    """Allocate zeroed words."""
-    return cleared(H.words[allocate(H, count) :], count)
 
 
 def borrow(H: Memory, count: Word) -> Items[Any]:
@@ -60,43 +39,19 @@ def spend(H: Memory, work: Word) -> None:
         H.failure = Failure.TOO_SLOW
 
 
-def new_stamp(H: Memory) -> Word:
-    """A number that no mark of this task has yet."""
-    H.stamp += 1
-    return H.stamp
+def forget(H: Memory, slots: Word) -> None:
+    """Continue with an empty cache that has some slots."""
+    H.cache = Packed[Slot](H, H.per_task.allocate(Slot.SIZE * slots))
+    H.cache_mask, H.cache_count = slots - 1, 0
 
 
-def grow(H: Memory, table: Table) -> None:
-    """Give a table its first slots, or four times as many."""
-    old, count = table.slots, table.mask + 1
-    slots = 4 * count if old else _FIRST_SLOTS
-    if old and not has_room(H, 2 * slots):
-        return
-    table.slots, table.mask = new_zeros(H, 2 * slots), slots - 1
-    for i in range(count if old else 0):
-        if old[2 * i] != 0:
-            slot = slot_of(table, old[2 * i])
-            slot[0], slot[1] = old[2 * i], old[2 * i + 1]
-
-
-def slot_of(table: Table, key: Word) -> Words:
-    """The slot with a key, or the empty one where it belongs."""
-    slots, mask = table.slots, table.mask
-    place = (key ^ key >> 31) * _ODD >> 34 & mask
-    while slots[2 * place] != key and slots[2 * place] != 0:
+def slot_of(H: Memory, key: Word) -> Slot:
+    """The slot with a key, or the free one where it belongs."""
+    slots, mask = H.cache, H.cache_mask
+    place = (key ^ key >> 31) * ODD >> 34 & mask
+    while slots[place].key != key and slots[place].key != 0:
         place = place + 1 & mask
-    return slots[2 * place :]
-
-
-def put(H: Memory, table: Table, key: Word, value: Word) -> Word:
-    """Enter a key. Returns the value."""
-    if 2 * table.count > table.mask:
-        grow(H, table)
-    if H.failure == 0:
-        slot = slot_of(table, key)
-        slot[0], slot[1] = key, value
-        table.count += 1
-    return value
+    return slots[place]
 
 
 def key_of(operation: Word, x: Word, y: Word) -> Word:
@@ -106,46 +61,31 @@ def key_of(operation: Word, x: Word, y: Word) -> Word:
 
 def recall(H: Memory, key: Word) -> Diagram:
     """A cached result, or `UNKNOWN`. A few operations keep other numbers here."""
-    slot = slot_of(H.memos, key)
-    return Diagram(slot[1]) if slot[0] != 0 else UNKNOWN
+    slot = slot_of(H, key)
+    return slot.result if slot.key != 0 else UNKNOWN
 
 
 def remember(H: Memory, key: Word, result: Word) -> Diagram:
     """Keep a result, and return it."""
-    return Diagram(put(H, H.memos, key, result))
+    if 2 * H.cache_count > H.cache_mask:
+        grow(H)
+    if H.failure == 0:
+        slot = slot_of(H, key)
+        slot.key, slot.result = key, Diagram(result)
+        H.cache_count += 1
+    return Diagram(result)
 
 
-def forget(H: Memory) -> None:
-    """Drop all cached results."""
-    H.memos.slots, H.memos.count = NULL, 0
-    grow(H, H.memos)
-
-
-def intern(H: Memory, kind: Word, words: Words, count: Word) -> Word:
-    """The address of the one record of a kind with these contents. A new one has zeroed notes."""
-    key = count
-    for word in words[:count]:
-        key = (key ^ key >> 29 ^ word) * _ODD
-    key = key << 3 | kind << 1 | 1
-    slot = slot_of(H.records, key)
-    while slot[0] != 0:
-        found = Interned(H, slot[1])
-        if found.count == count and are_equal(found.contents, words, count):
-            return found.address
-        key += 8  # other contents have the same hash
-        slot = slot_of(H.records, key)
-    found = Interned(H, allocate(H, Interned.SIZE + count))
-    found.notes[0], found.notes[1], found.count = 0, 0, count
-    copy_items(found.contents, words, count)
-    return put(H, H.records, key, found.address)
-
-
-def are_equal(one: Words, other: Words, count: Word) -> bool:
-    """Whether two arrays have the same words."""
-    difference = 0
-    for i in range(count):
-        difference |= one[i] ^ other[i]
-    return difference == 0
+def grow(H: Memory) -> None:
+    """Give the cache four times as many slots."""
+    old, slots, count = H.cache, H.cache_mask + 1, H.cache_count
+    if has_room(H, 4 * slots * Slot.SIZE):
+        forget(H, 4 * slots)
+        H.cache_count = count
+        for entry in old[:slots]:
+            if entry.key != 0:
+                slot = slot_of(H, entry.key)
+                slot.key, slot.result = entry.key, entry.result
 
 
 def classify(H: Memory, keys: Items[Any], count: Word, distinct: Items[Any]) -> Word:
@@ -158,17 +98,17 @@ def classify(H: Memory, keys: Items[Any], count: Word, distinct: Items[Any]) -> 
     while mask < 2 * count:
         mask = 2 * mask + 1
     # A slot below `base` is from an earlier call, so the table is never cleared.
-    base, found = H.classified + 1, 0
+    base, total = H.classified + 1, 0
     for i in range(count):
         key = keys[i]
-        place = key * _ODD >> 44 & mask
+        place = key * ODD >> 44 & mask
         number = H.classes[place] - base
         while number >= 0 and distinct[number] != key:
             place = place + 1 & mask
             number = H.classes[place] - base
         if number < 0:
-            number, found = found, found + 1
+            number, total = total, total + 1
             H.classes[place], distinct[number] = base + number, key
         keys[i] = number
-    H.classified += found
-    return found
+    H.classified += total
+    return total

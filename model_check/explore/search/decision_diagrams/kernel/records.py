@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, NewType
 
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import Heap, Items, Packed, Record, inline
+from ionian.model_check.explore.native.records import Items, List, Packed, Record, inline
+from ionian.model_check.explore.search.storing.heap import Store, Table, Words
 
 MAX_LEVELS = 16
 MAX_LOCALS = 1 << 16
@@ -13,6 +14,8 @@ MAX_LOCALS = 1 << 16
 MAX_WORDS = 256
 MAX_QUESTIONS = 1 << 18
 MAX_CHOICES = 256
+_MAX_INDENTATION = 100
+"""That of Python."""
 ADDRESS_BITS = 29
 """Two addresses and a `Memo` fit into one word."""
 
@@ -25,7 +28,6 @@ EMPTY, FULL = Diagram(0), Diagram(1)
 """The diagrams of no state and of all states. So a truth value is a diagram, too."""
 UNUSED = -1
 """The height of a local state that does not occur in a packed set."""
-Words = Items[Word]
 
 
 class Memo:
@@ -34,44 +36,38 @@ class Memo:
     MEET, JOIN, MINUS, PRODUCT, COARSER, BIT, CLOSURE, STEP, COMMON, SEEN = range(1, 11)
 
 
-class Failure:
-    """Why a task ends without a result."""
-
-    STOPPED, NO_MEMORY, TOO_LARGE, TOO_SLOW = range(1, 5)
-
-
 class Command:
     """What Python may ask for."""
 
     OPEN, DISCOVER, ARRIVE, COUNT, MEASURE, DEPART, PACK, ORIGINS = range(8)
 
 
-class Trail:
-    """The words of a local array: the current case's states, and the choices that led to it."""
+class Choice(Record):
+    """An answer of `decide`, the states that fit it, and those that wait for the other answer."""
 
-    STATES, FIRST, TAKEN, KNOWN, CHOICES = range(5)
-    TRUTH, THEN, OTHERWISE, CHOICE = range(4)
-    SIZE = CHOICES + CHOICE * MAX_CHOICES
-
-
-class Interned(Record):
-    """The layout of the next four classes, of which a heap has one record for equal contents."""
-
-    PARTITION, VERTEX, LOCAL, EFFECT = range(4)
-
-    notes: Words = inline(2)
-    count: Word
-    contents: Words = inline()
+    truth: Word
+    then: Diagram
+    otherwise: Diagram
 
 
-class Partition(Record):
+class Trail(Record):
+    """The division of some states into cases. The current case has `taken` the first choices."""
+
+    first: Diagram
+    states: Diagram
+    """Those of the current case."""
+    taken: Word
+    known: Word
+    """The number of choices; -1 before the first case."""
+    choices: Packed[Choice] = inline(Choice.SIZE * MAX_CHOICES)
+
+
+class Partition(List[Word]):
     """A class for each local state. Classes are numbered in the order in which they first occur."""
 
     sizes: Words
     width: Word
     """The number of classes."""
-    count: Word
-    classes: Words = inline()
 
 
 class Vertex(Record):
@@ -81,14 +77,15 @@ class Vertex(Record):
     above: Word
     below: Word
     count: Word
+    """The size of the `Branch` that follows."""
     level: Word
     """EMPTY and FULL have this field too. Theirs is below all levels."""
     partition: Partition
     children: Items[Diagram] = inline()
 
 
-class Local(Record):
-    """A local state: its level, and a row with the bits of that level alone.
+class Local(List[Word]):
+    """A local state: a row with the bits of one level alone, and then that level.
 
     Number 0 of each level is in no state. So a diagram of states never skips a level, and class 0
     of each of its vertices is `EMPTY`.
@@ -96,18 +93,13 @@ class Local(Record):
 
     height: Word
     number: Word
-    count: Word
-    level: Word
-    row: Words = inline()
 
 
-class Effect(Record):
+class Effect(List[Word]):
     """The view after a step, then the epoch. `guard` has the states with such a step."""
 
     next: Effect
     guard: Diagram
-    count: Word
-    view: Words = inline()
 
 
 class Branch(Record):
@@ -156,6 +148,7 @@ class PackedSet(Record):
     classes of partitions, and a `Branch` for each vertex.
     """
 
+    words: Words = inline()
     size: Word
     root: Word
     next: PackedSet
@@ -163,29 +156,24 @@ class PackedSet(Record):
     shared: Words = inline()
 
 
-class Table(Record):
-    """A hash table. A slot is a key and a value."""
+class Slot(Record):
+    """A place in the cache of operations. It is free while its key is 0."""
 
-    slots: Words
-    mask: Word
-    count: Word
+    key: Word
+    result: Diagram
 
 
-class Memory(Heap):
+class Memory(Store):
     """The heap in which a thread does its tasks. The packed sets that have arrived follow it."""
 
-    words: Words = inline(1 + Vertex.SIZE)
-    failure: Word
     levels: Word
     width: Word
     """The number of words of a row."""
-    limit: Word
     max_work: Word
     classified: Word
 
     task: Words = inline()
     """Each task begins with zeros from here to `view`."""
-    next: Word
     top: Items[Any]
     """The end of the stack."""
     work: Word
@@ -194,15 +182,18 @@ class Memory(Heap):
     epoch: Word
     """A stamp. Diagrams of an earlier epoch lack some local states."""
     effects: Effect
-    packed_end: Word
     new: Diagram
     reached: Diagram
     nearest: Word
     farthest: Word
-    stamp: Word
     question_count: Word
-    records: Table = inline()
-    memos: Table = inline()
+    partitions: Table[Partition] = inline()
+    vertices: Table[Vertex] = inline()
+    local_states: Table[Local] = inline()
+    known_effects: Table[Effect] = inline()
+    cache: Packed[Slot]
+    cache_mask: Word
+    cache_count: Word
     sizes: Words = inline(MAX_LEVELS)
     """The number of local states of each level. `arrived` counts those from packed sets."""
     arrived: Words = inline(MAX_LEVELS)
@@ -218,4 +209,6 @@ class Memory(Heap):
     locals: Items[Local] = inline(MAX_LEVELS * MAX_LOCALS)
     classes: Words = inline(4 * MAX_LOCALS)
     questions: Packed[Question] = inline(Question.SIZE * MAX_QUESTIONS)
+    trails: Packed[Trail] = inline(Trail.SIZE * _MAX_INDENTATION)
+    """For a loop over cases at each indentation of the generated program."""
     stack: Words = inline(4 * (MAX_LEVELS + 4) * MAX_LOCALS)

@@ -5,9 +5,10 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.runtime import count_bits
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, List, copy_items
+from ionian.model_check.explore.search.storing.heap import Words, clear
 
 from .counting import below, vertices_of
-from .heap import UNKNOWN, borrow, cleared, has_room, key_of, new_stamp, new_zeros, recall, remember
+from .heap import UNKNOWN, borrow, has_room, key_of, recall, remember
 from .records import (
     EMPTY,
     FULL,
@@ -19,7 +20,6 @@ from .records import (
     Memory,
     PackedSet,
     Vertex,
-    Words,
 )
 from .set_operations import join, local_at, vertex, width_of
 from .steps import changed_levels, number_of, write_after
@@ -33,7 +33,7 @@ def pack(H: Memory, states: Diagram, view: Words) -> PackedSet:
     size = place_vertices(H, vertices, size)
     if vertices.count == 0 or not has_room(H, size):
         return PackedSet(H, 0)
-    packed_set, offset = PackedSet(H, new_zeros(H, size).address), PackedSet.SIZE + H.width
+    packed_set, offset = PackedSet(H, H.per_task.allocate(size)), PackedSet.SIZE + H.width
     packed_set.size, packed_set.root = size, below(H, states)
     write_after(H, view, H.levels, H.view, packed_set.shared)
     for level in range(H.levels):
@@ -48,7 +48,7 @@ def pack(H: Memory, states: Diagram, view: Words) -> PackedSet:
 
 def place_vertices(H: Memory, vertices: List[Vertex], size: Word) -> Word:
     """Note the offset of each vertex below it, and its partition's above. Returns the new size."""
-    stamp = MAX_LEVELS * new_stamp(H)
+    stamp = MAX_LEVELS * H.new_stamp()
     for x in vertices:
         key = key_of(Memo.SEEN, stamp + x.level, x.partition.address)
         x.above = recall(H, key)
@@ -73,7 +73,7 @@ def write_vertex(H: Memory, packed_set: PackedSet, x: Vertex) -> None:
         copy.children[i] = Diagram(below(H, x.children[i]))
     marks = heights_in(H, packed_set, x.level)
     if x.above + marks.count == x.below:
-        copy_items(classes, x.partition.classes, marks.count)
+        copy_items(classes, x.partition, marks.count)
         for i in range(marks.count):
             marks[i] |= classes[i]
 
@@ -91,7 +91,7 @@ def write_locals(H: Memory, packed_set: PackedSet, view: Words) -> None:
                 heights[i] = UNUSED
                 continue
             local, row = local_at(H, level, i), heights[heights.count + i * H.width :]
-            has_moved = write_after(H, view, level, local.row, row)
+            has_moved = write_after(H, view, level, local, row)
             heights[i] = local.height + (level == 0 if is_shared else has_moved)
 
 
@@ -111,7 +111,7 @@ def unpack(H: Memory, packed_set: PackedSet, offset: Word) -> Diagram:
     x = Branch(H, packed_set.address + offset)
     level, classes = x.level, Words(H, packed_set.address + x.partition)
     numbers = heights_in(H, packed_set, level)
-    children = cleared(borrow(H, H.sizes[level]), H.sizes[level])
+    children = clear(borrow(H, H.sizes[level]), H.sizes[level])
     for i in range(numbers.count):
         child = x.children[classes[i]]
         if child > FULL:

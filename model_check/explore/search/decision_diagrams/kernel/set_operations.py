@@ -10,23 +10,24 @@ from typing import Any
 
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, Items, copy_items
+from ionian.model_check.explore.search.storing.heap import Words
 
-from .heap import UNKNOWN, allocate, borrow, classify, intern, key_of, recall, remember, spend
+from .heap import UNKNOWN, borrow, classify, key_of, recall, remember, spend
 from .records import (
     EMPTY,
     FULL,
     MAX_LOCALS,
     Branch,
     Diagram,
-    Interned,
     Local,
     Memo,
     Memory,
     Partition,
     Product,
     Vertex,
-    Words,
 )
+
+_HEADER = Vertex.SIZE - Branch.SIZE
 
 
 def local_at(H: Memory, level: Word, number: Word) -> Local:
@@ -41,12 +42,12 @@ def width_of(x: Vertex) -> Word:
 
 def child_at(x: Vertex, number: Word) -> Diagram:
     """The child of a vertex for a local state."""
-    return x.children[x.partition.classes[number]]
+    return x.children[x.partition[number]]
 
 
 def partition_of(H: Memory, classes: Items[Any], count: Word, width: Word) -> Partition:
     """The record for a result of `classify`."""
-    partition = Partition(H, intern(H, Interned.PARTITION, classes, count))
+    partition = H.partitions.intern(classes, count, Partition.HEADER)
     partition.width = width
     return partition
 
@@ -58,42 +59,42 @@ def vertex(H: Memory, level: Word, partition: Partition, children: Items[Diagram
     """
     count = partition.width if partition else H.sizes[level]
     words = borrow(H, Branch.SIZE + count)
-    made, found = Branch(H, words.address), EMPTY
+    made, result = Branch(H, words.address), EMPTY
     width = classify(H, children, count, made.children)
     if width == 1:
-        found = made.children[0]
+        result = made.children[0]
     elif H.failure == 0:
         if not partition or width < count:
             merged = partition_of(H, children, count, width)
             partition = coarser(H, partition, merged) if partition else merged
         made.level, made.partition = level, partition.address
-        found = Diagram(intern(H, Interned.VERTEX, words, Branch.SIZE + width))
+        result = Diagram(H.vertices.find(words, Branch.SIZE + width, _HEADER) - _HEADER)
     H.top = children
-    return found
+    return result
 
 
 def coarser(H: Memory, partition: Partition, merged: Partition) -> Partition:
     """A partition whose classes are put together as `merged` says."""
     key = key_of(Memo.COARSER, partition.address, merged.address)
-    found, classes = recall(H, key), H.top
-    if found == UNKNOWN:
+    result, classes = recall(H, key), H.top
+    if result == UNKNOWN:
         for i in range(partition.count):
-            classes[i] = merged.classes[partition.classes[i]]
-        found = remember(H, key, partition_of(H, classes, partition.count, merged.width).address)
-    return Partition(H, found)
+            classes[i] = merged[partition[i]]
+        result = remember(H, key, partition_of(H, classes, partition.count, merged.width).address)
+    return Partition(H, result)
 
 
 def product(H: Memory, one: Partition, other: Partition) -> Product:
     """The common refinement of two partitions."""
     key = key_of(Memo.PRODUCT, one.address, other.address)
-    found = recall(H, key)
-    if found != UNKNOWN:
-        return Product(H, found)
+    result = recall(H, key)
+    if result != UNKNOWN:
+        return Product(H, result)
     count, classes = one.count, H.top
     for i in range(count):
-        classes[i] = one.classes[i] << 16 | other.classes[i]
+        classes[i] = one[i] << 16 | other[i]
     width = classify(H, classes, count, classes[count:])
-    new = Product(H, allocate(H, Product.SIZE + width))
+    new = Product(H, H.per_task.reserve(Product.SIZE + width))
     copy_items(new.pairs, classes[count:], width)
     new.partition = partition_of(H, classes, count, width)
     return Product(H, remember(H, key, new.address))
@@ -152,10 +153,10 @@ def combine(H: Memory, operation: Word, x: Diagram, y: Diagram) -> Diagram:
 
 def apply(H: Memory, operation: Word, x: Diagram, y: Diagram) -> Diagram:
     """The result of an operation."""
-    found = evident(operation, x, y)
-    if found == UNKNOWN:
-        found = recall(H, pair_key(operation, x, y))
-    return combine(H, operation, x, y) if found == UNKNOWN else found
+    result = evident(operation, x, y)
+    if result == UNKNOWN:
+        result = recall(H, pair_key(operation, x, y))
+    return combine(H, operation, x, y) if result == UNKNOWN else result
 
 
 def meet(H: Memory, x: Diagram, y: Diagram) -> Diagram:

@@ -5,21 +5,10 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, Items, array_of, copy_items
+from ionian.model_check.explore.search.storing.heap import Failure, Words, clear
 
-from .cases import touches
-from .heap import (
-    UNKNOWN,
-    allocate,
-    borrow,
-    cleared,
-    intern,
-    key_of,
-    new_stamp,
-    new_zeros,
-    recall,
-    remember,
-    spend,
-)
+from .cases import effects_of, touches
+from .heap import UNKNOWN, borrow, key_of, recall, remember, spend
 from .records import (
     EMPTY,
     FULL,
@@ -27,14 +16,11 @@ from .records import (
     MAX_WORDS,
     Diagram,
     Effect,
-    Failure,
-    Interned,
     Local,
     Memo,
     Memory,
     Move,
     Vertex,
-    Words,
 )
 from .set_operations import child_at, is_flat, join, local_at, meet, vertex, width_of
 
@@ -47,9 +33,9 @@ def number_of(H: Memory, level: Word, row: Words, height: Word) -> Word:
     if H.failure != 0:
         return 0
     spend(H, 4 + H.width)
-    H.top[0] = level
-    copy_items(H.top[1:], row, H.width)
-    local = Local(H, intern(H, Interned.LOCAL, H.top, 1 + H.width))
+    copy_items(H.key, row, H.width)
+    H.key[H.width] = level
+    local = H.local_states.intern(H.key, H.width + 1, Local.HEADER)
     if local.number == 0:
         local.number, local.height = size, height
         known = H.locals[level * MAX_LOCALS :]
@@ -68,21 +54,21 @@ def new_epoch(H: Memory) -> None:
     for level in range(H.levels):
         for local in H.locals[level * MAX_LOCALS :][: H.sizes[level]]:
             for i in range(width):
-                possible[i] |= local.row[i]
-    H.epoch, H.effects, H.question_count = new_stamp(H), NULL, 0
+                possible[i] |= local[i]
+    H.epoch, H.effects, H.question_count = H.new_stamp(), NULL, 0
 
 
 def changed_levels(H: Memory, view: Words) -> Word:
     """A bit for each level that an effect may change, and above them one for the shared value."""
-    found = 0
+    levels = 0
     for level in range(H.levels + 1):
-        found |= int(touches(H, view, array_of(H.owned[level * MAX_WORDS :], MAX_WORDS))) << level
-    return found
+        levels |= int(touches(H, view, array_of(H.owned[level * MAX_WORDS :], MAX_WORDS))) << level
+    return levels
 
 
 def is_silent(H: Memory, effect: Effect) -> bool:
     """Whether the steps with an effect change one node, and depend on no other."""
-    changed, guard = changed_levels(H, effect.view), effect.guard
+    changed, guard = changed_levels(H, effect), effect.guard
     if count_bits(changed) != 1 or changed >> H.levels != 0:
         return False
     return guard == FULL or (is_flat(H, guard) and 1 << Vertex(H, guard).level == changed)
@@ -102,14 +88,13 @@ def discover(H: Memory, saturates: Word) -> bool:
     sizes = borrow(H, H.levels)
     for level in range(H.levels):
         sizes[level] = H.sizes[level]
-        H.moves[level] = new_zeros(H, sizes[level])
-    effect, has_grown = H.effects, False
-    while effect and H.failure == 0:
-        if is_silent(H, effect):
-            level = lowest_bit(changed_levels(H, effect.view))
+        H.moves[level] = H.per_task.zeros(sizes[level])
+    has_grown = False
+    for effect in effects_of(H):
+        if H.failure == 0 and is_silent(H, effect):
+            level = lowest_bit(changed_levels(H, effect))
             add_moves(H, effect, level, sizes[level] if saturates else H.arrived[level])
             has_grown = has_grown or H.sizes[level] > sizes[level]
-        effect = effect.next
     H.top = sizes
     if has_grown:
         new_epoch(H)
@@ -122,9 +107,9 @@ def add_moves(H: Memory, effect: Effect, level: Word, size: Word) -> None:
     for i in range(1, size):
         local = local_at(H, level, i)
         is_enabled = guard == FULL or child_at(Vertex(H, guard), i) == FULL
-        if is_enabled and write_after(H, effect.view, level, local.row, after):
+        if is_enabled and write_after(H, effect, level, local, after):
             target = number_of(H, level, after, local.height + 1)
-            move = Move(H, allocate(H, Move.SIZE))
+            move = Move(H, H.per_task.reserve(Move.SIZE))
             move.target, move.next, moves[i] = target, moves[i], move
     H.top = after
 
@@ -133,10 +118,10 @@ def advance(H: Memory, how: Word, x: Diagram) -> Diagram:
     """The states after one silent step (`Memo.STEP`), or after any number (`Memo.CLOSURE`)."""
     if x <= FULL or H.failure != 0:
         return x if how == Memo.CLOSURE else EMPTY
-    found, top = recall(H, key_of(how, x, 0)), Vertex(H, x)
-    if found != UNKNOWN:
-        return found
-    level, classes = top.level, top.partition.classes
+    result, top = recall(H, key_of(how, x, 0)), Vertex(H, x)
+    if result != UNKNOWN:
+        return result
+    level, classes = top.level, top.partition
     children, below = borrow(H, H.sizes[level]), borrow(H, width_of(top))
     for i in range(width_of(top)):
         below[i] = advance(H, how, top.children[i])
@@ -162,7 +147,7 @@ def move_once(H: Memory, x: Vertex, children: Items[Diagram]) -> None:
 def spread(H: Memory, level: Word, children: Items[Diagram]) -> None:
     """Pass the child of each local state on along all moves, until none grows."""
     size, first = H.sizes[level], 0
-    passed = cleared(borrow(H, size), size)
+    passed = clear(borrow(H, size), size)
     while first < size and H.failure == 0:
         spend(H, size)
         start, first = first, size
@@ -182,7 +167,7 @@ def spread(H: Memory, level: Word, children: Items[Diagram]) -> None:
 def leads_to(H: Memory, effect: Effect, level: Word, row: Words, goal: Words) -> bool:
     """Whether an effect turns a level's row into that level's part of a whole row."""
     after, difference = H.top, 0
-    write_after(H, effect.view, level, row, after)
+    write_after(H, effect, level, row, after)
     for i in range(H.width):
         difference |= after[i] ^ goal[i] & H.owned[level * MAX_WORDS + i]
     return difference == 0
@@ -190,15 +175,15 @@ def leads_to(H: Memory, effect: Effect, level: Word, row: Words, goal: Words) ->
 
 def origins(H: Memory, goal: Words) -> Diagram:
     """Some of the new states that have a step to a row. `EMPTY` only if none has."""
-    effect, found = H.effects, EMPTY
-    while effect and found == EMPTY:
+    for effect in effects_of(H):
         box = FULL if leads_to(H, effect, H.levels, H.view, goal) else EMPTY
         for level in range(H.levels - 1, -1, -1):
             children = borrow(H, H.sizes[level])
             for i in range(H.sizes[level]):
-                fits = box != EMPTY and leads_to(H, effect, level, local_at(H, level, i).row, goal)
+                fits = box != EMPTY and leads_to(H, effect, level, local_at(H, level, i), goal)
                 children[i] = box if fits else EMPTY
             box = vertex(H, level, NULL, children)
-        found = meet(H, meet(H, box, effect.guard), H.new)
-        effect = effect.next
-    return found
+        states = meet(H, meet(H, box, effect.guard), H.new)
+        if states != EMPTY:
+            return states
+    return EMPTY

@@ -24,7 +24,7 @@ MUTANTS = {
     "local states stay unknown": (STEPS, steps.add_moves, "range(1, size)", "range(1, 2)"),
     "no packed set is sent": (STEPS, commands.depart, "if packed_set:", "if False:"),
     "a case is lost": (STEPS, cases.decide, "minus(H, states, condition)", "EMPTY"),
-    "a guard is ignored": (STEPS, cases.narrow, "STATES]), guard)", "STATES]), FULL)"),
+    "a guard is ignored": (STEPS, cases.narrow, "states, guard)", "states, FULL)"),
     "a deadlock is overlooked": (STEPS[:1], cases.without_steps, "effect.guard == FULL", "True"),
     "an invariant is overlooked": ((*STEPS, NOT_ALL), cases.ask, "guard != EMPTY", "effect"),
     "each step is a stutter": (

@@ -159,7 +159,7 @@ def test_a_full_heap_never_passes(monkeypatch):
 
         def with_little_room(heap, engine, room=room):
             make(heap, engine)
-            heap.memory.limit = Memory.SIZE + room
+            heap.memory.per_task.limit = Memory.SIZE + room
 
         monkeypatch.setattr(Heap, "__init__", with_little_room)
         found = check(Paxos(SMALL), diagrams=True)
