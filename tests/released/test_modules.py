@@ -28,7 +28,7 @@ def python(*words):
 
 @pytest.mark.slow
 def test_a_former_name_is_the_present_module():
-    assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 62
+    assert sum(name.startswith("model_check.explore.native.") for name in MOVED) == 63
     for former, home in MOVED.items():
         importable = former if former.partition(".")[0] in FOLDERS else f"ionian.{former}"
         package, _, name = importable.rpartition(".")

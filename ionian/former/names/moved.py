@@ -230,8 +230,12 @@ MOVES: dict[str, dict[str, str]] = {
     "model_check.explore.native.boxes.kernel": {
         "model_check.explore.search.boxes.kernel": "shadows=message_masks"
     },
+    "model_check.explore.search.boxes": {"model_check.explore.search.boxes": "sample=sweep"},
     "model_check.explore.search.boxes.kernel": {
         "model_check.explore.search.boxes.kernel": "export=catalog quorum_steps=steps",
+    },
+    "model_check.explore.search.decision_diagrams": {
+        "model_check.explore.search.decision_diagrams": "actions=program runs=search"
     },
     "model_check.explore.native.compiling": {
         "model_check.explore.native.compiling": "definitions=expressions",

@@ -297,6 +297,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "fate_tables=status_tables write_fates=write_statuses"
     },
     "model_check.explore.search.boxes.path_confirmation": {"": "Scout=PathSearch"},
+    "model_check.explore.search.boxes.store": {
+        "model_check.explore.native.compiling.compiler": "loops=shared_loops"
+    },
     "model_check.explore.search.boxes.sweep": {"": "Sighting=FlaggedBox"},
     "model_check.explore.search.boxes.worker": {"": "Looseness=Relaxation"},
     "model_check.explore.search.boxes.worker_pool": {"": "Hire=StartWorkers Crew=WorkerPool"},

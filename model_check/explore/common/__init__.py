@@ -10,5 +10,4 @@
 - `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
 - `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.
 - `ir_copies.py`: copies parts of the IR, with values in place of names.
-- `numbers.py`: the type of an array that both engines work on.
 """

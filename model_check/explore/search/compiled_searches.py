@@ -10,8 +10,8 @@ from ionian.model_check.explore.common.stages import Cause, Ending, Search, Unsu
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
 from ionian.model_check.explore.search.boxes.journal import for_states
-from ionian.model_check.explore.search.boxes.sample import sample_of
 from ionian.model_check.explore.search.boxes.search import BoxSearch
+from ionian.model_check.explore.search.boxes.sweep import sample_of
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
 from ionian.model_check.explore.search.covering.certificate import certificate_of_covering

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import functools
-import os
 import threading
 import time
 from collections.abc import Callable
@@ -27,7 +25,7 @@ from ionian.model_check.explore.native.compiling.compiler import (
     Level,
     address_of,
     compile_ahead,
-    compiled,
+    shared_loops,
 )
 
 _REASONS = {
@@ -51,16 +49,11 @@ CACHE_WORDS = 1 << 25
 Loop = Callable[..., None]
 
 
-@functools.cache
-def _compiled(loop: Loop, _mode: str | None) -> Loop:
-    return compiled(loop)
-
-
 def compile_loops(for_boxes: bool, is_small: bool) -> None:
     """Begin to compile the loops, which suit every spec, while the search is prepared."""
     loop: Loop = check_boxes if for_boxes else check_states
     level = Level.QUICK if is_small else Level.CHEAP
-    compile_ahead(_compiled(loop, os.environ.get("IONIAN_PROGRAM")), (WORDS,) * 4, level)
+    compile_ahead(shared_loops(loop), (WORDS,) * 4, level)
 
 
 class Checker:
@@ -139,8 +132,7 @@ class Checker:
         memory.program = address_of(self.code.answer, _ANSWER, seconds)
         positions = certificate.entries[numbers.start : numbers.stop]
         others = certificate.entries if certificate.node else self._index
-        run = _compiled(loop, os.environ.get("IONIAN_PROGRAM"))
-        run(worker.words, certificate.data, positions, others)
+        shared_loops(loop)(worker.words, certificate.data, positions, others)
         if memory.failure == Failure.TOO_LARGE:
             raise TooLarge("a state or a box has too many steps for the checker")
         if memory.failure:

@@ -35,8 +35,8 @@ _WELL_TYPED = "well_typed(S, o, n)"
 _ENTRY = """
 def answer(S, question, o, first, second):
     H = Memory(S)
-    notes = array_of(H.notes, NOTES)
-    n = S[o - 1] - FIXED_WORDS
+    notes = array_of(H.notes.array, NOTES)
+    n = Row(H, o).count - FIXED_WORDS
     if question == Question.RENAME:
         return renamed_row(S, o, n, first, array_of(H.renamed, ROOM))
     if question == Question.SIGNATURE:
@@ -45,13 +45,13 @@ def answer(S, question, o, first, second):
         return state_holds(first, S, o, n, S, o, n, notes)
     if question == Question.STEP:
         return step_holds(S, o, n, S, first, second - FIXED_WORDS, notes)
-    notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
+    H.notes.rows = H.notes.words = H.notes.position = 0
     C = array_of(H.successors, ROOM)
     CO = array_of(H.offsets, MAX_STEPS)
     unused = array_of(H.unused, ROOM)
     hashes = np.empty(MAX_STEPS, np.uint64)
     steps(first, S, o, n, np.uint64(0), second, C, CO, hashes, unused, notes, unused)
-    return notes[ROWS]
+    return H.notes.rows
 """
 
 
@@ -84,7 +84,7 @@ class Program:
     def source(self) -> str:
         """The text of the program."""
         lines = [f"from {m.__name__} import *" for m in (runtime, orders, kernel)]
-        lines += [f"from {records.__name__} import MAX_STEPS, ROOM, Memory, Question"]
+        lines += [f"from {records.__name__} import MAX_STEPS, ROOM, Memory, Question, Row"]
         lines += [f"from {array_of.__module__} import array_of"]
         lines += ["import numpy as np", f"FIXED_WORDS = {self.layout.fixed_words}"]
         lines += [f"{name} = np.array({v}, np.int64)" for name, v in self.writer.tables.items()]

@@ -16,11 +16,10 @@ from ionian.model_check.explore.certify.checker.locality import Locality
 from ionian.model_check.explore.certify.checker.program import Group, Program
 from ionian.model_check.explore.certify.checker.symmetry import renamings
 from ionian.model_check.explore.common.certificate import Certificate
-from ionian.model_check.explore.native.compiling.kernel import REMOVED_RULES
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
-from ionian.model_check.explore.native.records import List
+from ionian.model_check.explore.native.records import List, array_of
 from ionian.spec.language import State
 
 
@@ -40,7 +39,7 @@ class Worker:
         memory.fixed = self.layout.fixed_words
         protocol = program.claim.protocol
         for bit, (rule, _) in enumerate(protocol.ir.rules[:SWITCHES]):
-            memory.notes[REMOVED_RULES] |= (rule in protocol.without) << bit
+            memory.notes.masks[0] |= (rule in protocol.without) << bit
         self._describe_messages()
         if program.locality:
             self._describe_boxes(program, program.locality)
@@ -138,5 +137,5 @@ class Worker:
 
     def _fill(self, target: List[Any], items: Sequence[Any]) -> List[Any]:
         target.count = len(items)
-        self.words[target.address : target.address + len(items)] = list(map(int, items))
+        np.asarray(array_of(target, len(items)))[:] = list(map(int, items))
         return target

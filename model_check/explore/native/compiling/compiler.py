@@ -101,6 +101,16 @@ def compiled(
     return Entry(function, cheap_seconds)
 
 
+def shared_loops(function: Callable[..., Any]) -> Callable[..., Any]:
+    """The `compiled` form of loops that suit every spec. All searches of a process share it."""
+    return _compiled_once(function, os.environ.get("IONIAN_PROGRAM"))
+
+
+@functools.cache
+def _compiled_once(function: Callable[..., Any], _mode: str | None) -> Callable[..., Any]:
+    return compiled(function)
+
+
 def compile_ahead(function: Callable[..., Any], types: Types, level: Level) -> None:
     """Begin to compile a result of `compiled`, so that its first call need not wait as long."""
     if isinstance(function, Entry):

@@ -16,7 +16,6 @@ from typing import Any, NoReturn, Union
 
 import numpy as np
 
-from ionian.model_check.explore.common.numbers import Numbers
 from ionian.model_check.explore.native.kernel_types import Array
 from ionian.model_check.explore.native.records import kind_of
 
@@ -87,8 +86,6 @@ def _meaning(annotation: object) -> set[Signature]:
         return {allowed for part in parts for allowed in _meaning(part)}
     if origin is tuple:
         return {sum(choice, ()) for choice in itertools.product(*map(_meaning, parts))}
-    if annotation is Numbers:
-        return {(("int64", True),)}
     if origin is Array:
         return {((np.dtype(parts[0]).name, True),)}
     if annotation in (int, bool, np.int64) or kind_of(annotation):

@@ -66,7 +66,7 @@ the same statistics and the same counterexample.
 - `sweep.py`: one pass over all boxes, in rounds of tasks.
 - `worker_pool.py`, `worker.py`, `journal.py`: assign tasks, run them, and save their results.
 - `path_confirmation.py`, `runs.py`: check that a path is not spurious, and turn it into a run.
-- `certificate.py`, `sample.py`: what the checker and the audit get from a finished search.
+- `certificate.py`: what the checker gets from a finished search.
 - `store.py`, `kernel/`: a worker's memory, and the compiled loops.
 - `program.py`, `message_classes.py`: write the program of the spec.
 """

@@ -27,9 +27,9 @@ def locality_of(protocol: Protocol, options: Options) -> Locality:
         raise NotLocal(f"boxes need 2 to {MAX_NODES} nodes")
     for slot in layout.tagged:
         if slot.variable.name not in locality.sent:
-            found = f"`{slot.variable.name}` is a large set, but not one of messages"
+            reason = f"`{slot.variable.name}` is a large set, but not one of messages"
             instead = "give its members fewer fields, or keep them in a map from nodes"
-            raise Unsuited(found, slot.variable.place, instead)
+            raise Unsuited(reason, slot.variable.place, instead)
     leaving = sum(map(ir.may_leave_scope, spec.actions))
     if len(spec.actions) + leaving + len(spec.of_kind("witness")) > MAX_FLAGS:
         raise NotLocal("the spec has too many actions and witnesses")

@@ -69,8 +69,8 @@ class Journal:
 
     def take(self, tasks: Iterable[Task]) -> list[Done]:
         """The saved results among some tasks."""
-        found = (self._saved.pop((task.relaxation, task.number), None) for task in tasks)
-        return [done for done in found if done is not None]
+        saved = (self._saved.pop((task.relaxation, task.number), None) for task in tasks)
+        return [done for done in saved if done is not None]
 
     def add(self, page: Page, done: list[Done]) -> None:
         """Record some results, and the page that their rows need."""

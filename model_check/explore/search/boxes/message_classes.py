@@ -36,11 +36,11 @@ def answer_words(layout: Layout, receipt: Receipt) -> list[int]:
 
 def status_tables(layout: Layout, receipts: Receipts) -> list[int]:
     """For each receipt: the words of its answers, then its table."""
-    found: list[int] = []
+    words: list[int] = []
     for receipt in itertools.chain(*receipts.values()):
-        found += answer_words(layout, receipt)
-        found += receipt.table
-    return found
+        words += answer_words(layout, receipt)
+        words += receipt.table
+    return words
 
 
 def write_statuses(writer: Writer, locality: Locality, receipts: Receipts) -> None:
@@ -117,5 +117,5 @@ def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:
 def kinds_of(sets: set[str], kinds: list[str]) -> int:
     """As bits: the kinds of the messages in some sets. Sets beyond the limit share the last."""
     variables = [kind.split()[0] for kind in kinds]
-    found = sum(1 << number for number, name in enumerate(variables) if name in sets)
-    return found if sets <= set(variables) else found | 1 << _MAX_KINDS
+    mask = sum(1 << number for number, name in enumerate(variables) if name in sets)
+    return mask if sets <= set(variables) else mask | 1 << _MAX_KINDS

@@ -107,9 +107,8 @@ class BoxSearch:
     def _round(self, sweep: Sweep) -> None:
         sweep.round(partial(self._look, sweep))
         if not sweep.relaxation.adds_states:
-            self.real = {
-                flag: seen[0].depth for flag, seen in sweep.flagged_boxes.items()
-            } | self.real
+            depths = {flag: seen[0].depth for flag, seen in sweep.flagged_boxes.items()}
+            self.real = depths | self.real
 
     def _confirm_flags(self, exact: Sweep) -> None:
         """Confirm or refute each witness and action that an over-approximate sweep reached."""
@@ -119,14 +118,13 @@ class BoxSearch:
         seen = sorted(
             sweep.flagged_boxes.keys() & flags, key=lambda f: (sweep.flagged_boxes[f][0], f)
         )
-        for most in _EFFORTS[:2]:
+        for effort in _EFFORTS[:2]:
             for flag in reversed(seen):
                 for flagged in sweep.flagged_boxes[flag]:
                     if flag not in self.real:
-                        self.worker_pool.own.with_room(
-                            partial(self._search_path, flagged, flag, most)
-                        )
-            self._look_for(seen, Sweep(self.worker_pool, Relaxation(beam=4 * most)))
+                        search = partial(self._search_path, flagged, flag, effort)
+                        self.worker_pool.own.with_room(search)
+            self._look_for(seen, Sweep(self.worker_pool, Relaxation(beam=4 * effort)))
         self._look_for(seen, exact)
 
     def _look_for(self, flags: list[int], sweep: Sweep) -> None:
@@ -139,7 +137,7 @@ class BoxSearch:
             raise NotLocal(_UNDECIDED)
 
     def _search_path(
-        self, flagged: FlaggedBox, flag: int, most: int
+        self, flagged: FlaggedBox, flag: int, effort: int
     ) -> tuple[PathSearch, Visit | None]:
         program, left_out = self.engine.program, self.sweep.relaxation.permits
         # With their guards, the relaxed actions are costly. Few flags need them.
@@ -148,7 +146,7 @@ class BoxSearch:
                 left_out &= ~(1 << permit)
         wanted = self.sweep.flags & ~sum(self.real)
         path_search = PathSearch(self.worker_pool.own, self.sweep.path(flagged), wanted, left_out)
-        visit = path_search.find(flag, most)
+        visit = path_search.find(flag, effort)
         self.real = path_search.depths | self.real
         return path_search, visit
 
@@ -157,14 +155,14 @@ class BoxSearch:
         worker = self.worker_pool.own
         worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
         attempts = itertools.product(_EFFORTS, self.sweep.flagged_boxes.get(VIOLATION, ()))
-        runs = (worker.with_room(partial(self._run_to, at, most)) for most, at in attempts)
+        runs = (worker.with_room(partial(self._run_to, at, effort)) for effort, at in attempts)
         run = next((run for run in runs if run is not None), None)
         if run is not None:
             self.outcome.violation = Violation(run.violates, (), run)
         return run is not None
 
-    def _run_to(self, flagged: FlaggedBox, most: int) -> Trace | None:
-        path_search, visit = self._search_path(flagged, VIOLATION, most)
+    def _run_to(self, flagged: FlaggedBox, effort: int) -> Trace | None:
+        path_search, visit = self._search_path(flagged, VIOLATION, effort)
         if visit is None:
             return None
         checks = Checks(self.protocol, self.options.properties, (), self.options.refinement)

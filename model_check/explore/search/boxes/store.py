@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import functools
 import itertools
-import os
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any
 
 import numpy as np
@@ -18,8 +17,9 @@ from ionian.model_check.explore.native.compiling.compiler import (
     Level,
     address_of,
     compile_ahead,
-    compiled,
+    shared_loops,
 )
+from ionian.model_check.explore.native.compiling.kernel import Notes
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Items, List
@@ -61,12 +61,6 @@ class ManyMessages(Exception):
     """A heap has no number left for a message. The work must be repeated in a wider one."""
 
 
-@functools.cache
-def loops(_mode: str | None) -> Callable[..., int]:
-    """The compiled loops, for a value of IONIAN_PROGRAM. All searches of a process share them."""
-    return compiled(commands.run)
-
-
 class BoxEngine(Engine):
     """A protocol with its program, and the compiled loops. Raises NotLocal."""
 
@@ -75,7 +69,7 @@ class BoxEngine(Engine):
 
     def __init__(self, protocol: Protocol, options: Options, level: Level = Level.QUICK) -> None:
         # The loops suit every spec, so they are compiled while this one is analyzed.
-        self.loops = loops(os.environ.get("IONIAN_PROGRAM"))
+        self.loops = shared_loops(commands.run)
         with generating():
             compile_ahead(self.loops, _RUN, level)
         super().__init__(protocol, options)
@@ -105,10 +99,6 @@ class BoxEngine(Engine):
         """The bits of some variables in a row."""
         masks = self.layout.cover(names)
         return [masks.get(word, 0) for word in range(self.layout.fixed_words)]
-
-    def mask_of_node(self, node: int) -> list[int]:
-        """The bits of a node's local state."""
-        return self.layout.mask_of_key(self.program.locality.local, node)
 
 
 class Heap:
@@ -207,16 +197,22 @@ class Heap:
     def _new_lists(self, lists: Iterable[Sequence[Any]]) -> List[Any]:
         return self.new_list([self.new_list(items) for items in lists])
 
+    def _new_zeros(self, lists: int, length: int) -> List[Any]:
+        return self.new_list([self.memory.permanent.zeros(length) for _ in range(lists)])
+
     def _describe_rows(self) -> None:
         engine, memory, program = self.engine, self.memory, self.engine.program
         locality = program.locality
-        memory.notes = self.new_list(engine.first_notes)
+        memory.notes = Notes(memory, self.new_list(engine.first_notes).address)
+        memory.notes.size = len(engine.first_notes)
         memory.base = self.new_list(engine.base & ~np.array(engine.mask(locality.sent)))
         memory.message_mask = self.new_list(engine.mask(locality.sent))
         memory.shared_mask = self.new_list(engine.mask(locality.shared))
-        memory.node_masks = self._new_lists(map(engine.mask_of_node, range(self.nodes)))
+        mask_of_node = functools.partial(engine.layout.mask_of_key, locality.local)
+        memory.node_masks = self._new_lists(map(mask_of_node, range(self.nodes)))
         memory.orders = self._new_lists(list(itertools.chain(*o)) for o in program.orders)
-        memory.message_images = memory.permanent.zeros(64 * self.capacity * len(program.orders))
+        memory.message_images = self._new_zeros(len(program.orders), 64 * self.capacity)
+        memory.sent_by = self._new_zeros(self.nodes, self.capacity)
         receipts = (owned.action for owned in locality.actions if owned.receives)
         memory.has_shared_receipts = any(map(locality.touches_shared, receipts))
         memory.counted_kinds = program.counted_kinds

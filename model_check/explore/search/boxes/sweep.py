@@ -3,20 +3,26 @@
 from __future__ import annotations
 
 import itertools
+import random
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
+from functools import partial
 
 import numpy as np
 
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
+from ionian.model_check.explore.search.audit.sample import SEED
+from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import UNDECIDED, VIOLATION, BoxRow
 from ionian.model_check.explore.search.boxes.store import Rows
-from ionian.model_check.explore.search.boxes.worker import Done, Relaxation, Task
+from ionian.model_check.explore.search.boxes.worker import EXACT, BoxWorker, Done, Relaxation, Task
 from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
+from ionian.spec.language import State
 
 MANY_TASKS, FEWEST_STATES = 2000, 100
 """A task costs about as much as this many states. If many have fewer, boxes gain nothing."""
+_MAX_SAMPLES_PER_BOX = 64
 _FLAGGED_BOXES = 4
 """A flag of an over-approximate box may be spurious, so about this many boxes are tried."""
 
@@ -65,11 +71,11 @@ class Sweep:
         wanted = sum(self.worker_pool.engine.program.witness_flags.values()) & ~self.flags
         beam, tasks = self.relaxation.beam, []
         # A beam leaves room for the steps after its rows.
-        values, most_rows = sorted(self._waiting)[: beam or None], beam // 8 or None
+        values, max_rows = sorted(self._waiting)[: beam or None], beam // 8 or None
         for number, shared in enumerate(values, len(self.kept)):
             earlier, given = self.uncovered(shared), np.concatenate(self._waiting.pop(shared))
             # Shallow boxes cover more, and give shorter runs.
-            given = given[np.argsort(given[:, BoxRow.DEPTH], kind="stable")[:most_rows]]
+            given = given[np.argsort(given[:, BoxRow.DEPTH], kind="stable")[:max_rows]]
             rows = np.concatenate([*earlier, given])
             tasks.append(Task(number, self.relaxation, wanted, len(rows) - len(given), rows))
         self._waiting.clear()
@@ -102,10 +108,8 @@ class Sweep:
         """Add rows of one catalog to the frontier of the next round."""
         if not len(rows):
             return
-        catalog, places = (
-            self.worker_pool.own.catalog(int(rows[0, BoxRow.CATALOG_ID])),
-            rows[:, BoxRow.SHARED],
-        )
+        catalog = self.worker_pool.own.catalog(int(rows[0, BoxRow.CATALOG_ID]))
+        places = rows[:, BoxRow.SHARED]
         fixed = self.worker_pool.engine.layout.fixed_words
         cuts = np.flatnonzero(places[1:] != places[:-1]) + 1
         for low, high in itertools.pairwise([0, *cuts.tolist(), len(rows)]):
@@ -124,3 +128,22 @@ class Sweep:
                     FlaggedBox(int(d.kept[box, BoxRow.DEPTH]), d.number, box) for d, box in firsts
                 )
                 known += sorted(new)[:_FLAGGED_BOXES]
+
+
+def sample_of(sweep: Sweep) -> Iterator[State]:
+    """States of random boxes, for the audit. They do not depend on the number of workers."""
+    chance, worker, values = random.Random(SEED), sweep.worker_pool.own, list(sweep.tasks_of)
+    for _ in range(min(4 * sweep.states, _MAX_SAMPLES_PER_BOX * sweep.boxes)):
+        rows = np.concatenate(sweep.uncovered(chance.choice(values)))
+        if len(rows):
+            row = rows[chance.randrange(len(rows))]
+            yield worker.with_room(partial(_some_state, worker, row, chance))
+
+
+def _some_state(worker: BoxWorker, row: Rows, chance: random.Random) -> State:
+    heap = worker.begin(EXACT, 0)
+    box = heap.memory.offer
+    heap.run(Command.READ_ROW, rows=row)
+    sets = (sorted(members, key=heap.items) for members in heap.sets(box))
+    parts = [box.shared, *map(chance.choice, sets)]
+    return heap.state_of(parts, heap.messages(box.messages))

@@ -165,8 +165,9 @@ class BoxWorker:
         """Add pages to the catalogs."""
         for page in pages:
             self._catalog_ids.add(page.catalog_id)
-            start = self.heap.run(Command.GROW_CATALOG, page.catalog_id, len(page.words))
-            self.catalog(page.catalog_id)[start:] = page.words
+            catalog = self.heap.memory.catalogs[page.catalog_id]
+            catalog.extend(len(page.words), 1)
+            self.heap.vector(catalog)[catalog.count - len(page.words) :] = page.words
             self.heap.run(Command.ADD_PAGES, page.catalog_id, len(page.words))
 
     def page(self) -> Page:

@@ -42,10 +42,10 @@ than timed, and results are combined in a fixed order. So no result depends on t
 workers.
 
 - `handover.py`: decides when diagrams take over.
-- `search.py`: runs the sweeps, and makes the outcome.
-- `runs.py`: finds the run to a violation. `probe.py`: the audit.
+- `search.py`: runs the sweeps, finds the run to a violation, and makes the outcome.
+- `probe.py`: the audit.
 - `sweep.py`: the rounds of tasks. `task.py`: one task. `state_set.py`: packed sets in Python.
-- `program.py`, `actions.py`, `formulas.py`: write the program of the spec.
+- `program.py`, `formulas.py`: write the program of the spec.
 - `split.py`: divides the bits.
 - `kernel/`: the compiled loops.
 """

@@ -3,24 +3,24 @@
 from __future__ import annotations
 
 import enum
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import numpy as np
 
 from ionian.model_check.explore.native.compiling import runtime
-from ionian.model_check.explore.native.compiling.kernel import NOTES, REMOVED_RULES
-from ionian.model_check.explore.native.generating.actions import define
+from ionian.model_check.explore.native.compiling.kernel import NOTES, Notes
+from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer
 from ionian.model_check.explore.native.generating.properties import write_type_invariant
 from ionian.model_check.explore.native.generating.ranges import check_ranges
-from ionian.model_check.explore.search.decision_diagrams.actions import Effects
-from ionian.model_check.explore.search.decision_diagrams.formulas import Formulas
+from ionian.model_check.explore.native.records import Heap
+from ionian.model_check.explore.search.decision_diagrams.formulas import UNDECIDED, Formulas
 from ionian.model_check.explore.search.decision_diagrams.kernel import cases, records
 from ionian.model_check.explore.search.decision_diagrams.split import Split
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.scope_bounds import guard_follows_store
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.scope_bounds.steps import explicit
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""
@@ -76,11 +76,13 @@ class DiagramProgram:
             self.writer.when(f"notes[{NOTES + topic}] != 0", f"test_{topic}(S, notes)")
         self.source = self._text()
 
-    def new_notes(self) -> Words:
+    def new_notes(self) -> Notes:
         """The removed rules, then a word for each topic that says whether it is wanted."""
-        notes = np.zeros(NOTES + len(self.topics), np.int64)
+        size = NOTES + len(self.topics)
+        notes = Notes(Heap(np.zeros(size, np.int64)), 0)
+        notes.size = size
         for number, (rule, _) in enumerate(self.protocol.ir.rules[:SWITCHES]):
-            notes[REMOVED_RULES] |= (rule in self.protocol.without) << number
+            notes.masks[0] |= (rule in self.protocol.without) << number
         return notes
 
     def _topic(self, kind: Kind, name: str = "", on_step: bool = False) -> int:
@@ -95,7 +97,7 @@ class DiagramProgram:
     def _action(self, action: ir.Action) -> str:
         taken, leaving = (self._topic(kind, action.name) for kind in (Kind.STEP, Kind.LEAVING))
         self._define(call := f"act_{action.name}(S, notes)")
-        self.writer.line("C, c = part_of(S, 0, H.owned.address), H.draft.address")
+        self.writer.line("C, c = part_of(S, 0, H.by_level.address), H.draft.address")
         Effects(self.writer, self.split, taken, leaving).write(action)
         return call
 
@@ -157,3 +159,64 @@ class DiagramProgram:
             *self.writer.lines,
         ]
         return "\n".join(lines) + "\n"
+
+
+class Effects(Formulas):
+    """Writes one action. `taken` is the topic of its steps, `leaving` of those out of the scope."""
+
+    def __init__(self, writer: Writer, split: Split, taken: int, leaving: int) -> None:
+        super().__init__(writer, split)
+        self.taken, self.leaving = taken, leaving
+
+    def write(self, act: ir.Action) -> None:
+        """Write the body of the action's function."""
+        act = replace(act, body=explicit(self.layout.protocol.ir, act).body)
+        check_ranges(self.layout, [act])
+        self.writer.line("leaves = False")
+        with self.bound(act.parameters), self.cases(states=self.states()):
+            self.given = self.given[-1:]
+            self._run_to_end(list(act.body))
+            self._copy()
+            with self.writer.block("if not well_typed(C, c, m):"):
+                self.ask(UNDECIDED)
+                self.writer.line("continue")
+            self.writer.line(f"add_step(H, {self.taken}, {self.states()})")
+
+    def _targets(self, word: str) -> list[str]:
+        """A bit that a step writes is known afterwards, so both rows of the view get it."""
+        return [*super()._targets(word), *super()._targets(f"WORDS + {word}")]
+
+    def _Within(self, s: ir.Within) -> None:
+        if s.of_history:
+            super()._Within(s)
+            return
+        with self.writer.block(f"if not {self.value(s.condition)}:"):
+            self.ask(self.leaving)
+            self.writer.leave()
+
+    def _copy(self) -> None:
+        if not self.copied:
+            self.copied, self.now = True, NEXT
+            self.writer.line("copy_words(C, c, S, o, 2 * WORDS)")
+
+    def _Require(self, s: ir.Require) -> None:
+        if not self.varies(s):
+            super()._Require(s)
+            return
+        guard = self.writer.local(self.diagram(s.condition), "d")
+        applies = f"{self.in_force(s.rule)} and " if s.rule else ""
+        with self.writer.block(f"if {applies}not narrow(H, {self.trail}, {guard}):"):
+            self.writer.leave()
+
+    def _Store(self, s: ir.Store) -> None:
+        slot = self.layout.slots[s.variable]
+        old = ir.Read(type=s.value.type, variable=s.variable, keys=s.keys)
+        match s.value if slot.form == "fields" else None:
+            case ir.SetOperation(operator="|" | "-" as sign, left=left, right=right) if left == old:
+                # The members that stay are not read, so they make no cases.
+                members, keys = self._named(right), [self.atom(key) for key in s.keys]
+                self._copy()
+                word, shift = self.place_of(keys, slot)
+                self._change_bits(word, f"{members} << {shift}", adds=sign == "|")
+            case _:
+                super()._Store(s)

@@ -2,32 +2,43 @@
 
 from __future__ import annotations
 
+import random
 import time
 from contextlib import closing
+from functools import partial
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
     ActionCoverage,
+    AuditError,
     NotCompilable,
     Options,
     Outcome,
     Progress,
+    Violation,
     auditing,
     end_after,
     ending_in_order,
 )
+from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.audit.reference import Reference
 from ionian.model_check.explore.search.audit.sample import Budget
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import Command
 from ionian.model_check.explore.search.decision_diagrams.probe import DiagramProbe
 from ionian.model_check.explore.search.decision_diagrams.program import Kind, Topic
-from ionian.model_check.explore.search.decision_diagrams.runs import shortest_violation
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
-from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep, WorkerPool
-from ionian.model_check.explore.search.decision_diagrams.task import UNLIMITED, DiagramEngine
+from ionian.model_check.explore.search.decision_diagrams.sweep import Source, Sweep, WorkerPool
+from ionian.model_check.explore.search.decision_diagrams.task import (
+    UNLIMITED,
+    DiagramEngine,
+    Heap,
+    Orders,
+)
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
-from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, well_typed
-from ionian.spec.language import Protocol
+from ionian.model_check.explore.search.storing.heap import as_array
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, successors, well_typed
+from ionian.spec.language import Protocol, State
 
 _WORK_PER_STEP = 5
 """This much work in a task takes as long as one step of the explicit-state search."""
@@ -126,3 +137,39 @@ class DiagramSearch:
             self.reported_at = now
             figures = sweep.depth, sweep.states, 0, self._seconds(), out.memory
             self.options.progress(Progress(*figures, sweep.tasks_left, "", diagrams=True))
+
+
+def shortest_violation(sweep: Sweep, first: list[State]) -> Violation:
+    """The violation with the fewest steps. Raises AuditError unless CPython takes them all."""
+    worker_pool, program = sweep.worker_pool, sweep.worker_pool.program
+    if not sweep.examples:
+        raise AuditError("only one of two searches over diagrams finds a violation")
+    number = min(sweep.examples, key=lambda n: (program.topics[n].on_step, n))
+    topic, rows = program.topics[number], [sweep.examples[number]]
+    for layer in reversed(sweep.layers[:-1]):
+        rows.append(worker_pool.do(partial(_row_before, layer, rows[-1])))
+    path, choices = [], first
+    for state in map(program.layout.unpack_state, reversed(rows)):
+        if state not in choices:
+            raise AuditError.at(state, "the diagrams take a step that CPython does not take")
+        path.append(choices.index(state))
+        if len(path) < len(rows) or topic.on_step:
+            choices = [after for _, after in successors(program.protocol, state)]
+    if topic.on_step:
+        checks = Checks(program.protocol, (topic.name,), ())
+        wrong = [n for n, after in enumerate(choices) if checks.step(state, after)]
+        if not wrong:
+            raise AuditError.at(state, f"the diagrams give a wrong value for `{topic.name}`")
+        path.append(wrong[0])
+    return Violation(topic.name, tuple(path))
+
+
+def _row_before(layer: list[Source], row: list[int], heap: Heap) -> list[int]:
+    key = States.single(heap.split, row).key
+    for source in layer:
+        if key in source.targets:
+            heap.open(None, [source.states], Orders(saturates=False, wanted={}))
+            as_array(heap.memory.draft, len(row))[:] = row
+            if origins := heap.obey(Command.ORIGINS):
+                return heap.packed(origins).pick(random.Random(0))
+    raise AuditError("no step leads to a state of the diagrams")

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from ionian.model_check.explore.native.records import Heap
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     EMPTY,
     FULL,
@@ -15,7 +16,9 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     Branch,
     PackedSet,
 )
+from ionian.model_check.explore.search.decision_diagrams.kernel.serialization import heights_in
 from ionian.model_check.explore.search.decision_diagrams.split import Split
+from ionian.model_check.explore.search.storing.heap import as_array
 from ionian.model_check.explore.search.storing.table import Words
 
 _, _SIZE, _ROOT, _, _LEVELS, _SHARED = (field.offset for field in PackedSet.LAYOUT.values())
@@ -44,6 +47,10 @@ class States:
         return cls(split, np.array(words, np.int64))
 
     @property
+    def _packed(self) -> PackedSet:
+        return PackedSet(Heap(self.words), 0)
+
+    @property
     def shared(self) -> Words:
         """The row of the shared value."""
         return self.words[_SHARED : _SHARED + self.split.layout.fixed_words]
@@ -55,7 +62,7 @@ class States:
 
     def pick(self, chance: random.Random) -> list[int]:
         """The row of one of the states."""
-        row, vertex = self.shared.copy(), int(self.words[_ROOT])
+        row, vertex = self.shared.copy(), int(self._packed.root)
         while vertex != FULL:
             rows, children = self._edges(vertex)
             number = chance.choice(np.flatnonzero(children).tolist())
@@ -64,7 +71,7 @@ class States:
 
     def __contains__(self, row: Sequence[int]) -> bool:
         *parts, shared = np.array(self.split.owned, np.int64) & row
-        vertices = {int(self.words[_ROOT])}
+        vertices = {int(self._packed.root)}
         for part in parts:
             edges = map(self._edges, vertices - {EMPTY})
             vertices = {int(x) for rows, children in edges for x in children[(rows == part).all(1)]}
@@ -72,9 +79,9 @@ class States:
 
     def _edges(self, vertex: int) -> tuple[Words, Words]:
         """The row and the child for each local state of a vertex's level."""
-        words, width = self.words, self.split.layout.fixed_words
-        level, partition = words[vertex : vertex + Branch.SIZE]
-        at = words[_LEVELS + level]
-        count = words[at]
-        rows = words[at + 1 + count :][: count * width].reshape(count, width)
-        return rows, words[vertex + Branch.SIZE + words[partition:][:count]]
+        packed, width = self._packed, self.split.layout.fixed_words
+        branch = Branch(packed, vertex)
+        heights = heights_in(packed, branch.level)
+        rows = as_array(heights[heights.count :], heights.count * width).reshape(-1, width)
+        classes = as_array(packed.words[branch.partition :], heights.count)
+        return rows, as_array(branch.children, classes.max() + 1)[classes]

@@ -131,8 +131,8 @@ class Sweep:
 
     def _add(self, report: Report) -> None:
         for number in report.counts:
-            if (found := self.worker_pool.program.topics[number]).kind is Kind.UNDECIDED:
-                raise Unsuited(found.name)
+            if (topic := self.worker_pool.program.topics[number]).kind is Kind.UNDECIDED:
+                raise Unsuited(topic.name)
         self.work += report.work
         self.states += report.states
         if self.credit < 0:
@@ -144,9 +144,9 @@ class Sweep:
         self.farthest, self.last_round = max(self.farthest, report.farthest), len(self.layers) - 1
         self.counts.update(report.counts)
         self.examples = report.examples | self.examples
-        for topic, depth in report.depths.items():
-            self.first_rounds.setdefault(topic, self.last_round)
-            self.wanted[topic] = min(self.wanted[topic], depth) if self._has_heights else 0
+        for number, depth in report.depths.items():
+            self.first_rounds.setdefault(number, self.last_round)
+            self.wanted[number] = min(self.wanted[number], depth) if self._has_heights else 0
         for states in report.exits:
             self.waiting[states.key].append(states)
         if report.new:

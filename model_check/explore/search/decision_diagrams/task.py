@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-import functools
 import math
-import os
 import random
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 
-from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.native.compiling.compiler import Compiled, compiled, with_arrays
+from ionian.model_check.explore.native.compiling.compiler import Compiled, shared_loops, with_arrays
+from ionian.model_check.explore.native.compiling.kernel import STOPPED
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.search.decision_diagrams.kernel import commands
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
@@ -18,7 +16,6 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     EMPTY,
     FULL,
     MAX_LEVELS,
-    MAX_WORDS,
     Command,
     Memory,
     PackedSet,
@@ -52,17 +49,12 @@ class DiagramEngine:
         with generating():
             self.program = DiagramProgram(protocol)
             self.code = Compiled(self.program.source)
-        self.obey = _kernel(os.environ.get("IONIAN_PROGRAM"))
+        self.obey = shared_loops(commands.obey)
 
     @property
     def compile_seconds(self) -> float:
         """A clock that runs while either is compiled."""
         return self.code.compile_seconds + getattr(self.obey, "compile_seconds", 0.0)
-
-
-@functools.cache
-def _kernel(_mode: str | None) -> Callable[..., int]:
-    return compiled(commands.obey)
 
 
 @dataclass(frozen=True)
@@ -107,13 +99,15 @@ class Heap:
         # The last third has room for a table that grows beyond the limit.
         memory.per_task.limit = words.size * 2 // 3 - _SPARE_WORDS
         for level, row in enumerate(self.split.owned):
-            as_array(memory.owned[level * MAX_WORDS :], len(row))[:] = row
+            as_array(memory.by_level[level].owned, len(row))[:] = row
         self._kernel = with_arrays(engine.obey, words)
-        self._program = with_arrays(engine.code.evaluate, words, self.notes)
+        self._program = with_arrays(
+            engine.code.evaluate, words, as_array(self.notes.array, self.notes.size)
+        )
 
     def stop(self) -> None:
         """Let compiled code return, from another thread. The heap is then of no more use."""
-        self.memory.failure, self.notes[kernel.UNDEFINED] = Failure.STOPPED, kernel.STOPPED
+        self.memory.failure, self.notes.undefined = Failure.STOPPED, STOPPED
 
     def do(self, earlier: States | None, arrivals: Sequence[States], orders: Orders) -> Report:
         """Do the task of one shared value."""
@@ -138,7 +132,7 @@ class Heap:
             return False
         self.obey(Command.MEASURE, FULL)
         for topic, depth in orders.wanted.items():
-            self.notes[kernel.NOTES + topic] = self.memory.nearest < depth
+            self.notes.tables[topic] = self.memory.nearest < depth
         self._evaluate(THE_REST)
         return True
 
@@ -149,7 +143,7 @@ class Heap:
 
     def _admit(self, packed_sets: Sequence[States], orders: Orders) -> None:
         """Begin a task, and find its local states."""
-        self.notes[kernel.NOTES :] = 0
+        as_array(self.notes.tables, len(self.engine.program.topics)).fill(0)
         memory, end = self.memory, Memory.SIZE
         for packed_set in packed_sets:
             start, end = end, end + packed_set.words.size
@@ -183,7 +177,7 @@ class Heap:
             raise MemoryError
         if failure == Failure.TOO_SLOW:
             raise Unsuited(SLOWER)
-        if failure or self.notes.item(kernel.FULL):
+        if failure or self.notes.is_full:
             raise Unsuited("a node has too many local states, or an expression too many cases")
 
     def _column(self, name: str) -> list[int]:

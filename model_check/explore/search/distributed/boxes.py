@@ -12,9 +12,9 @@ from typing import Any
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, auditing
 from ionian.model_check.explore.search.audit.search import audit_sample
-from ionian.model_check.explore.search.boxes.sample import sample_of
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.boxes.sweep import sample_of
 from ionian.model_check.explore.search.boxes.worker import BoxWorker, Page, Report, Task
 from ionian.model_check.explore.search.boxes.worker_pool import Work
 from ionian.model_check.explore.search.distributed import search

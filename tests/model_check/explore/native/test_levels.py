@@ -100,7 +100,7 @@ def test_the_key_of_the_loops_is_the_same_in_each_process():
 @pytest.mark.slow
 def test_a_search_gives_the_same_result_while_its_code_is_replaced(levels, monkeypatch):
     monkeypatch.setattr(compiler, "PATIENCE", 0)
-    monkeypatch.setattr(store, "loops", store.loops.__wrapped__)
+    monkeypatch.setattr(store, "shared_loops", compiler.compiled)
     protocol = Raft(Scope(node=3, term=2, index=2, value=1))
     result = check(protocol, symmetry=True, boxes=True, workers=2)
     assert (result.distinct_states, result.certified) == (3498, True)

@@ -18,7 +18,7 @@ from ionian.model_check.explore.native.records import NULL, List, PackedList
 
 from .loading import grouped, local_in, shared_in, singleton, union
 from .memory import Bits, Failure, Scratch, add_bit, has_bit, pair
-from .records import Box, Context, Label, Local, LocalSet, Memory, Part, Row, Situation, Step, Steps
+from .records import Box, Context, Label, Local, LocalSet, Memory, Part, Situation, Step, Steps
 from .rows import add_message, check_step, list_new_messages, successors
 
 
@@ -147,8 +147,9 @@ def receive(H: Memory, context: Context, local: Local, message: Word, steps: Ste
     """Check the steps of `H.row`, and add them to `steps` unless that is NULL."""
     mover = context.obligation.mover
     for after in successors(H, context.obligation.group, mover):
-        target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
-        shared = shared_in(H, after) if differs(H, after, H.shared_mask) else NULL
+        target, shared = local_in(H, after, mover), shared_in(H, after)
+        if shared == H.box.shared:
+            shared = NULL
         H.sent[0], H.sent.count = shared.address, 1
         list_new_messages(H, H.sent, after, H.row)
         changes = target != local or shared != NULL
@@ -159,14 +160,6 @@ def receive(H: Memory, context: Context, local: Local, message: Word, steps: Ste
             label = H.labels.intern(H.sent)
             label.shared = shared
             add_step(H, steps, message, label, target)
-
-
-def differs(H: Memory, after: Row, mask: Row) -> bool:
-    """Whether a successor differs from `H.row` in some bits."""
-    difference = 0
-    for j in range(H.fixed):
-        difference |= (after[j] ^ H.row[j]) & mask[j]
-    return difference != 0
 
 
 def check_effects(H: Memory, local: Local, message: Word, target: Local, changes: bool) -> None:

@@ -127,15 +127,6 @@ def load_set(H: Memory, data: Array[Word], position: Word, renaming: Word, node:
     return NULL if H.failure else H.load_set.put(key, set_of(H, H.members))
 
 
-def load_shared(H: Memory, data: Array[Word], position: Word, renaming: Word) -> Row:
-    """A renamed shared value."""
-    key = pair(position, renaming)
-    shared = H.load_shared.get(key)
-    if shared or not list_at(H, data, position, H.fixed):
-        return shared
-    return H.load_shared.put(key, shared_in(H, load_row(H, data, position, renaming)))
-
-
 def new_box(H: Memory) -> Box:
     """Room for one box."""
     box = Box(H, H.allocate(Box.SIZE))
@@ -151,7 +142,8 @@ def load_box(H: Memory, data: Array[Word], entry: Word, renaming: Word) -> None:
     spare = H.boxes[H.boxes.count]  # from a time when the list was longer
     box = spare if spare else new_box(H)
     H.boxes.append(box)
-    box.shared = load_shared(H, data, data[entry + BoxEntry.SHARED], renaming)
+    if list_at(H, data, data[entry + BoxEntry.SHARED], H.fixed):
+        box.shared = shared_in(H, load_row(H, data, data[entry + BoxEntry.SHARED], renaming))
     for old in range(H.nodes):
         node = H.renamings[renaming][old]
         box.sets[node] = load_set(H, data, data[entry + BoxEntry.SETS + old], renaming, node)

@@ -11,14 +11,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from ionian.model_check.explore.native.compiling.kernel import Notes
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import (
-    Items,
-    List,
-    PackedList,
-    Record,
-    inline,
-)
+from ionian.model_check.explore.native.records import Items, List, PackedList, Record, inline
 
 from .memory import ROOM, Allocator, Bits, Scratch, Table, Values
 
@@ -135,6 +130,7 @@ class Memory(Allocator):
 
     program: Word
     questions: Word
+    notes: Notes = inline()
     fixed: Word
     width: Word
     effect_rows: Word
@@ -172,14 +168,12 @@ class Memory(Allocator):
     union: Table[Bits] = inline()
     load_local: Table[Local] = inline()
     load_set: Table[LocalSet] = inline()
-    load_shared: Table[Row] = inline()
     steps_of: Table[Steps] = inline()
     exits_of: Table[PackedList[Part]] = inline()
     partition_of: Table[PackedList[Part]] = inline()
 
     # Scratch space. No function is recursive, so a few fixed lists are enough. `unused` takes the
     # results that nobody reads, and `key`, `bits` and `image` hold intermediate ones.
-    notes: Items[Word] = inline(_GAP)
     row: Row = inline(_GAP)
     successors: Row = inline(_GAP)
     offsets: Items[Word] = inline(_GAP)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ionian.model_check.explore.native.compiling.kernel import FULL, UNDEFINED
 from ionian.model_check.explore.native.compiling.runtime import (
     TAG_SHIFT,
     call_at,
@@ -38,9 +37,9 @@ def ask(H: Memory, question: Word, row: Row, first: Word, second: Word) -> Word:
     """Call the generated program (`../program.py`)."""
     H.questions += 1
     result = call_at(H.program, array_of(H.words, H.size), question, row.address, first, second)
-    if H.notes[FULL] != 0:
+    if H.notes.is_full:
         H.fail(Failure.TOO_LARGE)
-    if H.notes[UNDEFINED] != 0:
+    if H.notes.undefined:
         H.fail(Failure.UNDEFINED)
     return 0 if H.failure else result
 

@@ -6,13 +6,6 @@ from collections.abc import Callable
 
 import numpy as np
 
-from ionian.model_check.explore.native.compiling.kernel import (
-    FULL,
-    POSITION,
-    ROWS,
-    UNDEFINED,
-    WORDS,
-)
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word, generated
 from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.explore.search.storing.heap import MAX_ITEMS
@@ -37,7 +30,7 @@ FIXED_WORDS = FIRST_ACTION = 0
 def answer(S: Array[Word], question: Word, first: Word, second: Word, third: Word) -> Word:
     """The entry of the program. Generated functions find their rows by addresses in `S`."""
     H = Memory(S)
-    notes = array_of(H.notes, H.notes.count)
+    notes = array_of(H.notes.array, H.notes.size)
     if question == Question.RENAME:
         for j in range(FIXED_WORDS):
             H.renamed[j] = 0
@@ -47,7 +40,7 @@ def answer(S: Array[Word], question: Word, first: Word, second: Word, third: Wor
         return kind_of(S, first, second, notes)
     if question == Question.STATUS:
         return status_of(S, first, second, third, notes, array_of(H.answers, MAX_WORDS))
-    notes[UNDEFINED] = notes[FULL] = 0
+    H.notes.undefined = H.notes.is_full = 0
     if question == Question.STEPS:
         flags = take_steps(S, first, second, third, notes)
     elif question == Question.TEST_WITH_MESSAGES:
@@ -58,8 +51,8 @@ def answer(S: Array[Word], question: Word, first: Word, second: Word, third: Wor
     else:
         # The test of a joint action: `-first` is its group.
         flags = take_steps(S, -first, 0, 0, notes)
-        flags = UNDECIDED if flags != 0 or notes[ROWS] != 0 else 0
-    return UNDECIDED if notes[UNDEFINED] != 0 or notes[FULL] != 0 else flags
+        flags = UNDECIDED if flags != 0 or H.notes.rows != 0 else 0
+    return UNDECIDED if H.notes.undefined != 0 or H.notes.is_full != 0 else flags
 
 
 def take_steps(S: Array[Word], group: Word, node: Word, tail: Word, notes: Array[Word]) -> Word:
@@ -68,14 +61,14 @@ def take_steps(S: Array[Word], group: Word, node: Word, tail: Word, notes: Array
     Returns the flags of the actions that would leave the scope.
     """
     H = Memory(S)
-    notes[ROWS] = notes[WORDS] = notes[POSITION] = 0
+    H.notes.rows = H.notes.words = H.notes.position = 0
     rows, offsets = array_of(H.successors, MAX_ITEMS), array_of(H.offsets, MAX_STEPS)
     flags, tries = array_of(H.flags, MAX_STEPS), array_of(H.tries, MAX_WORDS)
     hashes = np.empty(MAX_STEPS, np.uint64)
     own_steps(
         group, S, H.row.address, tail, Hash(0), node, rows, offsets, hashes, flags, notes, tries
     )
-    H.flags.count = notes[ROWS] if notes[UNDEFINED] == 0 else 0
+    H.flags.count = H.notes.rows if H.notes.undefined == 0 else 0
     for k in range(H.flags.count):
         action = FIRST_ACTION << (flags[k] & 255)
         flags[k] = action | step_flags(S, H.row.address, 0, rows, offsets[k], 0, notes)

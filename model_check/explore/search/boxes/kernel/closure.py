@@ -8,7 +8,6 @@ from ionian.model_check.explore.search.storing.heap import MAX_ITEMS, Cell, Fail
 
 from .message_masks import cover_mask_of, fill_cover_mask, statuses_of
 from .records import (
-    MAX_WORDS,
     STEP_VIEW,
     Box,
     Closure,
@@ -103,7 +102,7 @@ def closure_memo(H: Memory, members: Set[Local], node: Word) -> Cell[Closure]:
     H.key[0], H.key[1] = H.shared, members
     for j in range(H.width):
         H.key[2 + 2 * j] = H.received[j]
-        H.key[3 + 2 * j] = H.there[j] & H.sent_by[MAX_WORDS * node + j]
+        H.key[3 + 2 * j] = H.there[j] & H.sent_by[node][j]
     return H.task.closures.cell(2 + 2 * H.width)
 
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
-from ionian.model_check.explore.native.records import NULL, List, copy_items
+from ionian.model_check.explore.native.records import NULL, List
 from ionian.model_check.explore.search.storing.heap import clear
 
 from .catalog import add_pages, export_rows, read_row
 from .closure import advance, saturate
+from .cover import copy_of
 from .properties import flags_of
 from .records import Box, Label, Local, Memory, Move, Shared
 from .steps import quorum_steps_of, steps_of, turn_to
@@ -19,7 +20,6 @@ from .values import (
     kept_label,
     list_words,
     local_of,
-    message_images,
     message_of,
     note_if_relaxed,
     orders_of,
@@ -33,10 +33,10 @@ OF_QUORUMS = 2
 
 
 class Command:
-    """What `run` does. Each is named after the function that it calls."""
+    """What `run` does."""
 
-    BEGIN, WORK, RELAX, GROW_CATALOG, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(8)
-    BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, RENAME_LABEL, MESSAGE_OF, EXPORT = range(8, 15)
+    BEGIN, WORK, RELAX, ADD_PAGES, BOX_OF_STATE, SEND, READ_ROW = range(7)
+    BOX_AFTER, ADVANCE, EXAMINE, STEPS_OF, RENAME_LABEL, MESSAGE_OF, EXPORT = range(7, 14)
 
 
 def run(
@@ -50,9 +50,6 @@ def run(
         return work(H, rows, first)
     elif command == Command.RELAX:
         relax(H, first, second)
-    elif command == Command.GROW_CATALOG:
-        H.catalogs[first].extend(second, 1)
-        return H.catalogs[first].count - second
     elif command == Command.ADD_PAGES:
         add_pages(H, H.catalogs[first], second)
     elif command == Command.BOX_OF_STATE:
@@ -62,7 +59,8 @@ def run(
     elif command == Command.READ_ROW:
         read_row(H, rows, first)
     elif command == Command.BOX_AFTER:
-        return box_after(H, Box(H, first), Move(H, second)).address
+        take_exit(H, Box(H, first), Move(H, second))
+        return copy_of(H, H.offer).address
     elif command == Command.ADVANCE:
         turn_to(H, Box(H, first).shared)
         return advance(H, Box(H, first))
@@ -104,14 +102,6 @@ def box_of_state(H: Memory, row: List[Word]) -> Box:
     return box
 
 
-def box_after(H: Memory, box: Box, move: Move) -> Box:
-    """A new box, after an exit."""
-    take_exit(H, box, move)
-    after = Box(H, H.per_task.allocate(H.box_size))
-    copy_items(after.words, H.offer.words, H.box_size)
-    return after
-
-
 def examine(H: Memory, box: Box) -> Word:
     """Saturate a box, and list its exits. Returns all its flags."""
     turn_to(H, box.shared)
@@ -123,5 +113,5 @@ def rename_label(H: Memory, label: Label, order: Word) -> Label:
     """A renamed label."""
     begin_label(H, shared_image(H, label.shared, order) if label.shared else NULL)
     for message in label[1:]:
-        H.label.append(message_images(H, order)[message])
+        H.label.append(H.message_images[order][message])
     return kept_label(H)

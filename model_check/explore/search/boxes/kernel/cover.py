@@ -12,28 +12,24 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Items, copy_items
-from ionian.model_check.explore.search.storing.heap import Vector, Words
+from ionian.model_check.explore.search.storing.heap import Vector, Words, clear
 
 from .message_masks import cover_mask_of, fill_cover_mask
 from .records import Bits, Box, Column, Memory
 from .steps import renew
-from .values import (
-    add_bit,
-    has_bit,
-    is_subset,
-    local_image,
-    message_images,
-    orders_of,
-    rename_messages,
-    set_image,
-)
+from .values import add_bit, has_bit, is_subset, local_image, messages_in, orders_of, set_image
+
+
+def copy_of(H: Memory, box: Box) -> Box:
+    """A copy of a box, which lasts until the task ends."""
+    copy = Box(H, H.per_task.reserve(H.box_size))
+    copy_items(copy.words, box.words, H.box_size)
+    return copy
 
 
 def keep(H: Memory, offer: Box) -> Box:
     """Keep a copy of a box, and return it."""
-    number = H.task.boxes.count
-    box = Box(H, H.per_task.allocate(H.box_size))
-    copy_items(box.words, offer.words, H.box_size)
+    number, box = H.task.boxes.count, copy_of(H, offer)
     H.task.boxes.extend(1, 1)
     H.task.boxes.start[number] = box
     box.compared = number + 1
@@ -142,7 +138,7 @@ def any_covers(H: Memory, block: Word, boxes: Word, box: Box, order: Word, first
 
 def with_messages(H: Memory, bits: Word, lacks: Words, order: Word) -> Word:
     """Those of some boxes or blocks that lack none of the renamed messages in `H.unrelaxed`."""
-    images = message_images(H, order)
+    images = H.message_images[order]
     for message in H.unrelaxed:
         bits &= ~lacks[images[message]]
     return bits
@@ -164,7 +160,7 @@ def fresh_cover_mask(H: Memory, box: Box) -> Bits:
 
 def has_messages(H: Memory, kept: Box, messages: Bits, order: Word) -> bool:
     """Whether some renamed messages are in the cover mask of a box."""
-    cover_mask, images = fresh_cover_mask(H, kept), message_images(H, order)
+    cover_mask, images = fresh_cover_mask(H, kept), H.message_images[order]
     for j in range(H.width):
         for message in numbers_in(messages[j] if order != 0 else messages[j] & ~cover_mask[j], j):
             if not has_bit(cover_mask, images[message]):
@@ -185,6 +181,8 @@ def rename_box(H: Memory, box: Box, order: Word) -> None:
     """Make `H.turned` the renaming of a box, apart from its shared value."""
     copy_items(H.turned.words, box.words, Box.SIZE)
     H.turned.order = order
-    rename_messages(H, H.turned.messages, box.messages, order)
+    clear(H.turned.messages, H.capacity)
+    for message in messages_in(H, box.messages):
+        add_bit(H.turned.messages, H.message_images[order][message])
     for node in range(H.nodes):
         H.turned.sets[H.orders[order][node]] = set_image(H, box.sets[node], order)

@@ -46,7 +46,7 @@ def statuses_of_view(H: Memory, view: Local) -> Statuses:
         message = statuses.known
         statuses.known += 1
         copy_items(H.original, view, H.fixed)
-        tail = place_message(H, H.original, H.messages[message])
+        tail = place_message(H, H.original, 0, H.messages[message])
         answers = ask(H, Question.STATUS, H.original.address, tail, node_of(H, view))
         if answers < 0:
             add_bit(statuses.live, message)

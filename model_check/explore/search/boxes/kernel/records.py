@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from typing import Any, TypeVar
 
+from ionian.model_check.explore.native.compiling.kernel import Notes
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import (
     Items,
@@ -318,7 +319,7 @@ class Memory(Store):
     width: Word
     box_size: Word
     program: Word
-    notes: List[Word]
+    notes: Notes
     base: Words
     message_mask: Words
     shared_mask: Words
@@ -327,7 +328,10 @@ class Memory(Store):
     orders: List[Words]
     tests: List[Test]
     joints: List[Joint]
-    message_images: Words
+    message_images: List[Words]
+    """For each order: the renaming of each message."""
+    sent_by: List[Bits]
+    """For each node: the messages that it has ever sent."""
     has_shared_receipts: bool
     wide_step_flags: Word
     # As bits: kinds of messages, permits, and the joint steps that are left out.
@@ -381,8 +385,6 @@ class Memory(Store):
     counted: Bits = inline(_SHORT)
     given: Bits = inline(_SHORT)
     """Those of the counted messages that `row` has now."""
-    sent_by: Bits = inline(MAX_NODES * MAX_WORDS)
-    """For each node: the messages that it has ever sent."""
     offer: Box = inline(_SHORT)
     turned: Box = inline(_SHORT)
     part: Box = inline(_SHORT)

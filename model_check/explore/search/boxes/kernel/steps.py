@@ -15,18 +15,7 @@ from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, copy_items
 from ionian.model_check.explore.search.storing.heap import Failure, clear
 
-from .records import (
-    MAX_COUNTED,
-    MAX_WORDS,
-    Bits,
-    Label,
-    Local,
-    Memory,
-    Question,
-    Shared,
-    Step,
-    Steps,
-)
+from .records import MAX_COUNTED, Bits, Label, Local, Memory, Question, Shared, Step, Steps
 from .values import (
     add_bit,
     ask,
@@ -100,7 +89,7 @@ def try_message(H: Memory, local: Local, is_shared: Word, steps: Steps, message:
     begin_row(H, local, is_shared)
     node, tail, group = node_of(H, local), 0, min(message, first_message(H))
     if group == first_message(H):
-        tail = place_message(H, H.row, H.messages[message])
+        tail = place_message(H, H.row, 0, H.messages[message])
     flags = ask(H, Question.STEPS, 2 * group + is_shared, node, tail)
     add_steps(H, steps, node, is_shared, message, flags)
 
@@ -131,7 +120,7 @@ def label_of(H: Memory, k: Word, node: Word, is_shared: Word, received: Word) ->
             message = message_of(H, word)
             if not has_bit(H.given, message):
                 H.label.append(message)
-                add_bit(H.sent_by[MAX_WORDS * node :], message)
+                add_bit(H.sent_by[node], message)
     return end_label(H)
 
 

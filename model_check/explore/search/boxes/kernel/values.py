@@ -101,24 +101,20 @@ def place_local(H: Memory, row: Words, local: Local) -> None:
     place(H, row, local, H.node_masks[node_of(H, local)])
 
 
-def place_message(H: Memory, row: Words, word: Word) -> Word:
-    """Put a message into a row that has none. Returns the length of the tail."""
+def place_message(H: Memory, row: Words, tail: Word, word: Word) -> Word:
+    """Put a message into a row whose tail has some length. Returns the new length."""
     if word < 0:
         add_bit(row, ~word)
-        return 0
-    row[H.fixed] = word
-    return 1
+    else:
+        tail, _ = tail_insert(array_of(row, MAX_ITEMS), H.fixed, tail, word, Hash(0))
+    return tail
 
 
 def place_all(H: Memory, row: Words, messages: Bits) -> Word:
     """Put a set of messages into a row that has none. Returns the length of the tail."""
     tail = 0
     for message in messages_in(H, messages):
-        word = H.messages[message]
-        if word < 0:
-            add_bit(row, ~word)
-        else:
-            tail, _ = tail_insert(array_of(row, MAX_ITEMS), H.fixed, tail, word, Hash(0))
+        tail = place_message(H, row, tail, H.messages[message])
     return tail
 
 
@@ -152,8 +148,7 @@ def list_words(H: Memory, row: Words, size: Word) -> List[Word]:
 
 def single_row(H: Memory, word: Word) -> Word:
     """Make `H.single` a row of zeros with one message. Returns the length of the tail."""
-    clear(H.single, H.fixed)
-    return place_message(H, H.single, word)
+    return place_message(H, clear(H.single, H.fixed), 0, word)
 
 
 def word_image(H: Memory, word: Word, order: Word) -> Word:
@@ -176,7 +171,7 @@ def message_of(H: Memory, word: Word) -> Word:
         note_if_relaxed(H, message)
         for order in range(H.orders.count):
             image = word_image(H, H.messages[message], order)
-            message_images(H, order)[message] = H.numbers.cell_of(image, 0, 0).value
+            H.message_images[order][message] = H.numbers.cell_of(image, 0, 0).value
     return number.value
 
 
@@ -204,22 +199,6 @@ def note_if_relaxed(H: Memory, message: Word) -> None:
         add_bit(H.relaxed, message)
     if H.counted_kinds >> kind & 1:
         add_bit(H.counted, message)
-
-
-def message_images(H: Memory, order: Word) -> Words:
-    """The renaming of each message."""
-    return H.message_images[64 * H.capacity * order :]
-
-
-def rename_messages(H: Memory, target: Bits, messages: Bits, order: Word) -> None:
-    """Write the renaming of a set of messages."""
-    if order == 0:
-        copy_items(target, messages, H.capacity)
-        return
-    clear(target, H.capacity)
-    images = message_images(H, order)
-    for message in messages_in(H, messages):
-        add_bit(target, images[message])
 
 
 def begin_label(H: Memory, shared: Shared) -> None:

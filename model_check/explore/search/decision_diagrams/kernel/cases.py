@@ -18,7 +18,6 @@ from .records import (
     FULL,
     MAX_CHOICES,
     MAX_QUESTIONS,
-    MAX_WORDS,
     Diagram,
     Effect,
     Memo,
@@ -41,7 +40,7 @@ def with_bit(H: Memory, view: Word, word: Word, shift: Word) -> Diagram:
     if result != UNKNOWN:
         return result
     level = 0
-    while H.owned[level * MAX_WORDS + word] >> shift & 1 == 0:
+    while H.by_level[level].owned[word] >> shift & 1 == 0:
         level += 1
     children = borrow(H, H.sizes[level])
     for i in range(H.sizes[level]):

@@ -9,8 +9,8 @@ from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List
 from ionian.model_check.explore.search.storing.heap import Words, clear
 
-from .heap import FIRST_SLOTS, UNKNOWN, borrow, forget, key_of, recall, remember, spend
-from .records import EMPTY, FULL, MAX_LOCALS, Diagram, Memo, Memory, Partition, Vertex
+from .heap import FIRST_SLOTS, UNKNOWN, forget, key_of, recall, remember, spend
+from .records import EMPTY, FULL, Diagram, Memo, Memory, Partition, Vertex
 from .set_operations import aligned, child_at, children_of, is_flat, local_at, width_of
 
 _FAR = 1 << 40
@@ -64,7 +64,7 @@ def count_below(H: Memory, vertices: List[Vertex]) -> None:
         x.below, x.above = reduced(H, total), x.address == H.new
 
 
-def count_shares(H: Memory, vertices: List[Vertex], shares: Words) -> None:
+def count_shares(H: Memory, vertices: List[Vertex]) -> None:
     """Count the states that have each local state. This answers all flat guards at once."""
     for at in range(vertices.count - 1, -1, -1):
         if H.failure != 0:
@@ -76,7 +76,7 @@ def count_shares(H: Memory, vertices: List[Vertex], shares: Words) -> None:
             each[i] = reduced(H, above * below(H, child))
             if child > FULL:
                 Vertex(H, child).above += reduced(H, above * sizes[i])
-        own, classes = shares[x.level * MAX_LOCALS :], x.partition
+        own, classes = H.by_level[x.level].shares, x.partition
         for i in range(H.sizes[x.level]):
             own[i] += each[classes[i]]
 
@@ -96,14 +96,14 @@ def count_common(H: Memory, x: Diagram, guard: Diagram) -> Word:
     return remember(H, key_of(Memo.COMMON, x, guard), reduced(H, total))
 
 
-def count_within(H: Memory, guard: Diagram, shares: Words) -> Word:
+def count_within(H: Memory, guard: Diagram) -> Word:
     """The number of new states that pass a guard."""
     if guard == FULL:
         return below(H, H.new)
     if not is_flat(H, guard):
         return count_common(H, H.new, guard)
     top, total = Vertex(H, guard), 0
-    own = shares[top.level * MAX_LOCALS :]
+    own = H.by_level[top.level].shares
     for i in range(H.sizes[top.level]):
         total += child_at(top, i) * reduced(H, own[i])
     return reduced(H, total)
@@ -116,13 +116,11 @@ def answer(H: Memory, modulus: Word) -> Word:
         forget(H, FIRST_SLOTS)
     vertices = vertices_of(H, H.new)
     count_below(H, vertices)
-    shares = borrow(H, H.levels * MAX_LOCALS)
     for level in range(H.levels):
-        clear(shares[level * MAX_LOCALS :], H.sizes[level])
-    count_shares(H, vertices, shares)
+        clear(H.by_level[level].shares, H.sizes[level])
+    count_shares(H, vertices)
     for question in H.questions[: H.question_count]:
-        question.answer = count_within(H, question.guard, shares)
-    H.top = shares
+        question.answer = count_within(H, question.guard)
     return below(H, H.new)
 
 

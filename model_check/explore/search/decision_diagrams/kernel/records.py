@@ -156,6 +156,16 @@ class PackedSet(Record):
     shared: Words = inline()
 
 
+class Level(Record):
+    """What belongs to one node. After the last node, the shared value has `owned` too."""
+
+    owned: Words = inline(MAX_WORDS)
+    """A row with its bits."""
+    locals: Items[Local] = inline(MAX_LOCALS)
+    shares: Words = inline(MAX_LOCALS)
+    """For each local state, the number of new states that have it."""
+
+
 class Slot(Record):
     """A place in the cache of operations. It is free while its key is 0."""
 
@@ -204,9 +214,7 @@ class Memory(Store):
     """Two rows: the bits that all states of the task have, then those that some may have."""
     draft: Words = inline(1 << 16)
     """The same two rows during a step, and room for the members that it collects."""
-    owned: Words = inline((MAX_LEVELS + 1) * MAX_WORDS)
-    """For each level, a row with the bits that belong to it. The last row is that of the shared."""
-    locals: Items[Local] = inline(MAX_LEVELS * MAX_LOCALS)
+    by_level: Packed[Level] = inline(Level.SIZE * (MAX_LEVELS + 1))
     classes: Words = inline(4 * MAX_LOCALS)
     questions: Packed[Question] = inline(Question.SIZE * MAX_QUESTIONS)
     trails: Packed[Trail] = inline(Trail.SIZE * _MAX_INDENTATION)

@@ -38,7 +38,7 @@ def pack(H: Memory, states: Diagram, view: Words) -> PackedSet:
     write_after(H, view, H.levels, H.view, packed_set.shared)
     for level in range(H.levels):
         packed_set.levels[level] = offset
-        heights_in(H, packed_set, level).count = H.sizes[level]
+        heights_in(packed_set, level).count = H.sizes[level]
         offset += 1 + H.sizes[level] * (1 + H.width)
     for x in vertices:
         write_vertex(H, packed_set, x)
@@ -60,18 +60,18 @@ def place_vertices(H: Memory, vertices: List[Vertex], size: Word) -> Word:
     return size
 
 
-def heights_in(H: Memory, packed_set: PackedSet, level: Word) -> List[Word]:
+def heights_in(packed_set: PackedSet, level: Word) -> List[Word]:
     """The heights of a level. The rows follow them."""
-    return List[Word](H, packed_set.address + packed_set.levels[level] + List.HEADER)
+    return List[Word](packed_set, packed_set.address + packed_set.levels[level] + List.HEADER)
 
 
 def write_vertex(H: Memory, packed_set: PackedSet, x: Vertex) -> None:
     """Copy a vertex. The first with its partition copies that too, and marks what occurs."""
-    copy, classes = Branch(H, packed_set.address + x.below), Words(H, packed_set.address + x.above)
+    copy, classes = Branch(H, packed_set.address + x.below), packed_set.words[x.above :]
     copy.level, copy.partition = x.level, x.above
     for i in range(width_of(x)):
         copy.children[i] = Diagram(below(H, x.children[i]))
-    marks = heights_in(H, packed_set, x.level)
+    marks = heights_in(packed_set, x.level)
     if x.above + marks.count == x.below:
         copy_items(classes, x.partition, marks.count)
         for i in range(marks.count):
@@ -85,7 +85,7 @@ def write_locals(H: Memory, packed_set: PackedSet, view: Words) -> None:
     if not is_shared and count_bits(changed) > 1:
         H.is_uneven = True
     for level in range(H.levels):
-        heights = heights_in(H, packed_set, level)
+        heights = heights_in(packed_set, level)
         for i in range(heights.count):
             if heights[i] == 0:
                 heights[i] = UNUSED
@@ -98,7 +98,7 @@ def write_locals(H: Memory, packed_set: PackedSet, view: Words) -> None:
 def admit(H: Memory, packed_set: PackedSet) -> None:
     """Number the local states of a packed set. The numbers replace their heights."""
     for level in range(H.levels):
-        heights = heights_in(H, packed_set, level)
+        heights = heights_in(packed_set, level)
         for i in range(heights.count):
             if heights[i] != UNUSED:
                 heights[i] = number_of(H, level, heights[heights.count + i * H.width :], heights[i])
@@ -109,8 +109,8 @@ def unpack(H: Memory, packed_set: PackedSet, offset: Word) -> Diagram:
     if H.failure != 0:
         return EMPTY
     x = Branch(H, packed_set.address + offset)
-    level, classes = x.level, Words(H, packed_set.address + x.partition)
-    numbers = heights_in(H, packed_set, level)
+    level, classes = x.level, packed_set.words[x.partition :]
+    numbers = heights_in(packed_set, level)
     children = clear(borrow(H, H.sizes[level]), H.sizes[level])
     for i in range(numbers.count):
         child = x.children[classes[i]]

@@ -13,26 +13,14 @@ from ionian.model_check.explore.native.records import NULL, Items, copy_items
 from ionian.model_check.explore.search.storing.heap import Words
 
 from .heap import UNKNOWN, borrow, classify, key_of, recall, remember, spend
-from .records import (
-    EMPTY,
-    FULL,
-    MAX_LOCALS,
-    Branch,
-    Diagram,
-    Local,
-    Memo,
-    Memory,
-    Partition,
-    Product,
-    Vertex,
-)
+from .records import EMPTY, FULL, Branch, Diagram, Local, Memo, Memory, Partition, Product, Vertex
 
 _HEADER = Vertex.SIZE - Branch.SIZE
 
 
 def local_at(H: Memory, level: Word, number: Word) -> Local:
     """The record of a local state."""
-    return H.locals[level * MAX_LOCALS + number]
+    return H.by_level[level].locals[number]
 
 
 def width_of(x: Vertex) -> Word:

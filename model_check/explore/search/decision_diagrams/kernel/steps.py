@@ -38,7 +38,7 @@ def number_of(H: Memory, level: Word, row: Words, height: Word) -> Word:
     local = H.local_states.intern(H.key, H.width + 1, Local.HEADER)
     if local.number == 0:
         local.number, local.height = size, height
-        known = H.locals[level * MAX_LOCALS :]
+        known = H.by_level[level].locals
         known[size] = local
         known[0] = known[1]  # so that number 0 adds no case to an evaluation
         H.sizes[level] = size + 1
@@ -52,7 +52,7 @@ def new_epoch(H: Memory) -> None:
     width, possible = H.width, H.view[H.width :]
     copy_items(possible, H.view, width)
     for level in range(H.levels):
-        for local in H.locals[level * MAX_LOCALS :][: H.sizes[level]]:
+        for local in H.by_level[level].locals[: H.sizes[level]]:
             for i in range(width):
                 possible[i] |= local[i]
     H.epoch, H.effects, H.question_count = H.new_stamp(), NULL, 0
@@ -62,7 +62,7 @@ def changed_levels(H: Memory, view: Words) -> Word:
     """A bit for each level that an effect may change, and above them one for the shared value."""
     levels = 0
     for level in range(H.levels + 1):
-        levels |= int(touches(H, view, array_of(H.owned[level * MAX_WORDS :], MAX_WORDS))) << level
+        levels |= int(touches(H, view, array_of(H.by_level[level].owned, MAX_WORDS))) << level
     return levels
 
 
@@ -76,7 +76,7 @@ def is_silent(H: Memory, effect: Effect) -> bool:
 
 def write_after(H: Memory, view: Words, level: Word, row: Words, target: Words) -> bool:
     """Write a level's row after an effect. Returns whether it has changed."""
-    width, owned, difference = H.width, H.owned[level * MAX_WORDS :], 0
+    width, owned, difference = H.width, H.by_level[level].owned, 0
     for i in range(width):
         target[i] = (row[i] & view[width + i] | view[i]) & owned[i]
         difference |= target[i] ^ row[i]
@@ -169,7 +169,7 @@ def leads_to(H: Memory, effect: Effect, level: Word, row: Words, goal: Words) ->
     after, difference = H.top, 0
     write_after(H, effect, level, row, after)
     for i in range(H.width):
-        difference |= after[i] ^ goal[i] & H.owned[level * MAX_WORDS + i]
+        difference |= after[i] ^ goal[i] & H.by_level[level].owned[i]
     return difference == 0
 
 
