@@ -115,7 +115,7 @@ class InductionResult(EngineResult):
             name: {"verdict": verdict, "seconds": seconds}
             for name, (verdict, seconds) in self.goals.items()
         }
-        found = {
+        details = {
             "counterexample_to_induction": self.counterexample,
             "violation": self.violation,
             "bounded": dict.fromkeys(self.bounded, self.slots),
@@ -130,7 +130,7 @@ class InductionResult(EngineResult):
             "objection",
             engine="induction",
             goals=goals,
-            **found,
+            **details,
         )
 
 
@@ -185,11 +185,11 @@ def induct(
         return attempt.result
 
     def run() -> InductionResult:
-        found = despite_history(protocol, protocol.ir.safety_properties, attempted)
-        if found.violation is not None:
-            whole = replace(found.violation, origin=found.origin, trace=found.trace)
-            found.violation = whole if found.trace else None
-        return found
+        result = despite_history(protocol, protocol.ir.safety_properties, attempted)
+        if result.violation is not None:
+            whole = replace(result.violation, origin=result.origin, trace=result.trace)
+            result.violation = whole if result.trace else None
+        return result
 
     nothing = InductionResult(origin=Origin.of(protocol), k=k, slots=slots, bounded=())
     return within(timeout, run, nothing)
@@ -254,11 +254,11 @@ class _Attempt:
             if answer.verdict == "sat" and first is None:
                 first = name, self.unrolling.smaller(self.solver, failing, answer)
         if first is not None:
-            found = self.unrolling.counterexample(*first)
-            reachable, searched = self._reachable(found.states[0])
-            self.result.counterexample = replace(found, reachable=reachable, searched=searched)
-            if reachable == "reachable" and found.explanation is not None:
-                self._violated(bmc_as_a_part(self.protocol, 1 << 10, (found.goal,), self.left))
+            cti = self.unrolling.counterexample(*first)
+            reachable, searched = self._reachable(cti.states[0])
+            self.result.counterexample = replace(cti, reachable=reachable, searched=searched)
+            if reachable == "reachable" and cti.explanation is not None:
+                self._violated(bmc_as_a_part(self.protocol, 1 << 10, (cti.goal,), self.left))
         elif names and not self.result.stopped and not self.result.untested:
             self._confirm(names)
 

@@ -94,15 +94,15 @@ def is_offered(binder: ir.Binder, *, after: bool = False) -> ir.Expr:
 
 def renamed_parameters(action: ir.Action, names: Mapping[str, str]) -> tuple[ir.Binder, ...]:
     """Some parameters of an action under new names, in the order of `names`."""
-    binders, found = {binder.name: binder for binder in action.parameters}, []
+    binders, renamed = {binder.name: binder for binder in action.parameters}, []
     for old, new in names.items():
         binder = replace(binders[old], name=new)
         match binder.domain:
             case ir.SetDomain(set=ir.Read() as sent):
                 keys = [replace(k, name=names[k.name]) for k in sent.keys if isinstance(k, ir.Name)]
                 binder = replace(binder, domain=ir.SetDomain(replace(sent, keys=tuple(keys))))
-        found.append(binder)
-    return tuple(found)
+        renamed.append(binder)
+    return tuple(renamed)
 
 
 def variables_in(nodes: Iterable[object]) -> frozenset[str]:

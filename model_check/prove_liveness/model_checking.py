@@ -258,8 +258,8 @@ class _Runs:
         steps = tuple((edge.step, states[edge.target]) for edge in edges)
         initial, name = states[edges[0].source if edges else entry], self.instance.theorem.name
         trace = Trace(Origin.of(self.graph.protocol), initial, steps, name, len(before) + len(path))
-        if found := self.instance.refutation(trace, len(before)):
-            return found
+        if lasso := self.instance.refutation(trace, len(before)):
+            return lasso
         raise EngineError(f"internal error: a lasso does not refute `{name}`; please report it")
 
     def _loop(self, entry: int, component: set[int]) -> list[Edge]:

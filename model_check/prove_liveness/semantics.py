@@ -89,8 +89,8 @@ class Instance:
     def _sides(self, state: State) -> tuple[bool, bool]:
         activate(self.protocol.context)
         with guarded(self.protocol, f"theorem `{self.theorem.name}`", state):
-            found = getattr(self.protocol.frame(state), self.theorem.name)(*self.given.values())
-        start, goal = (True, found) if self.theorem.stated.premise is None else found
+            result = getattr(self.protocol.frame(state), self.theorem.name)(*self.given.values())
+        start, goal = (True, result) if self.theorem.stated.premise is None else result
         return bool(start), bool(goal)
 
     def starts(self, state: State, is_initial: bool) -> bool:

@@ -113,18 +113,18 @@ def comment_above(file: str, line: int) -> list[str]:
     So a guard keeps its comment when a formatter spreads it over several lines. The comment's
     lines come without their `#`.
     """
-    if found := _comment_directly_above(file, line):
-        return found
+    if comment := _comment_directly_above(file, line):
+        return comment
     statement = statement_at(file, line)
     return _comment_directly_above(file, statement.lineno) if statement else []
 
 
 def _comment_directly_above(file: str, line: int) -> list[str]:
-    found: list[str] = []
+    lines: list[str] = []
     while line > 1 and (text := linecache.getline(file, line - 1).strip()).startswith("#"):
-        found.append(text.lstrip("#").strip())
+        lines.append(text.lstrip("#").strip())
         line -= 1
-    return found[::-1]
+    return lines[::-1]
 
 
 class Source:
@@ -221,20 +221,20 @@ class ClassText:
 
     def place_of(self, name: str) -> Place:
         """The last line that sets a member, in the class or below it; else the class's line."""
-        found: ast.AST = self.tree
+        last: ast.AST = self.tree
         for item in self.tree.body:
             match item:
                 case ast.FunctionDef(name=own) | ast.Assign(targets=[ast.Name(id=own)]) if (
                     own == name
                 ):
-                    found = item
+                    last = item
         for node in top_level(self.module):
             if (
                 isinstance(node, ast.Assign)
                 and ast.unparse(node.targets[0]) == f"{self.tree.name}.{name}"
             ):
-                found = node
-        return self.source.place(found)
+                last = node
+        return self.source.place(last)
 
 
 def class_text(cls: type) -> ClassText:

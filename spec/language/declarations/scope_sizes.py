@@ -8,11 +8,7 @@ from typing import TYPE_CHECKING
 from ionian.spec.language import ir as tree
 from ionian.spec.language.declarations.quorum_kinds import majorities, of_size, quorum_sizes
 from ionian.spec.language.declarations.tables import missing_key
-from ionian.spec.language.errors import (
-    ScopeError,
-    did_you_mean,
-    short_path,
-)
+from ionian.spec.language.errors import ScopeError, did_you_mean, short_path
 from ionian.spec.language.types import SortType
 from ionian.spec.language.values.context import Scope
 
@@ -28,8 +24,9 @@ def check_tables(protocol: tree.ProtocolIR, scope: Scope) -> None:
         sorts = [key for key in table.keys if isinstance(key, SortType)]
         if all(sort.cls in sizes for sort in sorts) and (key := missing_key(table, sizes)):
             given = dict.fromkeys(f"{sort_option(sort.name)}={sizes[sort.cls]}" for sort in sorts)
-            found = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
-            raise ScopeError(f"{found}; add one, or choose a smaller scope than {', '.join(given)}")
+            problem = f"{short_path(str(table.place))}: {table.name} has no entry for {key}"
+            instead = f"add one, or choose a smaller scope than {', '.join(given)}"
+            raise ScopeError(f"{problem}; {instead}")
 
 
 def kind_names(protocol: tree.ProtocolIR) -> dict[str, tree.QuorumKind]:
@@ -51,8 +48,8 @@ def add_quorum_kinds(protocol: Protocol) -> None:
         if kind.is_default:
             systems[kind.sort.cls] = systems[kind.cls]
             if sort_option(kind.sort.name) in protocol.quorum_systems:
-                found = f"the quorums of {kind.sort} are those of {kind.name}"
-                raise ScopeError(f"quorums: {found}; give `{name}` a size instead")
+                problem = f"the quorums of {kind.sort} are those of {kind.name}"
+                raise ScopeError(f"quorums: {problem}; give `{name}` a size instead")
 
 
 def check_quorum_sorts(protocol: Protocol) -> None:

@@ -65,8 +65,8 @@ class Capping:
             return node
         large = [p for p in ir.children(node) if isinstance(p, ir.Expr) and self.exceeds(p)]
         if large and not isinstance(node, _PASSING) and not kept_parts(node):
-            if (found := self._consumer(node)) is not None:
-                return found
+            if (exact := self._consumer(node)) is not None:
+                return exact
             for part in large:
                 self._exactly(part)
         return with_parts(node, self.value)
@@ -116,16 +116,16 @@ class Capping:
 
     def key(self, e: ir.Expr) -> ir.Expr:
         """A key of a map or a position, which is undefined beyond the scope."""
-        found: ir.Expr = self.value(e)
+        key: ir.Expr = self.value(e)
         if not self.exceeds(e) or self.sums is Sums.EXACT:
-            return found
-        return defined_if(self.fits(e), found, e.place)
+            return key
+        return defined_if(self.fits(e), key, e.place)
 
     def _exactly(self, e: ir.Expr) -> ir.Expr:
         """A value that is not capped, because its sorts get headroom."""
         self.roomy = dict.fromkeys(self.exceeds(e), e.place) | self.roomy
-        found: ir.Expr = self.value(e)
-        return found
+        value: ir.Expr = self.value(e)
+        return value
 
     def fits(self, e: ir.Expr) -> ir.Expr:
         """The condition that a value is within the scope."""
@@ -239,5 +239,5 @@ def capped(condition: ir.Expr, *parameters: ir.Binder) -> ir.Expr:
     if not ir.may_leave_scope(condition):
         return condition
     flow = Flow(for_all(parameters, condition), frozenset())
-    found: ir.Expr = Capping(flow, Sums.COUNTED).value(flow.inlined(condition))
-    return found
+    result: ir.Expr = Capping(flow, Sums.COUNTED).value(flow.inlined(condition))
+    return result

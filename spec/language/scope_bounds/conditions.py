@@ -110,14 +110,14 @@ def in_numbers(fits: ir.Fits) -> ir.Expr:
     one, sort = ir.Const(type=INT, value=1), fits.of.type
     match fits.of:
         case ir.Neighbour(of=before, by=1) | ir.Append(sequence=before):
-            found = plus(number(before), one)
+            needed = plus(number(before), one)
         case ir.Shift(of=before, operator=sign, by=by):
-            found = plus(number(before), by, sign)
+            needed = plus(number(before), by, sign)
         case ir.Concat(left=left, right=right):
-            found = plus(number(left), number(right))
+            needed = plus(number(left), number(right))
         case _:
-            found = number(fits.of)
+            needed = number(fits.of)
     if isinstance(sort, SeqType | WindowType):
         # The position after the last entry belongs to the sort, too.
-        found, sort = plus(found, one), sort.index
-    return ir.Compare(type=BOOL, operator="<", left=found, right=ir.SortSize(type=INT, of=sort))
+        needed, sort = plus(needed, one), sort.index
+    return ir.Compare(type=BOOL, operator="<", left=needed, right=ir.SortSize(type=INT, of=sort))

@@ -90,26 +90,26 @@ class _Excess:
             case ir.Name():
                 return self._names.get(node.name, 0)
             case ir.Let(value=source) | ir.LetIn(value=source) | ir.Binder(domain=source):
-                self._names[node.name] = found = self.of(source)
+                self._names[node.name] = excess = self.of(source)
                 rest = [self.of(part) for part in ir.children(node)[1:]]
-                return rest[0] if isinstance(node, ir.LetIn) else found
+                return rest[0] if isinstance(node, ir.LetIn) else excess
             case ir.Call() if node.type == INT:
                 return self.of(self.flow.inliner.call(node))
         parts = sorted(ir.children(node), key=lambda part: not isinstance(part, ir.Binder))
         bounds = {id(part): self.of(part) for part in parts}
-        found = max(bounds.values(), default=0)
+        excess = max(bounds.values(), default=0)
         if isinstance(node, ir.Store | ir.Insert):
             held = self._variables.get(node.variable, 0)
             self._variables[node.variable] = max(held, bounds[id(given(node))])
         if not isinstance(node, ir.Expr):
-            return found
+            return excess
         if node.type == INT:
             return self._number(node, [bounds[id(part)] for part in parts])
         if not self.flow.exceeds(node):
             return 0
         if ir.is_sum(node):
             return self._sum(node, [bounds[id(part)] for part in parts])
-        return self._variables.get(node.variable, 0) if isinstance(node, ir.Read) else found
+        return self._variables.get(node.variable, 0) if isinstance(node, ir.Read) else excess
 
     def _sum(self, e: ir.Expr, parts: list[int]) -> int:
         cls = sort_of_sum(e).cls
