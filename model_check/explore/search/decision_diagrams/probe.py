@@ -16,7 +16,7 @@ import numpy as np
 from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.search.audit.reference import Reference
 from ionian.model_check.explore.search.audit.sample import SEED
-from ionian.model_check.explore.search.decision_diagrams.kernel.records import FULL, Vertex
+from ionian.model_check.explore.search.decision_diagrams.kernel.records import FULL, Local, Vertex
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import child_at
 from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
@@ -95,6 +95,7 @@ def _steps_of(holder: States, row: list[int], heap: Heap) -> Steps:
 
 def _number_of(heap: Heap, level: int, row: list[int]) -> int:
     """The number of a node's local state."""
-    key = np.array([*np.array(heap.split.owned[level], np.int64) & row, level])
-    known = heap.memory.by_level[level].locals[1 : heap.memory.sizes[level]]
-    return next(int(local.number) for local in known if (as_array(local, len(key)) == key).all())
+    memory, count = heap.memory, len(row) + 1
+    as_array(memory.key, count)[:] = [*np.array(heap.split.owned[level], np.int64) & row, level]
+    with np.errstate(over="ignore"):  # hashes wrap around
+        return int(memory.local_states.intern(memory.key, count, Local.HEADER).number)

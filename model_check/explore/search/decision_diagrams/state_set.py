@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 import numpy as np
 
@@ -21,7 +21,7 @@ from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.heap import as_array
 from ionian.model_check.explore.search.storing.table import Words
 
-_, _SIZE, _ROOT, _, _LEVELS, _SHARED = (field.offset for field in PackedSet.LAYOUT.values())
+_, _SIZE, _ROOT, _, _LEVELS, _SHARED = (each.offset for each in PackedSet.LAYOUT.values())
 
 
 @dataclass(frozen=True, eq=False, slots=True)
@@ -30,6 +30,7 @@ class States:
 
     split: Split
     words: Words
+    _known_edges: dict[int, tuple[Words, Words]] = field(default_factory=dict)
 
     @classmethod
     def single(cls, split: Split, row: Sequence[int]) -> States:
@@ -79,9 +80,12 @@ class States:
 
     def _edges(self, vertex: int) -> tuple[Words, Words]:
         """The row and the child for each local state of a vertex's level."""
+        if vertex in self._known_edges:  # the audit asks for the same few again and again
+            return self._known_edges[vertex]
         packed, width = self._packed, self.split.layout.fixed_words
         branch = Branch(packed, vertex)
         heights = heights_in(packed, branch.level)
         rows = as_array(heights[heights.count :], heights.count * width).reshape(-1, width)
         classes = as_array(packed.words[branch.partition :], heights.count)
-        return rows, as_array(branch.children, classes.max() + 1)[classes]
+        children = as_array(branch.children, classes.max() + 1)[classes]
+        return self._known_edges.setdefault(vertex, (rows, children))

@@ -131,8 +131,9 @@ class Heap:
         if self.obey(Command.ARRIVE, earlier is not None, orders.saturates) == EMPTY:
             return False
         self.obey(Command.MEASURE, FULL)
+        is_wanted, nearest = self.notes.tables, self.memory.nearest
         for topic, depth in orders.wanted.items():
-            self.notes.tables[topic] = self.memory.nearest < depth
+            is_wanted[topic] = nearest < depth
         self._evaluate(THE_REST)
         return True
 
@@ -215,7 +216,7 @@ class Heap:
 
     def _counts(self) -> list[int]:
         """The number of new states, then the answer to each query."""
-        bound = math.prod(map(int, self.memory.sizes[: self.split.levels]))
+        bound = math.prod(as_array(self.memory.sizes, self.split.levels).tolist())
         if bound < UNLIMITED:
             return self._remainders(0)
         # The Chinese remainder theorem, one prime after the other.
