@@ -99,6 +99,7 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_SEARCH}.breadth_first.buffers": {
         "Buffers": "found_print=fingerprints found_hash=fingerprints"
     },
+    f"{_SEARCH}.breadth_first.explorer": {"Explorer": "workers=worker_count"},
     f"{_SEARCH}.breadth_first.on_disk": {"Resumable": "first_prints=first_fingerprints"},
     f"{_SEARCH}.covering.comparison": {"Comparison": "shadows=cover_masks"},
     f"{_SEARCH}.covering.message_masks": {"CoverMasks": "shadow=cover_mask"},

@@ -309,6 +309,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.breadth_first.explorer": {
         "model_check.explore.native": "explore explore_for source"
     },
+    "model_check.explore.search.breadth_first.probe": {"": "Searched=Probe"},
     "model_check.explore.search.covering.frontier": {"": "Waiting=Frontier"},
     "model_check.explore.search.covering.loops": {
         "model_check.explore.native.compiling.kernel": "IDLE SENDING",
@@ -378,6 +379,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
     "model_check.explore.search.storing.saved": {"model_check.explore.common.saved_options": "*"},
     "model_check.explore.search.storing.table": {"": "Prints=Hashes"},
     "model_check.explore.search.storing.visited": {"": "SIEVE_BYTES=BLOOM_BYTES"},
+    "model_check.explore.search.walks.corpus_kernel": {
+        "model_check.explore.native.compiling.kernel": "steps_of=successors"
+    },
     "model_check.histories.needed_updates": {"": "Needs=NeededUpdates"},
     "model_check.infer_lemmas.candidates.filtering": {
         "": "Sifting=Filtered sift=filter_candidates"

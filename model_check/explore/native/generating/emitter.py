@@ -7,11 +7,11 @@ be undefined.
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
 from ionian.model_check.explore.common.cost import is_costly
-from ionian.model_check.explore.native.generating.layout import Layout
+from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.spec.language import ir
 from ionian.spec.language.types import Type
 
@@ -28,6 +28,10 @@ class Row:
     array: str
     offset: str
     tail: str
+
+    def word(self, index: int | str) -> str:
+        """Source of a word of the row."""
+        return f"{self.array}[{self.offset} + {index}]"
 
 
 class Writer:
@@ -80,6 +84,15 @@ class Writer:
                     self.line("leaves = False")
                 self.line("break" if self.loops else "continue")
         self.leaves = self.leaves or before
+
+    @contextmanager
+    def over_keys(self, slot: Slot) -> Iterator[list[str]]:
+        """Loops over all entries of a variable. Gives the names of their keys."""
+        keys = [f"k{i}" for i in range(len(slot.variable.keys))]
+        with ExitStack() as loops:
+            for key, sort in zip(keys, slot.variable.keys, strict=True):
+                loops.enter_context(self.block(f"for {key} in range({self.layout.size(sort)}):"))
+            yield keys
 
     def leave(self) -> None:
         """End the action, which has failed here.

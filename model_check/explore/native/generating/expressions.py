@@ -69,11 +69,8 @@ class Translator(Values):
                 type=BOOL, operator="any", binders=e.binders, body=negation(e.body), place=e.place
             )
             return f"(not {self._Quantifier(negated)})"
-        tests = (
-            by_field(e.binders[0], e.body)
-            if len(e.binders) == 1 and self._in_masks(e.binders[0].domain)
-            else None
-        )
+        is_simple = len(e.binders) == 1 and self._in_masks(e.binders[0].domain)
+        tests = by_field(e.binders[0], e.body) if is_simple else None
         # The tables have no row for an element beyond the scope.
         if tests and not any(beyond_scope(self.layout, wanted) for _, wanted in tests.given):
             return self._any_by_field(tests)
@@ -110,39 +107,25 @@ class Translator(Values):
             picks.append((self._field_masks(binder.type, name, words), rank))
         masks = []
         for word in range(words):
-            source = (
-                f"{row.array}[{row.offset} + {slot.word + word}]"
-                if slot.form == "bits"
-                else self.value(binder.domain.set)
-            )
-            masks.append(
-                " & ".join(
-                    [source, *(f"{table}[{rank} * {words} + {word}]" for table, rank in picks)]
-                )
-            )
+            is_large = slot.form == "bits"
+            source = row.word(slot.word + word) if is_large else self.value(binder.domain.set)
+            selected = (f"{table}[{rank} * {words} + {word}]" for table, rank in picks)
+            masks.append(" & ".join([source, *selected]))
         if not tests.rest:
             return "(" + " or ".join(f"({mask}) != 0" for mask in masks) + ")"
         return self._any_of_masks(binder, masks, tests.rest)
 
     def _any_of_masks(self, binder: ir.Binder, masks: list[str], rest: tuple[ir.Expr, ...]) -> str:
         """Whether a member in the masks passes the remaining tests."""
-        found = self.writer.local("False", "b")
-        local = self.writer.fresh(f"{binder.name}_")
-        self.names[binder.name] = local
+        passes = self.writer.local("False", "b")
+        local = self.names[binder.name] = self.writer.fresh(f"{binder.name}_")
+        test = ir.Junction(type=BOOL, operator="and", operands=rest) if rest[1:] else rest[0]
         for word, source in enumerate(masks):
-            mask = self.writer.fresh("mask")
-            self.writer.line(
-                f"{mask} = 0 if {found} else {source}" if word else f"{mask} = {source}"
-            )
+            mask = self.writer.local(f"0 if {passes} else {source}" if word else source, "mask")
             with self.writer.loop(f"while {mask} != 0:"):
                 self._next_member(binder.type, local, mask, word * WORD_BITS)
-                test = (
-                    ir.Junction(type=BOOL, operator="and", operands=rest)
-                    if len(rest) > 1
-                    else rest[0]
-                )
-                self.writer.when(self.value(test), f"{found} = True", "break")
-        return found
+                self.writer.when(self.value(test), f"{passes} = True", "break")
+        return passes
 
     def _next_member(self, of: Type, local: str, mask: str, offset: int | str) -> None:
         """Remove the lowest member from a mask, and assign it to a local."""
@@ -159,13 +142,9 @@ class Translator(Values):
         if (type_, field) not in self.writer.field_masks:
             rows = [0] * (count * words)
             for member in range(members):
-                code = (
-                    self.layout.unrank(type_, member) >> shift
-                    & (1 << self.layout.width(field_type)) - 1
-                )
-                rows[self.layout.rank(field_type, code) * words + member // WORD_BITS] |= (
-                    1 << member % WORD_BITS
-                )
+                code = self.layout.unrank(type_, member) >> shift
+                rank = self.layout.rank(field_type, code & (1 << self.layout.width(field_type)) - 1)
+                rows[rank * words + member // WORD_BITS] |= 1 << member % WORD_BITS
             self.writer.field_masks[type_, field] = self.writer.table(name, rows)
         return self.writer.field_masks[type_, field]
 
@@ -185,8 +164,8 @@ class Translator(Values):
     def _ExtremumOver(self, e: ir.ExtremumOver) -> str:
         name, there = self.writer.local("0", "best"), self.writer.local("False", "b")
         with self.over(e.binders):
-            found = self.atom(e.body)
-            self.writer.line(f"{name} = {e.operator}({name}, {found}) if {there} else {found}")
+            value = self.atom(e.body)
+            self.writer.line(f"{name} = {e.operator}({name}, {value}) if {there} else {value}")
             self.writer.line(f"{there} = True")
         self._undefined_if(f"not {there}", e.place, "pass")
         return name
@@ -240,10 +219,8 @@ class Translator(Values):
                 return 1 << self.layout.size(sort)
             case ir.IndexDomain(sequence=sequence):
                 source = self.atom(sequence)
-                return (
-                    f"{self.first_before(source, sequence.type)} + 1, "
-                    f"{self.last(source, sequence.type)} + 1"
-                )
+                before = self.first_before(source, sequence.type)
+                return f"{before} + 1, {self.last(source, sequence.type)} + 1"
             case _:
                 raise AssertionError(domain)
 
@@ -259,16 +236,13 @@ class Translator(Values):
         (slot, row), fixed = big, self.layout.fixed_words
         if slot.form == "tail":
             with loop(f"for {local} in range({fixed}, {fixed} + {row.tail}):"):
-                word = f"{row.array}[{row.offset} + {local}]"
+                word = row.word(local)
                 if len(self.layout.tagged) > 1:
                     self.writer.when(f"{word} >> {TAG_SHIFT} != {slot.tag}", "continue")
                 self.writer.line(f"{local} = {bits(word, 0, TAG_SHIFT)}")
                 yield
             return
-        word, mask = (
-            self.writer.local("0", "w"),
-            self.writer.local(f"{row.array}[{row.offset} + {slot.word}]", "mask"),
-        )
+        word, mask = self.writer.local("0", "w"), self.writer.local(row.word(slot.word), "mask")
         with loop("while True:"):
             with self.writer.block(f"while {mask} == 0 and {word} < {slot.words - 1}:"):
                 self.writer.line(f"{word} += 1")

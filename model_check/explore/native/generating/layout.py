@@ -123,10 +123,10 @@ class Layout:
         self.slots, self.fixed_words = {}, 0
         self._place()
 
-    def _too_large(self, found: str) -> ScopeError:
+    def _too_large(self, reason: str) -> ScopeError:
         return NotCompilable(
             f"{self.protocol.ir.name} at {self.protocol.scope} is too large for the native engine: "
-            f"{found}"
+            f"{reason}"
         )
 
     # --- sizes of types
@@ -148,11 +148,10 @@ class Layout:
 
         The first one occupies the highest bits.
         """
-        types = (
-            [t for _, t in type_.fields]
-            if isinstance(type_, RecordType)
-            else [type_.value] * self.entries(type_)
-        )
+        if isinstance(type_, RecordType):
+            types = [t for _, t in type_.fields]
+        else:
+            types = [type_.value] * self.entries(type_)
         widths = list(map(self.width, types))
         return [(sum(widths[i + 1 :]), t) for i, t in enumerate(types)]
 
@@ -262,12 +261,11 @@ class Layout:
                 if len(self.tagged) == WORD_BITS - 1:
                     raise self._too_large(f"it has more than {WORD_BITS - 1} large sets")
                 # Tags begin at 1: the hash of a tail is a sum, so the word 0 would not change it.
-                self.slots[slot.variable.name] = replace(slot, tag=len(self.tagged) + 1)
+                self.slots[variable.name] = replace(slot, tag=len(self.tagged) + 1)
             elif slot.width * slot.count > WORD_BITS:
-                self.slots[slot.variable.name] = replace(
-                    slot, word=self.fixed_words, per_word=WORD_BITS // slot.width
-                )
-                self.fixed_words += self.slots[slot.variable.name].words
+                slot = replace(slot, word=self.fixed_words, per_word=WORD_BITS // slot.width)
+                self.slots[variable.name] = slot
+                self.fixed_words += slot.words
             else:
                 shared.append(slot)
         self._share(shared)
@@ -297,12 +295,8 @@ class Layout:
                 return Slot(variable, "tail")
             case SetType(of=of) if self.values(of) > MASK_LIMIT:
                 return Slot(variable, "bits", width=1, count=self.values(of))
-        return Slot(
-            variable,
-            "fields",
-            width=max(1, self.width(variable.value_type)),
-            count=math.prod(map(self.size, variable.keys)),
-        )
+        width, count = self.width(variable.value_type), math.prod(map(self.size, variable.keys))
+        return Slot(variable, "fields", width=max(1, width), count=count)
 
     @property
     def tagged(self) -> list[Slot]:
@@ -317,15 +311,12 @@ class Layout:
             case OptionType(of=of):
                 return 0 if value is None else 1 + self.encode(of, value)
             case RecordType() | MapType():
-                held = (
-                    [getattr(value, name) for name, _ in type_.fields]
-                    if isinstance(type_, RecordType)
-                    else [entry for _, entry in value.items()]
-                )
-                return sum(
-                    self.encode(t, part) << shift
-                    for (shift, t), part in zip(self.parts(type_), held, strict=True)
-                )
+                if isinstance(type_, RecordType):
+                    held = [getattr(value, name) for name, _ in type_.fields]
+                else:
+                    held = [entry for _, entry in value.items()]
+                parts = zip(self.parts(type_), held, strict=True)
+                return sum(self.encode(t, part) << shift for (shift, t), part in parts)
             case SetType(of=of):
                 return sum(1 << self.rank(of, self.encode(of, member)) for member in value)
             case SeqType(index=index, of=of) | WindowType(index=index, of=of):
@@ -356,35 +347,24 @@ class Layout:
             case MapType():
                 return self._map_of(type_, [part for _, part in self._split(type_, code)])
             case SetType(of=of):
-                return frozenset(
-                    self.decode(of, self.unrank(of, r))
-                    for r in range(code.bit_length())
-                    if code >> r & 1
-                )
+                ranks = (rank for rank in range(code.bit_length()) if code >> rank & 1)
+                return frozenset(self.decode(of, self.unrank(of, rank)) for rank in ranks)
             case SeqType() | WindowType():
                 return self._decode_sequence(type_, code)
             case _:
                 return elements_of(type_, self.coded)[code]
 
     def _decode_sequence(self, type_: SeqType | WindowType, code: int) -> Any:
-        width, capacity, index_width = (
-            self.width(type_.of),
-            self.capacity(type_),
-            self.width(type_.index),
-        )
-        head = code >> capacity * width
-        last = head & (1 << index_width) - 1
-        after = head >> index_width
+        width, capacity = self.width(type_.of), self.capacity(type_)
+        after, last = divmod(code >> capacity * width, 1 << self.width(type_.index))
         mask = (1 << width) - 1
         entries = tuple(
             self.decode(type_.of, code >> (capacity - i) * width & mask)
             for i in range(after + 1, last + 1)
         )
-        return (
-            Window(type_.index.cls, after, entries)
-            if isinstance(type_, WindowType)
-            else Seq(type_.index.cls, 0, entries)
-        )
+        if isinstance(type_, WindowType):
+            return Window(type_.index.cls, after, entries)
+        return Seq(type_.index.cls, 0, entries)
 
     def pack(self, state: State) -> list[int]:
         """The row of a state."""
@@ -398,10 +378,7 @@ class Layout:
                 codes = {self.rank(slot.member, self.encode(slot.member, m)): 1 for m in value}
             else:
                 entries = [v for _, v in value.items()] if slot.variable.keys else [value]
-                codes = {
-                    i: self.encode(slot.variable.value_type, entry)
-                    for i, entry in enumerate(entries)
-                }
+                codes = {i: self.encode(slot.variable.value_type, v) for i, v in enumerate(entries)}
             for i, code in codes.items():
                 word, shift = self.position(slot, i)
                 row[word] |= code << shift
@@ -419,13 +396,11 @@ class Layout:
         masks: dict[int, int] = {}
         for slot in (self.slots[name] for name in names):
             if slot.per_word:
-                masks |= dict.fromkeys(
-                    range(slot.word, slot.word + slot.words), (1 << WORD_BITS) - 1
-                )
+                words = range(slot.word, slot.word + slot.words)
+                masks |= dict.fromkeys(words, (1 << WORD_BITS) - 1)
             elif slot.form == "fields":
-                masks[slot.word] = (
-                    masks.get(slot.word, 0) | (1 << slot.width * slot.count) - 1 << slot.shift
-                )
+                mask = (1 << slot.width * slot.count) - 1 << slot.shift
+                masks[slot.word] = masks.get(slot.word, 0) | mask
         return masks
 
     def mask_of_key(self, names: AbstractSet[str], key: int) -> list[int]:
@@ -440,14 +415,10 @@ class Layout:
 
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
+        values = {name: self._unpack(slot, row) for name, slot in self.slots.items()}
         # The protocol's class makes its states. Type checkers expect the abstract protocol here,
         # because a mapping returns one.
-        return cast(
-            State,
-            type(self.protocol).state_of(
-                **{name: self._unpack(slot, row) for name, slot in self.slots.items()}
-            ),
-        )
+        return cast(State, type(self.protocol).state_of(**values))
 
     def _unpack(self, slot: Slot, row: list[int]) -> Any:
         if slot.form == "tail":
@@ -460,23 +431,15 @@ class Layout:
         codes = [row[word] >> shift & (1 << slot.width) - 1 for word, shift in places]
         if slot.form == "bits":
             return self.decode(type_, sum(bit << rank for rank, bit in enumerate(codes)))
-        return (
-            self._map_of(type_, codes)
-            if isinstance(type_, MapType)
-            else self.decode(type_, codes[0])
-        )
+        if isinstance(type_, MapType):
+            return self._map_of(type_, codes)
+        return self.decode(type_, codes[0])
 
     def _map_of(self, type_: MapType, codes: list[int]) -> Any:
         """The map with entries of these codes."""
-        keys = itertools.product(
-            *(elements_of(key, self.protocol.context.sizes) for key in type_.keys)
-        )
-        return Map(
-            {
-                (k if len(k) > 1 else k[0]): self.decode(type_.value, c)
-                for k, c in zip(keys, codes, strict=True)
-            }
-        )
+        sorts = [elements_of(key, self.protocol.context.sizes) for key in type_.keys]
+        keys = itertools.product(*sorts) if len(sorts) > 1 else sorts[0]
+        return Map({key: self.decode(type_.value, c) for key, c in zip(keys, codes, strict=True)})
 
 
 def _uses_room(spec: ir.ProtocolIR, action: ir.Action) -> bool:

@@ -58,11 +58,8 @@ def by_field(binder: ir.Binder, body: ir.Expr) -> ByField | None:
         return None
     tests = [c for part in (*binder.filters, body) for c in _conjuncts(part)]
     given: list[tuple[str, ir.Expr]] = []
-    while tests:
-        found = _given(tests[0], binder.name)
-        if found is None:
-            break
-        given.append(found)
+    while tests and (field := _given(tests[0], binder.name)):
+        given.append(field)
         tests.pop(0)
     return ByField(replace(binder, filters=()), tuple(given), tuple(tests)) if given else None
 

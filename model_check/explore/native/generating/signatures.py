@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Sequence
-from contextlib import ExitStack
 
 from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Writer, bits
@@ -153,19 +152,16 @@ class Signatures:
     def _entries(self, slot: Slot) -> None:
         """Add each entry of a variable to the signatures of its keys, or else to the rest."""
         line = self.writer.line
-        keys = {f"k{i}": sort for i, sort in enumerate(slot.variable.keys)}
-        owners = [key for key, sort in keys.items() if sort == self.main]
-        weights = [self.factor()]
-        with ExitStack() as loops:
-            for key, sort in keys.items():
-                head = f"for {key} in range({self.layout.size(sort)}):"
-                loops.enter_context(self.writer.block(head))
-                if key in owners:
+        owners, weights = [], [self.factor()]
+        with self.writer.over_keys(slot) as keys:
+            for key, sort in zip(keys, slot.variable.keys, strict=True):
+                if sort == self.main:
+                    owners.append(key)
                     weights.append(f"F[{key}]")
                 elif sort not in self.sorts:
                     weights.append(f"(mix(np.uint64({key}) + {self.factor()}) | 1)")
             line(f"w = {' * '.join(weights)}")
-            entry = self.values.entry(NEXT, slot, list(keys))
+            entry = self.values.entry(NEXT, slot, keys)
             line(f"g = w * {self._hashed(held_type(slot), entry)}")
             for key in owners:
                 line(f"G[{key}] += g * {self.factor()}")

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import itertools
 import math
+from collections.abc import Sequence
 from contextlib import ExitStack
 
 from ionian.model_check.explore.common.contract import MAX_PERMUTATIONS
@@ -45,19 +46,19 @@ def symmetric_sorts(layout: Layout) -> list[SortType]:
 
     Raises ScopeError if a quorum system tells elements apart.
     """
-    found = [s for s in layout.protocol.ir.sorts if not s.ordered and layout.size(s) > 1]
-    total = math.prod(math.factorial(layout.size(s)) for s in found)
+    sorts = [s for s in layout.protocol.ir.sorts if not s.ordered and layout.size(s) > 1]
+    total = math.prod(math.factorial(layout.size(s)) for s in sorts)
     if total > MAX_PERMUTATIONS:
         raise ScopeError(
-            f"{total} permutations of {', '.join(map(str, found))} are too many; use --no-symmetry"
+            f"{total} permutations of {', '.join(map(str, sorts))} are too many; use --no-symmetry"
         )
-    for sort in found:
+    for sort in sorts:
         if not symmetric(layout.protocol.context.quorums[sort.cls], layout.size(sort)):
             raise ScopeError(
                 f"symmetry is unsound here: the quorum system of {sort} is not symmetric; "
                 "use --no-symmetry"
             )
-    return sorted(found, key=lambda s: -layout.size(s))
+    return sorted(sorts, key=lambda s: -layout.size(s))
 
 
 def fingerprint_function(writer: Writer, symmetry: bool, wide: bool) -> None:
@@ -87,20 +88,15 @@ class Orbit:
             self.write()
 
         def hashed(tail_hash: str, salt: str) -> str:
-            return (
-                f"orbit_hash(C, c, m, {tail_hash}, {salt})"
-                if self.sorts
-                else f"fingerprint(C, c, {fixed}, {tail_hash})"
-            )
+            if self.sorts:
+                return f"orbit_hash(C, c, m, {tail_hash}, {salt})"
+            return f"fingerprint(C, c, {fixed}, {tail_hash})"
 
         define(writer, "fingerprint_of(C, c, m, th)")
         writer.line(f"return {hashed('th', 'np.uint64(0)')}")
         define(writer, "extra_of(C, c, m)")
-        writer.line(
-            f"return {hashed(f'salted_hash_of(C, c + {fixed}, m)', 'SALT')} >> np.uint64(32)"
-            if wide
-            else "return np.uint64(0)"
-        )
+        salted = hashed(f"salted_hash_of(C, c + {fixed}, m)", "SALT")
+        writer.line(f"return {salted} >> np.uint64(32)" if wide else "return np.uint64(0)")
 
     def write(self) -> None:
         """Write `image_hash`, the signatures, and `orbit_hash`.
@@ -224,10 +220,7 @@ class Orbit:
 
     def _rename_map(self, type_: MapType) -> list[str]:
         keys = [f"k{i}" for i in range(len(type_.keys))]
-        moved = [
-            f"p{self.sorts.index(t)}[{k}]" if t in self.sorts else k
-            for k, t in zip(keys, type_.keys, strict=True)
-        ]
+        moved = self._renamed_keys(keys, type_.keys)
         last, width = self.layout.entries(type_) - 1, self.layout.width(type_.value)
         old, new = (
             f"(({last} - {self.values.index(names, type_.keys)}) * {width})"
@@ -251,10 +244,8 @@ class Orbit:
             for shift, t in reversed(self.layout.parts(of)):
                 if self._moves(t):
                     field = bits("y", shift, self.layout.width(t))
-                    terms.append(
-                        f"({ranks.rank(t, self.permuted(t, field))} - {ranks.rank(t, field)}) * "
-                        f"{stride}"
-                    )
+                    renamed = ranks.rank(t, self.permuted(t, field))
+                    terms.append(f"({renamed} - {ranks.rank(t, field)}) * {stride}")
                 stride *= self.layout.values(t)
             # Choose the number only now: renaming the parts may have written further functions of
             # this kind.
@@ -275,14 +266,6 @@ class Orbit:
             self._image_of_tail(fixed)
         line(f"return fingerprint(R, 0, {fixed}, th)")
 
-    def _loops(self, slot: Slot) -> tuple[ExitStack, list[str]]:
-        """Loops over the keys of a map variable, and the names of these keys."""
-        loops, keys = ExitStack(), []
-        for i, sort in enumerate(slot.variable.keys):
-            loops.enter_context(self.writer.block(f"for k{i} in range({self.layout.size(sort)}):"))
-            keys.append(f"k{i}")
-        return loops, keys
-
     def _image_of(self, slot: Slot) -> None:
         """Add the renamed fixed words of a variable to R."""
         if slot.form == "fields":
@@ -292,17 +275,15 @@ class Orbit:
 
     def _image_of_fields(self, slot: Slot) -> None:
         """Write R[renamed keys] = renamed value, for every entry."""
-        loops, keys = self._loops(slot)
-        with loops:
+        with self.writer.over_keys(slot) as keys:
             self.writer.line(f"v = {self.values.entry(self.values.now, slot, keys)}")
-            renamed = [
-                f"p{self.sorts.index(s)}[{k}]" if s in self.sorts else k
-                for k, s in zip(keys, slot.variable.keys, strict=True)
-            ]
-            word, shift = self.values.place_of(renamed, slot)
-            self.writer.line(
-                f"R[{word}] |= {self.permuted(slot.variable.value_type, 'v')} << {shift}"
-            )
+            word, shift = self.values.place_of(self._renamed_keys(keys, slot.variable.keys), slot)
+            value = self.permuted(slot.variable.value_type, "v")
+            self.writer.line(f"R[{word}] |= {value} << {shift}")
+
+    def _renamed_keys(self, keys: list[str], types: Sequence[Type]) -> list[str]:
+        pairs = zip(keys, types, strict=True)
+        return [f"p{self.sorts.index(t)}[{key}]" if t in self.sorts else key for key, t in pairs]
 
     def _image_of_bits(self, slot: Slot) -> None:
         of, line = slot.member, self.writer.line
@@ -405,12 +386,11 @@ def _add_parts(orbit: Orbit, slot: Slot) -> None:
             if shift is not None:
                 owner = bits(orbit.values.names["x"], shift, layout.width(main))
         else:
-            keys = {f"k{i}": sort for i, sort in enumerate(slot.variable.keys)}
-            for key, sort in keys.items():
-                loops.enter_context(writer.block(f"for {key} in range({layout.size(sort)}):"))
+            keys = loops.enter_context(writer.over_keys(slot))
+            for key, sort in zip(keys, slot.variable.keys, strict=True):
                 if sort == main:
                     owner = key
                 else:
                     place = f"mix({place} + np.uint64({orbit.permuted(sort, key)}))"
-            code = orbit.permuted(held_type(slot), orbit.values.entry(NEXT, slot, list(keys)))
+            code = orbit.permuted(held_type(slot), orbit.values.entry(NEXT, slot, keys))
         writer.line(f"G[{owner}] += mix({place} ^ np.uint64({code}))")

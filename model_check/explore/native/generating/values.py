@@ -9,7 +9,7 @@ would evaluate the expression.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.common.ir_copies import ReadBefore
@@ -141,17 +141,12 @@ class Values:
             smaller, larger = e.ascending.left, e.ascending.right
             if e.operator in ("<=", ">="):
                 return self._subset(smaller, larger)
-            return (
-                f"(({self._subset(smaller, larger)} and {self._subset(larger, smaller)}) "
-                f"{e.operator} True)"
-            )
+            are_equal = f"{self._subset(smaller, larger)} and {self._subset(larger, smaller)}"
+            return f"(({are_equal}) {e.operator} True)"
         left, right = self.value(e.left), self.value(e.right)
         if e.operator in ("<=", ">=") and isinstance(e.left.type, SetType):
-            return (
-                f"(({left}) & ~({right}) == 0)"
-                if e.operator == "<="
-                else f"(({right}) & ~({left}) == 0)"
-            )
+            part, whole = (left, right) if e.operator == "<=" else (right, left)
+            return f"(({part}) & ~({whole}) == 0)"
         return f"({left} {e.operator} {right})"
 
     def _is_wide(self, members: ir.Expr) -> bool:
@@ -169,28 +164,22 @@ class Values:
             return "True"
         member = ir.Name(type=left.type.of, name=self.writer.fresh("_member"))
         binder = ir.Binder(member.name, member.type, ir.SetDomain(left))
-        return self.value(
-            ir.Quantifier(
-                type=BOOL,
-                operator="all",
-                binders=(binder,),
-                body=ir.Member(type=BOOL, element=member, set=right),
-            )
-        )
+        body = ir.Member(type=BOOL, element=member, set=right)
+        return self.value(ir.Quantifier(type=BOOL, operator="all", binders=(binder,), body=body))
 
     def _Junction(self, e: ir.Junction) -> str:
-        found = self.value(e.operands[0])
+        result = self.value(e.operands[0])
         for operand in e.operands[1:]:
             source, lines = self._pure(operand)
             if not lines:
-                found = f"({found} {e.operator} {source})"
+                result = f"({result} {e.operator} {source})"
                 continue
-            name = self.writer.local(found, "b")
+            name = self.writer.local(result, "b")
             self.writer.line(f"if {name}:" if e.operator == "and" else f"if not {name}:")
             self.writer.lines += lines
             self.writer.line(f"    {name} = {source}")
-            found = name
-        return found
+            result = name
+        return result
 
     def _Conditional(self, e: ir.Conditional) -> str:
         condition = self.value(e.condition)
@@ -200,12 +189,11 @@ class Values:
             return f"({then} if {condition} else {otherwise})"
         name = self.writer.fresh()
         self.writer.line(f"if {condition}:")
-        self.writer.lines += [*then_lines, "    " * (self.writer.depth + 1) + f"{name} = {then}"]
+        self.writer.lines += then_lines
+        self.writer.line(f"    {name} = {then}")
         self.writer.line("else:")
-        self.writer.lines += [
-            *otherwise_lines,
-            "    " * (self.writer.depth + 1) + f"{name} = {otherwise}",
-        ]
+        self.writer.lines += otherwise_lines
+        self.writer.line(f"    {name} = {otherwise}")
         return name
 
     def _LetIn(self, e: ir.LetIn) -> str:
@@ -221,41 +209,26 @@ class Values:
     def _RecordExpr(self, e: ir.RecordExpr) -> str:
         assert isinstance(e.type, RecordType)
         parts = zip(e.fields, self.layout.parts(e.type), strict=True)
-        return (
-            "("
-            + " | ".join(
-                f"({self.code(part)} << {shift})" if shift else self.code(part)
-                for part, (shift, _) in parts
-            )
-            + ")"
-        )
+        codes = [(self.code(part), shift) for part, (shift, _) in parts]
+        return _joined_by("|", (f"({code} << {shift})" if shift else code for code, shift in codes))
 
     def _Entry(self, e: ir.Entry) -> str:
         assert isinstance(e.map.type, MapType)
-        source, index, width = (
-            self.atom(e.map),
-            self.index([self.value(k) for k in e.keys], e.map.type.keys),
-            self.layout.width(e.type),
-        )
-        found = bits(
-            source, f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})", width
-        )
-        return f"({found} != 0)" if e.type == BOOL else found
+        source, width = self.atom(e.map), self.layout.width(e.type)
+        index = self.index([self.value(k) for k in e.keys], e.map.type.keys)
+        shift = f"(({self.layout.entries(e.map.type) - 1} - {index}) * {width})"
+        return _value_of(bits(source, shift, width), e.type)
 
     def _Field(self, e: ir.Field) -> str:
         assert isinstance(e.record.type, RecordType)
         shift, type_ = self.layout.field_shift(e.record.type, e.name)
-        source = bits(self.value(e.record), shift, self.layout.width(type_))
-        return f"({source} != 0)" if type_ == BOOL else source
+        return _value_of(bits(self.value(e.record), shift, self.layout.width(type_)), type_)
 
     def _sequence(self, type_: Type) -> tuple[int, int, int]:
         """Longest length, bits of an entry, bits of a position."""
         assert isinstance(type_, (SeqType, WindowType))
-        return (
-            self.layout.capacity(type_),
-            self.layout.width(type_.of),
-            self.layout.width(type_.index),
-        )
+        layout = self.layout
+        return layout.capacity(type_), layout.width(type_.of), layout.width(type_.index)
 
     def _EmptySeq(self, e: ir.Expr) -> str:
         return "0"
@@ -271,23 +244,16 @@ class Values:
         return "0" if isinstance(type_, SeqType) else bits(source, capacity * width + index, index)
 
     def _Bound(self, e: ir.Bound) -> str:
-        source = self.value(e.sequence)
-        return (
-            self.last(source, e.sequence.type)
-            if e.which == "last"
-            else self.first_before(source, e.sequence.type)
-        )
+        bound = self.last if e.which == "last" else self.first_before
+        return bound(self.value(e.sequence), e.sequence.type)
 
     def _At(self, e: ir.At) -> str:
         capacity, width, _ = self._sequence(e.sequence.type)
         sequence, position = self.atom(e.sequence), self._named(e.position)
-        outside = (
-            f"{position} <= {self.first_before(sequence, e.sequence.type)} or {position} > "
-            f"{self.last(sequence, e.sequence.type)}"
-        )
+        before = self.first_before(sequence, e.sequence.type)
+        outside = f"{position} <= {before} or {position} > {self.last(sequence, e.sequence.type)}"
         self._undefined_if(outside, e.place, f"{position} = 1")
-        source = bits(sequence, f"(({capacity} - {position}) * {width})", width)
-        return f"({source} != 0)" if e.type == BOOL else source
+        return _value_of(bits(sequence, f"(({capacity} - {position}) * {width})", width), e.type)
 
     def _Append(self, e: ir.Append) -> str:
         capacity, width, _ = self._sequence(e.type)
@@ -305,11 +271,8 @@ class Values:
     def _Slice(self, e: ir.Slice) -> str:
         capacity, width, index = self._sequence(e.type)
         sequence, after, last = self.atom(e.sequence), self._named(e.after), self._named(e.last)
-        self._undefined_if(
-            f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}",
-            e.place,
-            f"{after} = {last} = 0",
-        )
+        outside = f"{after} > {last} or {last} > {self.last(sequence, e.sequence.type)}"
+        self._undefined_if(outside, e.place, f"{after} = {last} = 0")
         head = f"(({after} << {index} | {last}) << {capacity * width})"
         return f"({head} | ({sequence} & {self._entries(after, last, capacity, width)}))"
 
@@ -317,10 +280,8 @@ class Values:
         capacity, width, _ = self._sequence(e.type)
         sequence, at, window = self.atom(e.sequence), self._named(e.at), self.atom(e.window)
         last = self.writer.local(self.last(window, e.window.type))
-        outside = (
-            f"{at} <= {self.first_before(window, e.window.type)} or {at} > {last} or {at} > "
-            f"{self.last(sequence, e.type)} + 1"
-        )
+        before, end = self.first_before(window, e.window.type), self.last(sequence, e.type)
+        outside = f"{at} <= {before} or {at} > {last} or {at} > {end} + 1"
         self._undefined_if(outside, e.place, f"{at} = {last} = 1")
         return self._joined(sequence, f"({at} - 1)", window, last, capacity, width)
 
@@ -329,19 +290,16 @@ class Values:
     ) -> str:
         """Entries 1..keep of a sequence, then the window's entries up to last."""
         kept = f"({sequence} & {self._entries('0', keep, capacity, width)})"
-        return (
-            f"(({last} << {capacity * width}) | {kept} | ({window} & "
-            f"{self._entries(keep, last, capacity, width)}))"
-        )
+        added = f"({window} & {self._entries(keep, last, capacity, width)})"
+        return f"(({last} << {capacity * width}) | {kept} | {added})"
 
     def _Extend(self, e: ir.Extend) -> str:
         capacity, width, _ = self._sequence(e.type)
         sequence, window = self.atom(e.sequence), self.atom(e.window)
         keep = self.writer.local(self.last(sequence, e.type))
         last = self.writer.local(f"max({keep}, {self.last(window, e.window.type)})")
-        self._undefined_if(
-            f"{self.first_before(window, e.window.type)} > {keep}", e.place, f"{last} = {keep}"
-        )
+        has_gap = f"{self.first_before(window, e.window.type)} > {keep}"
+        self._undefined_if(has_gap, e.place, f"{last} = {keep}")
         return self._joined(sequence, keep, window, last, capacity, width)
 
     def _Part(self, e: ir.Part) -> str:
@@ -350,10 +308,8 @@ class Values:
         outside = f"{first} == 0 or {first} > {last} + 1 or {last} > {self.last(sequence, e.type)}"
         self._undefined_if(outside, e.place, f"{first}, {last} = 1, 0")
         entries = f"({sequence} & {self._entries(f'({first} - 1)', last, capacity, width)})"
-        return (
-            f"((({last} - {first} + 1) << {capacity * width}) | ({entries} << ({first} - 1) "
-            f"* {width}))"
-        )
+        head = f"(({last} - {first} + 1) << {capacity * width})"
+        return f"({head} | ({entries} << ({first} - 1) * {width}))"
 
     def _Concat(self, e: ir.Concat) -> str:
         capacity, width, _ = self._sequence(e.type)
@@ -362,10 +318,8 @@ class Values:
         self.writer.when(f"{length} + {self.last(right, e.type)} > {capacity}", f"{right} = 0")
         # The lengths occupy the bits above the entries, so they add up.
         entries = f"({right} & {(1 << capacity * width) - 1})"
-        return (
-            f"({left} + (({right} >> {capacity * width}) << {capacity * width}) + ({entries} >> "
-            f"{length} * {width}))"
-        )
+        head = f"(({right} >> {capacity * width}) << {capacity * width})"
+        return f"({left} + {head} + ({entries} >> {length} * {width}))"
 
     def _Neighbour(self, e: ir.Neighbour) -> str:
         name = self._named(e.of)
@@ -414,18 +368,13 @@ class Values:
             return f"count_bits({self.value(e.of)})"
         slot, row = big
         if slot.form == "tail":
-            return (
-                f"tail_count({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
-                f"{slot.tag})"
-            )
-        return (
-            "("
-            + " + ".join(
-                f"count_bits({row.array}[{row.offset} + {slot.word + i}])"
-                for i in range(slot.words)
-            )
-            + ")"
-        )
+            return f"tail_count({self._tail(row)}, {slot.tag})"
+        words = range(slot.word, slot.word + slot.words)
+        return _joined_by("+", (f"count_bits({row.word(word)})" for word in words))
+
+    def _tail(self, row: Row) -> str:
+        """The arguments that give the tail of a row to a function of `runtime.py`."""
+        return f"{row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}"
 
     def _Extremum(self, e: ir.Extremum) -> str:
         return f"{e.operator}({self.value(e.left)}, {self.value(e.right)})"
@@ -441,8 +390,7 @@ class Values:
             )
         if slot.variable.keys and not e.keys:
             return self._whole_map(row, slot)
-        source = self.entry(row, slot, [self.value(k) for k in e.keys])
-        return f"({source} != 0)" if e.type == BOOL else source
+        return _value_of(self.entry(row, slot, [self.value(k) for k in e.keys]), e.type)
 
     _ReadBefore = _Read
 
@@ -456,9 +404,8 @@ class Values:
         entries = []
         for number, (target, _) in enumerate(self.layout.parts(slot.variable.type)):
             word, shift = self.layout.position(slot, number)
-            entry = bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
-            entries.append(f"({entry} << {target})")
-        return f"({' | '.join(entries)})"
+            entries.append(f"({bits(row.word(word), shift, slot.width)} << {target})")
+        return _joined_by("|", entries)
 
     def row(self, e: ir.Read) -> Row:
         """The row that a read refers to."""
@@ -470,20 +417,17 @@ class Values:
     def entry(self, row: Row, slot: Slot, keys: list[str]) -> str:
         """Source of the code in an entry of a map variable, or in a plain variable."""
         word, shift = self.place_of(keys, slot)
-        return bits(f"{row.array}[{row.offset} + {word}]", shift, slot.width)
+        return bits(row.word(word), shift, slot.width)
 
     def place_of(self, keys: list[str], slot: Slot) -> tuple[str, str | int]:
         """The source of the word and the lowest bit of a map's entry, or of a plain variable."""
         index = self.index(keys, slot.variable.keys)
         if not slot.per_word:
-            return str(
-                slot.word
-            ), slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
+            shift = slot.shift if index == "0" else f"({slot.shift} + {index} * {slot.width})"
+            return str(slot.word), shift
         name = self.writer.local(index)
-        return (
-            f"{slot.word} + {name} // {slot.per_word}",
-            f"({name} % {slot.per_word} * {slot.width})",
-        )
+        word = f"{slot.word} + {name} // {slot.per_word}"
+        return word, f"({name} % {slot.per_word} * {slot.width})"
 
     def index(self, keys: list[str], types: tuple[KeyType, ...]) -> str:
         """Source of the number of a map's entry, counted from 0."""
@@ -496,11 +440,7 @@ class Values:
 
     def _big_slot(self, e: ir.Expr) -> tuple[Slot, Row] | None:
         """The slot and the row of a set variable that needs more than one word, or else None."""
-        if (
-            isinstance(e, ir.Read)
-            and not e.keys
-            and self.layout.slots[e.variable].form in ("bits", "tail")
-        ):
+        if isinstance(e, ir.Read) and not e.keys and self.layout.slots[e.variable].form != "fields":
             return self.layout.slots[e.variable], self.row(e)
         return None
 
@@ -512,26 +452,21 @@ class Values:
                     return code
                 return f"(0 if {code} == 0 else 1 + {self.rank(of, f'({code} - 1)')})"
             case RecordType() | MapType():
-                found = "0"
+                rank = "0"
                 for shift, t in self.layout.parts(type_):
-                    found = (
-                        f"({found} * {self.layout.values(t)} + "
-                        f"{self.rank(t, bits(code, shift, self.layout.width(t)))})"
-                    )
-                return found
+                    digit = self.rank(t, bits(code, shift, self.layout.width(t)))
+                    rank = f"({rank} * {self.layout.values(t)} + {digit})"
+                return rank
             case _:
                 return code
 
     def unrank(self, type_: Type, rank: str) -> str:
         """Source of the code with a rank."""
-        if not isinstance(type_, (OptionType, RecordType, MapType)) or self.layout.greatest(
-            type_
-        ) + 1 == self.layout.values(type_):
+        layout, is_compound = self.layout, isinstance(type_, (OptionType, RecordType, MapType))
+        if not is_compound or layout.greatest(type_) + 1 == layout.values(type_):
             return rank
-        table = self.writer.table(
-            f"CODES_{identifier(type_)}",
-            [self.layout.unrank(type_, r) for r in range(self.layout.values(type_))],
-        )
+        codes = [layout.unrank(type_, r) for r in range(layout.values(type_))]
+        table = self.writer.table(f"CODES_{identifier(type_)}", codes)
         return f"{table}[{rank}]"
 
     def _Member(self, e: ir.Member) -> str:
@@ -544,24 +479,17 @@ class Values:
             return "False"
         if isinstance(members, ir.SetOperation) and self._over_big(members):
             junction = {"|": "or", "&": "and", "-": "and not"}[members.operator]
-            return (
-                f"({self.contains(members.left, element)} {junction} "
-                f"{self.contains(members.right, element)})"
-            )
+            sides = (self.contains(side, element) for side in (members.left, members.right))
+            return _joined_by(junction, sides)
         big = self._big_slot(members)
         if big is None:
             return f"(({self.value(members)} >> {self.rank(members.type.of, element)}) & 1 != 0)"
         slot, row = big
         if slot.form == "tail":
-            return (
-                f"tail_has({row.array}, {row.offset} + {self.layout.fixed_words}, {row.tail}, "
-                f"{self.tagged(slot, element)})"
-            )
+            return f"tail_has({self._tail(row)}, {self.tagged(slot, element)})"
         rank = self.writer.local(self.rank(slot.member, element))
-        return (
-            f"(({row.array}[{row.offset} + {slot.word} + {rank} // {WORD_BITS}] >> ({rank} % "
-            f"{WORD_BITS})) & 1 != 0)"
-        )
+        word = row.word(f"{slot.word} + {rank} // {WORD_BITS}")
+        return f"(({word} >> ({rank} % {WORD_BITS})) & 1 != 0)"
 
     def _over_big(self, e: ir.SetOperation) -> bool:
         return any(
@@ -580,7 +508,7 @@ class Values:
             return "0"
         self.layout.width(e.type)
         masks = [f"(1 << {self.rank(e.type.of, self._named(x))})" for x in e.elements]
-        return "(" + " | ".join(masks) + ")"
+        return _joined_by("|", masks)
 
     def _SetOperation(self, e: ir.SetOperation) -> str:
         left, right = self.value(e.left), self.value(e.right)
@@ -600,3 +528,12 @@ class Values:
         """Some minimal quorums as masks."""
         system = self.layout.protocol.context.quorums[quorums.cls]
         return [sum(1 << i for i in q) for q in system(self.layout.size(quorums.sort))]
+
+
+def _joined_by(operator: str, operands: Iterable[str]) -> str:
+    return "(" + f" {operator} ".join(operands) + ")"
+
+
+def _value_of(code: str, type_: Type) -> str:
+    """Source of a code as `Values.value` gives it: a truth value becomes a bool."""
+    return f"({code} != 0)" if type_ == BOOL else code

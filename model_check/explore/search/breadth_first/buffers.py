@@ -27,7 +27,6 @@ class Buffers:
         self.arena = arena = Arena()
         self.code, self._is_wide, self._has_edges = engine.code, engine.wide, engine.program.graph
         self.worker = worker = engine.new_worker(arena, Searcher)
-        worker.evaluated_before_batch = arena.new_list(worker.evaluated.count)
         worker.enabled, worker.new = (arena.new_list(len(engine.actions)) for _ in range(2))
         worker.possible_deadlocks = arena.new_list(MARK_WORDS if engine.program.doubtful else 0)
         self.recent = self._new_fingerprints(RECENT)

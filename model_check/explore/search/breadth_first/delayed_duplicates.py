@@ -47,15 +47,11 @@ class Found:
 
     def without(self, known: Marks) -> None:
         """Take out states that are not new after all."""
-        parents = np.searchsorted(
-            np.cumsum(self.children, dtype=np.int64), np.flatnonzero(known), "right"
-        )
+        ends = np.cumsum(self.children, dtype=np.int64)
+        parents = np.searchsorted(ends, np.flatnonzero(known), "right")
         self.children -= np.bincount(parents, minlength=len(self.children)).astype(np.uint16)
-        self.positions, self.actions, self.known = (
-            self.positions[~known],
-            self.actions[~known],
-            known,
-        )
+        self.positions, self.actions = self.positions[~known], self.actions[~known]
+        self.known = known
         if self.rows is not None:
             self.rows = self.rows.without(known) if len(self.actions) else None
 
@@ -71,7 +67,7 @@ class DelayedExplorer(Explorer):
 
     def __init__(self, protocol: Protocol, options: Options) -> None:
         super().__init__(protocol, options)
-        self.table = Visited(self.workers, self.code)
+        self.table = Visited(self.worker_count, self.code)
         self.found: list[Found] = []
         self.outcome.fingerprint_bits = 8 * FINGERPRINT.itemsize
 
@@ -91,9 +87,8 @@ class DelayedExplorer(Explorer):
         last = Found(children, b.positions[:kept].copy(), actions, fingerprints, new)
         if new is not None and self.options.save and memory.held() > self.memory_limit // 3:
             last.fingerprints = self._spill(fingerprints)
-            last.rows = Spilled(
-                self._spill(new.rows), self._spill(np.diff(new.offsets).astype(np.int32))
-            )
+            lengths = np.diff(new.offsets).astype(np.int32)
+            last.rows = Spilled(self._spill(new.rows), self._spill(lengths))
         self.found.append(last)
 
     def _spill(self, array: npt.NDArray[Any]) -> OnDisk:
@@ -117,9 +112,7 @@ class DelayedExplorer(Explorer):
         for found, old in zip(self.found, known, strict=True):
             if old.any():
                 self.outcome.distinct_states -= int(np.count_nonzero(old))
-                self.totals["new"] -= np.bincount(
-                    found.actions[old], minlength=len(self.totals["new"])
-                )
+                self.totals["new"] -= np.bincount(found.actions[old], minlength=len(self.actions))
                 found.without(old)
 
     def write_level(self, draft: Draft, fingerprints: Iterable[Fingerprints]) -> Draft:
@@ -132,10 +125,8 @@ class DelayedExplorer(Explorer):
 
     def end_level(self) -> None:
         """Make the states that are left the next level."""
-        self.following, self.found = (
-            [found.rows for found in self.found if found.rows is not None],
-            [],
-        )
+        self.following = [found.rows for found in self.found if found.rows is not None]
+        self.found = []
         super().end_level()
 
 

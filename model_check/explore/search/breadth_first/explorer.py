@@ -11,8 +11,7 @@ path back.
 from __future__ import annotations
 
 import time
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 
@@ -20,18 +19,17 @@ from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
     Options,
     Outcome,
-    Progress,
     Violation,
     auditing,
     end_after,
     ending_in_order,
 )
-from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.native.compiling.kernel import FIRST_DEADLOCK, SCOPE_ENDS
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.breadth_first.buffers import RECENT, Buffers
-from ionian.model_check.explore.search.breadth_first.probe import Probe, Searched
-from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, BatchLimit, Engine
+from ionian.model_check.explore.search.breadth_first.probe import Probe
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, BatchLimit
+from ionian.model_check.explore.search.program.parallel import ParallelSearch
 from ionian.model_check.explore.search.program.possible_deadlocks import possible_deadlocks
 from ionian.model_check.explore.search.storing.chunks import (
     SLICE,
@@ -43,32 +41,26 @@ from ionian.model_check.explore.search.storing.chunks import (
 )
 from ionian.model_check.explore.search.storing.table import Table, Words
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
-from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
+from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, State
 
 
-class Explorer(Engine):
+class Explorer(ParallelSearch):
     """One search."""
 
     def __init__(
         self, protocol: Protocol, options: Options, fairness: Fairness | None = None
     ) -> None:
-        began = time.perf_counter()
         super().__init__(protocol, options, fairness)
-        self.workers = max(1, options.workers)
-        self.buffers = [Buffers(self) for _ in range(self.workers)]
+        self.buffers = [Buffers(self) for _ in range(self.worker_count)]
         self.compile(self._compile)
-        self.compiled_for = self.code.compile_seconds
         self.links = Links()
-        self.fairness = fairness
         self.sample = Sample[Words]()
         self.totals = {
             name: np.zeros_like(getattr(self.buffers[0], name))
             for name in ("evaluated", "enabled", "new")
         }
-        self.outcome = Outcome(compile_seconds=time.perf_counter() - began)
-        self.outcome.witnesses = {w.name: None for w in self.program.witnesses}
         self.violated: tuple[str, int, tuple[int, ...]] | None = None
         """The name of the first violation, the number of the state in breadth-first order, and the
         position of the step from it, if there is one.
@@ -79,11 +71,10 @@ class Explorer(Engine):
         self.mostly_new = True
         """Whether most states that `expand` keeps are new, even without a look at the table."""
         self.batch_limit = BatchLimit(SLICE)
-        self.began = self.reported_at = time.perf_counter()
 
     def _compile(self) -> None:
         """Run every compiled function once on empty input."""
-        self.table = Table(self.workers, self.code, self.wide)
+        self.table = Table(self.worker_count, self.code, self.wide)
         buffers, nothing = self.buffers[0], Chunk(*self.rows_of([]))
         buffers.expand(nothing, 0, 0, self.table)
         buffers.claim(0, self.table)
@@ -93,8 +84,7 @@ class Explorer(Engine):
     def run(self) -> Outcome:
         """Explore level by level, up to the last new state, a violation or a limit."""
         self.began = time.perf_counter()
-        with ThreadPoolExecutor(self.workers) as pool:
-            self.pool = pool
+        with ThreadPoolExecutor(self.worker_count) as self.pool:
             with ending_in_order(self.outcome):
                 self.enter()
                 self._levels()
@@ -112,20 +102,8 @@ class Explorer(Engine):
 
     def probe(self) -> Probe:
         """The audit's access to this search, after it has ended."""
-        searched = Searched(
-            engine=self,
-            buffers=self.buffers[0],
-            table=self.table,
-            sample=self.sample,
-            frontier=self.frontier,
-            steps=self.outcome.generated_states,
-            fairness=self.fairness,
-        )
-        return Probe(searched)
-
-    def seconds(self) -> float:
-        """The time spent exploring."""
-        return time.perf_counter() - self.began
+        steps = self.outcome.generated_states
+        return Probe(self, self.buffers[0], self.table, self.sample, self.frontier, steps)
 
     def visited(self, state: State) -> bool:
         """Whether the table holds a state's fingerprint."""
@@ -148,43 +126,25 @@ class Explorer(Engine):
         while self._has_work():
             chunks, self.frontier = self.frontier, []
             for i, chunk in enumerate(chunks):
-                chunks[i] = Chunk(np.zeros(0, np.int64), np.zeros(1, np.int64))
+                chunks[i] = Chunk(*self.rows_of([]))  # frees each chunk after its turn
                 self.consume(chunk.load())
             self.end_level()
 
-    def side_by_side(self, work: Callable[[int], None]) -> None:
-        """Run a phase on all workers, the first one in this thread.
-
-        Compiled code releases the GIL.
-        """
-        others = [self.pool.submit(work, w) for w in range(1, self.workers)]
-        try:
-            work(0)
-        finally:
-            wait(others)
-        for other in others:
-            other.result()
-
     def enter(self) -> None:
         """Enter and check the initial states."""
-        with guarded(self.protocol, "init", None):
-            states = (
-                self.protocol.initial_states()
-                if self.options.start is None
-                else list(self.options.start)
-            )
+        states = self.initial_states()
         initial = Chunk(*self.rows_of([self.program.reduction.forget(s) for s in states]))
         b = self.buffers[0]
         self.table.room_for(initial.count, self.side_by_side)
         b.enter(initial, self.table)
         self.first_numbers = np.flatnonzero(b.accepted[: initial.count]).tolist()
-        _, distinct = b.absorb(0, 1)
+        _, distinct = b.absorb(0, initial.count)
         if b.worker.notes.undefined:
             self.interpret(tuple(states), 0)
         self.outcome.distinct_states = self.links.first = self.table.count = distinct.count
         self.outcome.levels = [distinct.count]
         self.frontier = [distinct]
-        self._witnesses(0)
+        self.note_witnesses([b.seen for b in self.buffers], 0)
         if bad := self.bad(b.worker):
             self.outcome.violation = Violation(bad[1], (bad[0],))
 
@@ -199,10 +159,8 @@ class Explorer(Engine):
 
     def end_level(self) -> None:
         """Make the states found the next level."""
-        self.frontier, self.following = (
-            coalesced(self.following, self.pool if self.workers > 1 else None),
-            [],
-        )
+        self.frontier = coalesced(self.following, self.pool if self.worker_count > 1 else None)
+        self.following = []
         self.note_level(sum(chunk.count for chunk in self.frontier))
 
     def note_level(self, states: int) -> None:
@@ -248,8 +206,8 @@ class Explorer(Engine):
 
         Returns the first parent that was not processed.
         """
-        bounds = [low + (high - low) * w // self.workers for w in range(self.workers + 1)]
-        if self.workers == 1:
+        bounds = [low + (high - low) * w // self.worker_count for w in range(self.worker_count + 1)]
+        if self.worker_count == 1:
             self.table.room_for(self._max_candidates(), self.side_by_side)
 
         def expand(w: int) -> None:
@@ -266,7 +224,7 @@ class Explorer(Engine):
             if b.worker.next_parent < end:
                 break
         done = used[-1].worker.next_parent
-        if self.workers > 1:
+        if self.worker_count > 1:
             self._claim(used)
         self._absorb(used, [*bounds[: len(used)], done], chunk)
         return done
@@ -297,12 +255,12 @@ class Explorer(Engine):
             self.outcome.distinct_states += new.count
             self.table.count += new.count
             self.mostly_new &= candidates < RECENT or 2 * new.count > candidates
-            self.outcome.generated_states += b.worker.generated
+            self.outcome.generated_states += int(b.enabled.sum())
             for name in ("evaluated", "enabled", "new"):
                 self.totals[name] += getattr(b, name)
             self._note_violation(b, chunk, bounds[w])
         self.added = sum(new.nbytes for _, new in results.values())
-        self._witnesses(self.outcome.depth + 1)
+        self.note_witnesses([b.seen for b in self.buffers], self.outcome.depth + 1)
 
     def _note_violation(self, b: Buffers, chunk: Chunk, low: int) -> None:
         """Keep the first violation in breadth-first order: by parent, then by position.
@@ -346,16 +304,6 @@ class Explorer(Engine):
             self.interpret((self.state_of(chunk.row(parent)),), 1)
         raise self.undefined(failed.notes.undefined)
 
-    def _witnesses(self, depth: int) -> None:
-        seen = (
-            np.bitwise_or.reduce([b.seen for b in self.buffers]) if self.program.witnesses else ()
-        )
-        for i, w in enumerate(self.program.witnesses):
-            if seen[i] and self.outcome.witnesses[w.name] is None:
-                self.outcome.witnesses[w.name] = depth
-        for b in self.buffers:
-            b.seen[:] = seen
-
     # --- limits, progress, report
 
     def _look(self) -> None:
@@ -363,47 +311,26 @@ class Explorer(Engine):
 
         The memory limit is reached as soon as the next slice would exceed it.
         """
-        # Loops are optimized while the search runs. That is compiling, not exploring.
-        paused = self.code.compile_seconds - self.compiled_for
-        self.compiled_for += paused
-        self.began += paused
-        self.outcome.compile_seconds += paused
-        held, now = memory.held(), time.perf_counter()
-        self.outcome.memory = max(self.outcome.memory, held)
+        held, now = self.note_costs(), time.perf_counter()
         needed = held + self.reserve()
         if needed > self.memory_limit:
             self.make_room(needed)
         end_after(self.options.max_time, now - self.began)
         if now - self.reported_at > PROGRESS_SECONDS:
             self.reported_at = now
-            self.show_progress(
-                self.outcome.generated_states, held, self.outcome.distinct_states - self.consumed
-            )
+            waiting = self.outcome.distinct_states - self.consumed
+            self.show_progress(self.outcome.generated_states, held, waiting)
 
     def show_progress(self, generated: int, held: int, frontier: int) -> None:
         """Report the statistics so far."""
-        if self.options.progress:
-            out, busiest = self.outcome, self.actions[int(np.argmax(self.totals["enabled"]))]
-            expected = estimate(out.levels, self.options.max_depth)
-            self.options.progress(
-                Progress(
-                    out.depth,
-                    out.distinct_states,
-                    generated,
-                    self.seconds(),
-                    held,
-                    frontier,
-                    busiest,
-                    expected,
-                )
-            )
+        self.report_progress(generated, held, frontier, self.totals["enabled"])
 
     def _max_candidates(self) -> int:
         """The number of fingerprints that the next slice may enter.
 
         With one worker, it is what fits the buffers. With several, it is what the last slice found.
         """
-        if self.workers == 1:
+        if self.worker_count == 1:
             return self.buffers[0].worker.candidates.row_room
         return sum(b.worker.candidate_count for b in self.buffers)
 
@@ -411,9 +338,7 @@ class Explorer(Engine):
         """Complete the outcome: coverage, and the path to the violation."""
         self.outcome.scope_ends = int(self.totals["evaluated"][SCOPE_ENDS])
         self.outcome.left_scope = self.left_scope(self.totals["evaluated"])
-        self.outcome.coverage = self.coverage(
-            *(self.totals[kind] for kind in ("evaluated", "enabled", "new"))
-        )
+        self.outcome.coverage = self.coverage(**self.totals)
         if self.violated is not None:
             name, state, step = self.violated
             first, *steps = self.links.path(state)

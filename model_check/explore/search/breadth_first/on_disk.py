@@ -225,7 +225,7 @@ class SavedExplorer(Resumable):
 
     def _fill_table(self) -> None:
         """A new table with the fingerprints of this level, and with the newest ones before it."""
-        self.table = Visited(self.workers, self.code)
+        self.table = Visited(self.worker_count, self.code)
         self.table.recall(
             self.checkpoints.files("fingerprints"), self.memory_limit, self.found_count
         )

@@ -19,13 +19,12 @@ from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.program.workspace import action_of, label_of
 from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
 from ionian.model_check.explore.search.storing.table import Table, Words
-from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import State
 
 
-@dataclass(frozen=True)
-class Searched:
-    """What a finished breadth-first search has left behind."""
+@dataclass
+class Probe:
+    """Audits the sample of an explorer, with what its search has left behind."""
 
     engine: Engine
     buffers: Buffers
@@ -33,18 +32,11 @@ class Searched:
     sample: Sample[Words]
     frontier: Sequence[Chunk | Spilled]
     steps: int
-    fairness: Fairness | None
 
-
-class Probe:
-    """Audits the sample of an explorer."""
-
-    def __init__(self, searched: Searched) -> None:
-        self.searched, self.engine = searched, searched.engine
-        self.buffers = searched.buffers
-        self.budget = Budget(searched.steps)
+    def __post_init__(self) -> None:
+        self.budget = Budget(self.steps)
         self.reference = Reference(self.engine.protocol, self.engine.options, self.budget)
-        self.audit = CompiledAudit(self.reference, searched.fairness)
+        self.audit = CompiledAudit(self.reference, self.engine.program.fairness)
         self._states: dict[bytes, State] = {}
         # With two shards, `expand` only reads the table.
         self._empty = Table(2, self.engine.code, self.engine.wide)
@@ -52,7 +44,7 @@ class Probe:
     def run(self, also: Callable[[State, Words], None] | None = None) -> list[State]:
         """Compare the states of the sample until the budget ends. Returns those compared."""
         compared = []
-        for row in self.searched.sample:
+        for row in self.sample:
             if self.budget.spent:
                 break
             state = self._state_of(row)
@@ -62,7 +54,7 @@ class Probe:
                 also(state, row)
             compared.append(state)
         # At a depth limit, the last level was checked but not expanded.
-        for chunk in self.searched.frontier[:1]:
+        for chunk in self.frontier[:1]:
             self._last_level(chunk.load())
         return compared
 
@@ -87,7 +79,7 @@ class Probe:
     def _expand(self, row: Words) -> None:
         """Leave the steps of a state in the buffers."""
         chunk = Chunk(row, np.array([0, len(row)], np.int64))
-        table = self._empty if self.engine.wide else self.searched.table
+        table = self._empty if self.engine.wide else self.table
         self.budget.spend(200)
         self.buffers.expand(chunk, 0, 1, table)
         while self.buffers.worker.notes.is_full:
@@ -107,7 +99,7 @@ class Probe:
         fingerprints = arena.view(steps.hashes, count).view(np.uint64).tolist()
         for k, words in enumerate(arena.rows(steps, count)):
             action, condition = self.engine.actions[action_of(origins[k])], label_of(origins[k]) - 1
-            if self.searched.fairness is not None and not len(words):
+            if self.engine.program.graph and not len(words):
                 expansion.leaving.add(condition)
                 continue
             after = self._state_of(words)

@@ -95,7 +95,7 @@ def _with_renamings(
     sizes = layout.protocol.context.sizes
     neighbours = (pair for sort in sorts for pair in itertools.pairwise(elements_of(sort, sizes)))
     exchanges: list[Permutation] = [{one: other, other: one} for one, other in neighbours]
-    found, waiting = [], list(seen)
+    messages, waiting = [], list(seen)
     while waiting:
         if len(seen) > MAX_MESSAGES:
             raise TooLarge(f"the spec sends more than {MAX_MESSAGES:,} different messages")
@@ -103,9 +103,9 @@ def _with_renamings(
         type_ = layout.slots[message.variable].member
         value = layout.decode(type_, message.code)
         if in_scope(type_, value, sizes):
-            found.append(message)
+            messages.append(message)
             codes = (layout.encode(type_, permute(value, exchange)) for exchange in exchanges)
             new = {_Message(message.variable, code) for code in codes} - seen
             seen |= new
             waiting += new
-    return found
+    return messages

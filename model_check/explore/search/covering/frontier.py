@@ -33,19 +33,19 @@ class Frontier:
         if self.levels:
             self.levels[-1] += len(urgent)
 
-    def take(self, most: int) -> Words:
+    def take(self, wanted: int) -> Words:
         """The next entries. The last few of a level do not get a round of their own."""
-        if self.in_present <= most // 16 and self.count > self.in_present:
+        if self.in_present <= wanted // 16 and self.count > self.in_present:
             self.levels.append(self.count - self.in_present)
             self.present += self.following
             self.following, self.in_present = [], self.count
         parts: list[Words] = []
-        while most and self.present:
+        while wanted and self.present:
             part = self.present.popleft()
-            if len(part) > most:
-                self.present.appendleft(part[most:])
-            parts.append(part[:most])
-            most -= len(parts[-1])
+            if len(part) > wanted:
+                self.present.appendleft(part[wanted:])
+            parts.append(part[:wanted])
+            wanted -= len(parts[-1])
         taken = np.concatenate(parts)
         self.count -= len(taken)
         self.in_present -= len(taken)

@@ -10,7 +10,7 @@ the hash of its row. The label in its origin holds the ties of that order.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 import numpy as np
 
@@ -198,7 +198,6 @@ def expand_part(
         if is_expandable(worker, kept, at, tail):
             first, notes.idle_step = notes.rows, NONE
             append_steps(worker, worker.part, kept, at, tail, Hash(0), p)
-            worker.generated += notes.position
             mark_steps(worker, kept, at, tail, first, siblings)
         if notes.is_full or notes.undefined or notes.position > MAX_SUCCESSORS:
             return
@@ -276,6 +275,14 @@ def offset_for(entry: Hash, mark: Hash) -> Word:
     return Word(entry & HALF) if (entry ^ mark) >> 32 == 0 else 0
 
 
+def slots_for(table: Array[Hash], mark: Hash) -> Iterator[Word]:
+    """The slots of the table in which the key of a mark may be."""
+    slot = home(mark, table.size)
+    while table[slot] != 0:
+        yield slot
+        slot = (slot + 1) & (table.size - 1)
+
+
 def find_cover(
     rows: Array[Word],
     start: Word,
@@ -287,14 +294,13 @@ def find_cover(
     notes: Array[Word],
 ) -> Word:
     """The offset of a kept state that covers a row; 0 if there is none."""
-    heap, slot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
-    while table[slot] != 0:
+    heap, order = Heap(kept), Word(mark & HALF)
+    for slot in slots_for(table, mark):
         at = offset_for(table[slot], mark)
         if at != 0:
             shape = KeptRow(heap, at).shape
             if covered(rows, start, tail, kept, at, shape >> 33, notes, order, ties, shape & HALF):
                 return at
-        slot = (slot + 1) & (table.size - 1)
     return 0
 
 
@@ -316,9 +322,9 @@ def retire(
     notes: Array[Word],
 ) -> tuple[Word, Word]:
     """Take the states that a new row covers out of the table. Counts these, and the others."""
-    heap, slot, order = Heap(kept), home(mark, table.size), Word(mark & HALF)
+    heap, order = Heap(kept), Word(mark & HALF)
     left = retired = 0
-    while table[slot] != 0:
+    for slot in slots_for(table, mark):
         old = offset_for(table[slot], mark)
         if old != 0:
             shape = KeptRow(heap, old).shape
@@ -330,7 +336,6 @@ def retire(
                 retired += 1
             else:
                 left += 1
-        slot = (slot + 1) & (table.size - 1)
     return retired, left
 
 
@@ -406,10 +411,8 @@ def look_ahead(
         prefetch(table, home(Hash(marks[own[i]]), table.size))
     for i in range(first + AHEAD, min(own.size, first + 2 * AHEAD)):
         mark = Hash(marks[own[i]])
-        slot = home(mark, table.size)
-        while table[slot] != 0:
+        for slot in slots_for(table, mark):
             prefetch_row(kept, offset_for(table[slot], mark))
-            slot = (slot + 1) & (table.size - 1)
 
 
 def copy_successor(worker: Coverer, k: Word, kept: Array[Word], at: Word) -> Word:

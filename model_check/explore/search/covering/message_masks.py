@@ -144,10 +144,10 @@ class CoverMasks:
         sizes = [self.layout.values(type_) for _, type_ in record.fields]
         ranks = np.arange(math.prod(sizes), dtype=np.int64)
         digits = dict(zip(dict(record.fields), np.unravel_index(ranks, sizes), strict=True))
-        found = np.zeros_like(ranks)
+        numbers = np.zeros_like(ranks)
         for field in fields:
-            found = found * self._size(field) + digits[field.key[1]]
-        return found
+            numbers = numbers * self._size(field) + digits[field.key[1]]
+        return numbers
 
     def _masks(self, slot: Slot, receipt: Receipt) -> _Masks:
         shape = self._size(*receipt.parameters), self._size(*receipt.fields), -1
@@ -173,8 +173,8 @@ class CoverMasks:
             pairs[rows, used[rows], 0] = self._bit_of(self.layout.slots[variable], message)
             pairs[rows, used[rows], 1:] = waiting[rows]
             used[rows] += 1
-        most = int(used.max())
-        return _Masks(np.hstack([live, pairs[:, :most].reshape(len(live), -1)]), most)
+        max_pairs = int(used.max())
+        return _Masks(np.hstack([live, pairs[:, :max_pairs].reshape(len(live), -1)]), max_pairs)
 
     def _bit_of(self, slot: Slot, message: object) -> int:
         """The number of a message's cover mask << 6 | its bit there."""

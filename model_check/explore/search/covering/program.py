@@ -65,7 +65,6 @@ class CoveringProgram(Program):
                     writer.line(f"return gone_{name}(x, S, o, n, notes)")
         writer.line("return False")
         self.sent_table = kernel.NOTES + len(self.statuses)
-        tags = sum(1 << slot.tag for slot in layout.tagged if slot.variable.name in sent)
-        writer.lines += [f"SENT = {self.sent_table}", f"MESSAGE_TAGS = {tags}"]
+        writer.lines += [f"SENT = {self.sent_table}", f"MESSAGE_TAGS = {self.message_tags}"]
         masks = layout.cover(sent)
         writer.table("CORE_MASK", [~masks.get(word, 0) for word in range(layout.fixed_words)])

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 
@@ -13,12 +13,10 @@ from ionian.model_check.explore.common.contract import (
     NotCompilable,
     Options,
     Outcome,
-    Progress,
     Violation,
     end_after,
     ending_in_order,
 )
-from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.records import Heap
 from ionian.model_check.explore.prepare.reduction.covering import Link, replay
@@ -28,9 +26,9 @@ from ionian.model_check.explore.search.covering.frontier import Frontier
 from ionian.model_check.explore.search.covering.program import CoveringProgram
 from ionian.model_check.explore.search.covering.store import Kept, Successors, Worker
 from ionian.model_check.explore.search.program.arena import Arena
-from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, Engine
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
+from ionian.model_check.explore.search.program.parallel import ParallelSearch
 from ionian.model_check.explore.search.storing.table import Words
-from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
 
 FEWEST_STEPS, MAX_STEPS = 1 << 15, 1 << 18
@@ -41,17 +39,15 @@ FEW_PARENTS = 64
 LOOK_SECONDS = 0.05
 
 
-class CoveringSearch(Engine):
+class CoveringSearch(ParallelSearch):
     """One search."""
 
     program_class = CoveringProgram
     program: CoveringProgram
 
     def __init__(self, protocol: Protocol, options: Options) -> None:
-        began = time.perf_counter()
-        super().__init__(protocol, options)
-        with guarded(protocol, "init", None):
-            self.first = options.start or tuple(protocol.initial_states())
+        super().__init__(protocol, options, None)
+        self.first = tuple(self.initial_states())
         self.arena = Arena()
         self.workers = [Worker(self, self.arena, number) for number in range(options.workers)]
         self.successors = Successors(self.arena, self.workers)
@@ -60,14 +56,14 @@ class CoveringSearch(Engine):
         self.frontier = Frontier()
         self.counts = np.zeros(self.evaluated_size, np.int64)
         self.new = np.zeros(len(self.actions), np.int64)
+        self.enabled = self.counts[super().evaluated_size :]
+        """The last part of `counts`."""
         self.sample = Sample[int]()
         self.bad_step: tuple[str, int] | None = None
         """The first violation: the property, and the link of the step."""
-        self.outcome = Outcome(exact=True, witnesses={w.name: None for w in self.program.witnesses})
-        self.outcome.levels = self.frontier.levels
+        self.outcome.exact, self.outcome.levels = True, self.frontier.levels
         self.compile(self._compile)
-        self.began = self.reported_at = self.next_look = time.perf_counter()
-        self.prepared, self.compiled_before = self.began - began, self.code.compile_seconds
+        self.next_look = self.began
 
     @property
     def evaluated_size(self) -> int:
@@ -113,10 +109,11 @@ class CoveringSearch(Engine):
 
     def _report(self) -> None:
         out = self.outcome
-        self._note_costs()
+        self.note_costs()
+        out.seconds = self.seconds()
         sends = sum(self.arena.view(worker.record.sends) for worker in self.workers)
-        tried, enabled = self.counts[: len(self.actions)], self.counts[-len(self.actions) :]
-        out.coverage = self.coverage(tried + sends, enabled + sends, self.new)
+        tried = self.counts[: len(self.actions)]
+        out.coverage = self.coverage(tried + sends, self.enabled + sends, self.new)
         out.left_scope = self.left_scope(self.counts)
         if self.bad_step:
             out.violation = self._violation(*self.bad_step)
@@ -134,15 +131,7 @@ class CoveringSearch(Engine):
 
     def _side_by_side(self, work: Callable[[Worker], None]) -> None:
         here = len(self.workers) if len(self.parents) < FEW_PARENTS else 1
-        others = [self.pool.submit(work, worker) for worker in self.workers[here:]]
-        try:
-            for worker in self.workers[:here]:
-                work(worker)
-        finally:
-            if others:
-                wait(others)
-        for other in others:
-            other.result()
+        self.side_by_side(lambda number: work(self.workers[number]), here)
 
     def _grow(self) -> None:
         memory.end_above(self.memory_limit, memory.held() + 8 * self.successors.buffer.word_room)
@@ -164,7 +153,7 @@ class CoveringSearch(Engine):
         for worker in self.workers:
             self.refuse_many_steps(worker.record)
             self.counts += self.arena.view(worker.record.evaluated)
-        steps = sum(worker.record.generated for worker in self.workers)
+        steps = int(self.enabled.sum()) - self.outcome.generated_states
         self.outcome.generated_states += steps
         return steps
 
@@ -213,23 +202,12 @@ class CoveringSearch(Engine):
     def _note_findings(self, depths: Words) -> None:
         """Record the witnesses of a round, and its first violation. A step comes before a state."""
         if None in self.outcome.witnesses.values():
-            self._note_witnesses(depths)
-        failures = [bad for worker in self.workers if (bad := self.bad(worker.record))]
-        if failures:
-            where, name = min(
-                failures, key=lambda bad: (bad[0], bad[1] in self.program.state_names)
-            )
+            seen = [self.arena.view(worker.record.seen) for worker in self.workers]
+            self.note_witnesses(seen, int(depths.max(initial=0)))
+        if failures := [bad for worker in self.workers if (bad := self.bad(worker.record))]:
+            of_states = self.program.state_names
+            where, name = min(failures, key=lambda bad: (bad[0], bad[1] in of_states))
             self.bad_step = name, int(self.parents[where >> 16]) << 16 | where & 65535
-
-    def _note_witnesses(self, depths: Words) -> None:
-        out = self.outcome
-        of_workers = [self.arena.view(worker.record.seen) for worker in self.workers]
-        seen = np.bitwise_or.reduce(of_workers)
-        for name, reached in zip(out.witnesses, seen, strict=True):
-            if reached and out.witnesses[name] is None:
-                out.witnesses[name] = int(depths.max())
-        for own in of_workers:
-            own[:] = seen
 
     def _raise_undefined(self) -> None:
         """Let the interpreter raise the error for the first undefined expression."""
@@ -249,13 +227,6 @@ class CoveringSearch(Engine):
             link = int(loops.KeptRow(Heap(self.kept.words), parent).link)
         return Violation(name, (), replay(self.program.reduction, self.first[~parent], path[::-1]))
 
-    def _note_costs(self) -> None:
-        # Loops are optimized while the search runs. That is compiling, not exploring.
-        paused = self.code.compile_seconds - self.compiled_before
-        self.outcome.compile_seconds = self.prepared + paused
-        self.outcome.seconds = time.perf_counter() - self.began - paused
-        self.outcome.memory = max(self.outcome.memory, memory.held())
-
     def _look(self) -> None:
         """Report progress, and end the search at a time or memory limit."""
         out, now = self.outcome, time.perf_counter()
@@ -263,14 +234,11 @@ class CoveringSearch(Engine):
         if now < self.next_look and not tables:
             return
         self.next_look = now + LOOK_SECONDS
-        self._note_costs()
+        self.note_costs()
         words = tables + len(self.workers) * loops.BLOCK
         memory.end_above(self.memory_limit, out.memory + 8 * words)
-        end_after(self.options.max_time, out.seconds)
-        if self.options.progress and now - self.reported_at > PROGRESS_SECONDS:
+        end_after(self.options.max_time, self.seconds())
+        if now - self.reported_at > PROGRESS_SECONDS:
             self.reported_at = now
-            busiest = self.actions[int(np.argmax(self.counts[-len(self.actions) :]))]
-            figures = out.depth, out.distinct_states, out.generated_states, out.seconds, out.memory
-            self.options.progress(
-                Progress(*figures, self.frontier.count, busiest, estimate(out.levels, None), True)
-            )
+            waiting = self.frontier.count
+            self.report_progress(out.generated_states, out.memory, waiting, self.enabled)

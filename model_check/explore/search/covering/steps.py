@@ -97,6 +97,7 @@ def write_saturation(writer: Writer, sent: frozenset[str]) -> None:
                 continue
             received |= ir.reads(act)
             line("notes[POSITION] = 0")
+            # These actions write no hashes, so any array can take the place of TH.
             line(f"act_{number}_{act.name}(S, o, n, np.uint64(0), 0, C, CO, CM, CM, notes, EV)")
             with writer.block("if notes[ROWS] != 0:"):
                 line("n, added = add_sent(worker, S, o, n, max_tail)")

@@ -9,8 +9,9 @@ import numpy as np
 
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Heap, Items, List, Record
-from ionian.model_check.explore.search.program.workspace import Rows
 from ionian.model_check.explore.search.storing.table import Words
+
+from .workspace import Rows
 
 R = TypeVar("R", bound=Record)
 

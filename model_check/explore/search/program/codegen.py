@@ -69,11 +69,7 @@ class Program:
         self, layout: Layout, options: Options, wide: bool = False, fairness: Fairness | None = None
     ) -> None:
         self.reduction = MessageReduction(layout.protocol, options)
-        self.wide, self.graph, self.refined = (
-            wide,
-            fairness is not None,
-            options.refinement is not None,
-        )
+        self.wide, self.fairness, self.graph = wide, fairness, fairness is not None
         self.layout, self.protocol = layout, layout.protocol
         if len(self.protocol.ir.actions) > kernel.MAX_ACTIONS:
             raise NotCompilable(
@@ -173,11 +169,9 @@ class Program:
     def _check_step(self) -> None:
         define(self.writer, "check_step(S, o, n, C, c, m, notes, seen)")
         self._check([*map(call_of, self.action_properties)], on_step=True)
-        if self.refined:
-            self.writer.when(
-                "not allowed_by_mapping(S, o, n, C, c, m, notes)",
-                f"return {len(self.action_properties)}",
-            )
+        if self.options.refinement is not None:
+            is_refused = "not allowed_by_mapping(S, o, n, C, c, m, notes)"
+            self.writer.when(is_refused, f"return {len(self.action_properties)}")
         self.writer.line("return NONE")
 
     def _check(self, tests: list[str], on_step: bool) -> None:
@@ -209,10 +203,8 @@ class Program:
             for i, a in enumerate(actions)
             if ir.may_leave_scope(a)
         }
-        self.writer.when(
-            f"{' or '.join([f'notes[{kernel.WANTED_STATES}] & {1 << SWITCHES} == 0', *meant])}",
-            "return",
-        )
+        is_unwanted = f"notes[{kernel.WANTED_STATES}] & {1 << SWITCHES} == 0"
+        self.writer.when(" or ".join([is_unwanted, *meant]), "return")
         self.writer.line(f"if {' or '.join(left.values()) or 'False'}:")
         self.writer.line("    EV[EV.size + SCOPE_ENDS] += 1")
         if self.doubtful:
@@ -238,22 +230,17 @@ class Program:
     def _only_sends(self) -> None:
         """Write `only_sends`: whether two states agree in all variables except sets of messages."""
         define(self.writer, "only_sends(S, o, n, C, c, m)")
-        for word, mask in sorted(
-            self.layout.cover(self.layout.slots.keys() - self.reduction.sent).items()
-        ):
+        layout, sent, fixed = self.layout, self.reduction.sent, self.layout.fixed_words
+        for word, mask in sorted(layout.cover(layout.slots.keys() - sent).items()):
             self.writer.when(f"(S[o + {word}] ^ C[c + {word}]) & {mask} != 0", "return False")
-        fixed, tags = (
-            self.layout.fixed_words,
-            sum(
-                1 << slot.tag
-                for slot in self.layout.tagged
-                if slot.variable.name in self.reduction.sent
-            ),
-        )
-        self.writer.line(
-            f"return same_but(S, o + {fixed}, o + {fixed} + n, C, c + {fixed}, "
-            f"c + {fixed} + m, {tags})"
-        )
+        tails = f"S, o + {fixed}, o + {fixed} + n, C, c + {fixed}, c + {fixed} + m"
+        self.writer.line(f"return same_but({tails}, {self.message_tags})")
+
+    @property
+    def message_tags(self) -> int:
+        """A bit for the tag of each set of messages in the tail."""
+        sent = self.reduction.sent
+        return sum(1 << slot.tag for slot in self.layout.tagged if slot.variable.name in sent)
 
     def _expandable(self) -> None:
         define(self.writer, "expandable(S, o, n, notes)")
@@ -264,13 +251,8 @@ class Program:
 
     def _predicates(self) -> None:
         """Write a function for each property that the search may evaluate."""
-        for p in (
-            *self.invariants,
-            *self.action_properties,
-            *self.witnesses,
-            *self.constraints,
-            *self.protocol.ir.of_kind("may_end"),
-        ):
+        checked = (*self.invariants, *self.action_properties, *self.witnesses)
+        for p in (*checked, *self.constraints, *self.protocol.ir.of_kind("may_end")):
             write_property(self.writer, p)
 
 

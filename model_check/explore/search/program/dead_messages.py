@@ -14,8 +14,8 @@ from typing import Any
 
 from ionian.model_check.explore.native.compiling.kernel import NOTES
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
-from ionian.model_check.explore.native.generating.actions import define
-from ionian.model_check.explore.native.generating.emitter import Row, Writer, bits
+from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define
+from ionian.model_check.explore.native.generating.emitter import Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.prepare.reduction.abstract_values import Free, values
@@ -29,15 +29,13 @@ Receipts = Mapping[str, tuple[Receipt, ...]]
 def tables(layout: Layout, receipts: Receipts) -> list[int]:
     """The words of `notes` after the masks."""
     names = list(layout.slots)
-    found: list[int] = []
+    words: list[int] = []
     for receipt in (r for group in receipts.values() for r in group):
         for variable, message in receipt.answers:
-            found += [
-                names.index(variable),
-                answer_code(layout, layout.slots[variable].member, message),
-            ]
-        found += receipt.table
-    return found
+            code = answer_code(layout, layout.slots[variable].member, message)
+            words += [names.index(variable), code]
+        words += receipt.table
+    return words
 
 
 def word_of(layout: Layout, variable: str, code: int) -> int:
@@ -92,13 +90,9 @@ class _DeadTest:
     """
 
     def __init__(self, writer: Writer, variable: str, receipts: Receipts) -> None:
-        self.writer, self.layout, self.variable, self.receipts = (
-            writer,
-            writer.layout,
-            variable,
-            receipts,
-        )
-        self.translator = Translator(writer, Row("S", "o", "n"))
+        self.writer, self.layout = writer, writer.layout
+        self.variable, self.receipts = variable, receipts
+        self.translator = Translator(writer, BEFORE)
 
     def write(self, receipt: Receipt, offset: int, level: int = 0) -> None:
         """Write the test for one receipt. A message is dead if it is dead for all receivers."""
@@ -132,16 +126,11 @@ class _DeadTest:
 
     def _parts(self, receipt: Receipt) -> list[str]:
         """The digits of the place in the table."""
-        found = [self._named(p, receipt) for p in (*receipt.parameters, *receipt.fields)]
+        digits = [self._named(p, receipt) for p in (*receipt.parameters, *receipt.fields)]
         for variable, keys in receipt.cells:
-            found.append(
-                self.translator.entry(
-                    self.translator.now,
-                    self.layout.slots[variable],
-                    [self._named(k, receipt) for k in keys],
-                )
-            )
-        return found
+            slot, named = self.layout.slots[variable], [self._named(k, receipt) for k in keys]
+            digits.append(self.translator.entry(BEFORE, slot, named))
+        return digits
 
     def _named(self, free: Free, receipt: Receipt) -> str:
         if free in receipt.parameters:
@@ -159,31 +148,20 @@ def _take_out(writer: Writer, slot: Slot) -> None:
         writer.line("k = 0")
         with writer.block("for j in range(m):"):
             writer.line(f"w = C[c + {fixed} + j]")
-            with writer.block(
-                f"if w >> {TAG_SHIFT} == {slot.tag} and {gone}(w & {(1 << TAG_SHIFT) - 1}, C, "
-                "c, m, notes):"
-            ):
+            is_gone = f"{gone}(w & {(1 << TAG_SHIFT) - 1}, C, c, m, notes)"
+            with writer.block(f"if w >> {TAG_SHIFT} == {slot.tag} and {is_gone}:"):
                 writer.line("th -= mix(w)")
             with writer.block("else:"):
                 writer.line(f"C[c + {fixed} + k] = w")
                 writer.line("k += 1")
         writer.line("m = k")
         return
-    translator = Translator(writer, Row("C", "c", "m"))
-    mask = (1 << (slot.count if slot.form == "bits" else slot.width)) - 1
-    for word in range(slot.words if slot.form == "bits" else 1):
-        held = (
-            f"C[c + {slot.word + word}]"
-            if slot.form == "bits"
-            else f"(C[c + {slot.word}] >> {slot.shift}) & {mask}"
-        )
-        shift = 0 if slot.form == "bits" else slot.shift
-        writer.line(f"w = {held}")
+    translator = Translator(writer, NEXT)
+    for word, mask in writer.layout.cover({slot.variable.name}).items():
+        writer.line(f"w = (C[c + {word}] & {mask}) >> {slot.shift}")
         with writer.block("while w != 0:"):
             writer.line("r = lowest_bit(w)")
             writer.line("w &= w - 1")
-            rank = f"(r + {word * WORD_BITS})" if word else "r"
-            with writer.block(
-                f"if {gone}({translator.unrank(slot.member, rank)}, C, c, m, notes):"
-            ):
-                writer.line(f"C[c + {slot.word + word}] &= ~(1 << (r + {shift}))")
+            message = translator.unrank(slot.member, f"(r + {(word - slot.word) * WORD_BITS})")
+            removal = f"C[c + {word}] &= ~(1 << (r + {slot.shift}))"
+            writer.when(f"{gone}({message}, C, c, m, notes)", removal)

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+import itertools
+from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
@@ -24,7 +25,7 @@ from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.workspace import Workspace
 from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.process.progress import doing
-from ionian.model_check.shared.running.evaluation import well_typed
+from ionian.model_check.shared.running.evaluation import guarded, well_typed
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import IonianError, Protocol, State
 from ionian.spec.language.errors import short_path
@@ -92,23 +93,16 @@ class Engine:
         constraints. Each has the bit of its number in the program.
         """
 
-        def mask(names: list[str], wanted: Callable[[str], bool]) -> int:
-            return sum(1 << i for i, name in enumerate(names[:SWITCHES]) if wanted(name))
+        def mask(names: Sequence[str], wanted: Collection[str] | None) -> int:
+            first = enumerate(names[:SWITCHES])
+            return sum(1 << i for i, name in first if wanted is None or name in wanted)
 
-        chosen = self.options.properties
+        program, options = self.program, self.options
         return (
-            mask(
-                [rule for rule, _ in self.protocol.ir.rules], lambda r: r in self.protocol.without
-            ),
-            mask(self.program.state_names, lambda p: chosen is None or p in chosen)
-            | self.options.deadlock << SWITCHES,
-            mask(
-                [p.name for p in self.program.action_properties],
-                lambda p: chosen is None or p in chosen,
-            ),
-            mask(
-                [c.name for c in self.program.constraints], lambda c: c in self.options.constraints
-            ),
+            mask([rule for rule, _ in self.protocol.ir.rules], self.protocol.without),
+            mask(program.state_names, options.properties) | options.deadlock << SWITCHES,
+            mask([p.name for p in program.action_properties], options.properties),
+            mask([c.name for c in program.constraints], options.constraints),
         )
 
     def new_worker(self, arena: Arena, kind: type[W]) -> W:
@@ -121,7 +115,7 @@ class Engine:
         arena.view(worker.notes.array, size)[:] = self.first_notes
         worker.notes.size = size
         worker.evaluated = arena.new_list(self.evaluated_size)
-        worker.evaluated_before_state = arena.new_list(self.evaluated_size)
+        worker.evaluated_before = arena.new_list(self.evaluated_size)
         worker.seen = arena.new_list(len(self.program.witnesses))
         worker.clear()
         self._workers[id(worker)] = worker
@@ -132,18 +126,24 @@ class Engine:
         """The length of `Workspace.evaluated`."""
         return 2 * len(self.actions) + 2
 
+    def initial_states(self) -> Sequence[State]:
+        """The states at which the search begins."""
+        if self.options.start is not None:
+            return self.options.start
+        with guarded(self.protocol, "init", None):
+            return self.protocol.initial_states()
+
     def rows_of(self, states: Sequence[State]) -> tuple[Words, Words]:
         """The states' rows in one array, and their offsets (one more than states)."""
         if not all(well_typed(self.protocol, state) for state in states):
             raise NotCompilable("an initial state has a value outside the scope")
         rows = [self.layout.pack(s) for s in states]
-        return np.array([w for r in rows for w in r], np.int64), np.cumsum(
-            [0, *map(len, rows)], dtype=np.int64
-        )
+        offsets = np.cumsum([0, *map(len, rows)], dtype=np.int64)
+        return np.array([word for row in rows for word in row], np.int64), offsets
 
     def state_of(self, row: Words) -> State:
         """The state of a row."""
-        return self.layout.unpack_state([int(x) for x in row])
+        return self.layout.unpack_state(row.tolist())
 
     def bad(self, worker: Workspace) -> tuple[int, str] | None:
         """The place and the property of a worker's first violation.
@@ -175,14 +175,8 @@ class Engine:
 
         It raises SpecError at the first undefined expression.
         """
-        plain = replace(
-            self.options,
-            start=states,
-            max_depth=depth,
-            symmetry=False,
-            max_memory=None,
-            progress=None,
-        )
+        unlimited = replace(self.options, max_memory=None, progress=None)
+        plain = replace(unlimited, start=states, max_depth=depth, symmetry=False)
         if plain.cover:
             plain = replace(plain, eager=False, cover=False)
         interpreter.explore(self.protocol, plain)
@@ -190,12 +184,10 @@ class Engine:
     def undefined(self, number: int) -> IonianError:
         """The error for the expression in `Notes.undefined`, if CPython finds it defined."""
         place = self.program.places[number - 1]
+        reason = "undefined in the native engine, but not in CPython"
         if self.layout.tight:
             reason = "the native engine cannot represent this value beyond the scope"
-            return NotCompilable(f"{short_path(str(place))}: {reason}")
-        return NotCompilable(
-            f"{short_path(str(place))}: undefined in the native engine, but not in CPython"
-        )
+        return NotCompilable(f"{short_path(str(place))}: {reason}")
 
     def witnesses(self, reached: Words) -> dict[str, int | None]:
         """The least depth at which each witness was reached, by name."""
@@ -206,11 +198,7 @@ class Engine:
 
     def left_scope(self, evaluated: Words) -> set[str]:
         """The actions that would have left the scope somewhere."""
-        return {
-            name
-            for name, left in zip(self.actions, evaluated[len(self.actions) :], strict=False)
-            if left
-        }
+        return set(itertools.compress(self.actions, evaluated[len(self.actions) :]))
 
     def coverage(self, evaluated: Words, enabled: Words, new: Words) -> dict[str, ActionCoverage]:
         """The counts of each action, by name."""

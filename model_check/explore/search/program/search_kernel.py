@@ -58,11 +58,12 @@ from ionian.model_check.explore.native.records import (
     copy_items,
     inline,
 )
-from ionian.model_check.explore.search.program.workspace import (
+
+from .workspace import (
     Rows,
     Workspace,
     action_of,
-    append_all_steps,
+    append_steps,
     is_expandable,
     note_failure,
     parent_of,
@@ -74,7 +75,7 @@ from ionian.model_check.explore.search.program.workspace import (
 )
 
 BATCH = 2048
-"""A batch ends with the state that brings it to this many steps."""
+"""A batch ends with the state that brings it to this many steps, or fills half of its buffer."""
 AHEAD = 256
 """The number of fingerprints whose slots are prefetched together."""
 
@@ -96,7 +97,6 @@ class Searcher(Workspace):
     accepted_count: Word
     is_mostly_new: Word
     """Whether several workers leave all lookups to `claim`."""
-    evaluated_before_batch: List[Word]
     enabled: List[Word]
     """The steps of each action."""
     new: List[Word]
@@ -170,11 +170,12 @@ def generate(
     notes.rows = notes.words = 0
     for parent in range(low, high):
         start, tail, first = offsets[parent], tail_at(offsets, parent), notes.rows
-        if first >= BATCH:
+        if first >= BATCH or 2 * notes.words > worker.steps.word_room:
             return parent
         if is_expandable(worker, frontier, start, tail):
             tail_hash = tail_hash_of(frontier, start + FIXED_WORDS, tail)
-            if not append_all_steps(worker, frontier, start, tail, tail_hash, parent):
+            append_steps(worker, worker.steps, frontier, start, tail, tail_hash, parent)
+            if notes.is_full:
                 return parent
             if notes.position == 0:
                 note_terminal(worker, frontier, start, tail, parent)
@@ -200,7 +201,6 @@ def examine(worker: Searcher, frontier: Array[Word], offsets: Array[Word]) -> No
             add_edge(worker, origin, 0)
             continue
         enabled[action_of(origin)] += 1
-        worker.generated += 1
         parent, left = parent_of(origin), tail_in(steps, k)
         start, tail = offsets[parent], tail_at(offsets, parent)
         is_idle = same_states(frontier, start, tail, after, at, left)
@@ -340,14 +340,14 @@ def expand(
     worker.next_parent = low
     while worker.next_parent < high and not notes.undefined:
         first = worker.next_parent
-        copy_items(worker.evaluated_before_batch, evaluated, evaluated.count)
+        copy_items(worker.evaluated_before, evaluated, evaluated.count)
         worker.next_parent = generate(worker, frontier, offsets, first, high)
         if notes.undefined or notes.position > MAX_SUCCESSORS:
             return
-        notes.is_full = may_overflow(worker) or (notes.is_full and worker.next_parent == first)
+        notes.is_full |= may_overflow(worker)
         if notes.is_full:
             worker.next_parent = first
-            copy_items(evaluated, worker.evaluated_before_batch, evaluated.count)
+            copy_items(evaluated, worker.evaluated_before, evaluated.count)
             return
         examine(worker, frontier, offsets)
         if not notes.undefined:

@@ -33,16 +33,17 @@ from ionian.model_check.explore.native.records import (
     copy_items,
     inline,
 )
-from ionian.model_check.explore.search.program.walk_steps import (
+
+from .walk_steps import (
     Walk,
     changes_state,
     draw,
     move_to,
     violated_by,
 )
-from ionian.model_check.explore.search.program.workspace import (
+from .workspace import (
     action_of,
-    append_all_steps,
+    append_steps,
     note_failure,
     tail_at,
     violated_in_state,
@@ -248,9 +249,13 @@ def begin(walk: SeededWalk, first: Array[Word], first_at: Array[Word], table: Ar
 
 def list_steps(walk: SeededWalk) -> bool:
     """Compute the steps of the current state. Returns whether they fit, and are all defined."""
-    walk.notes.rows = walk.notes.words = 0
-    row = array_of(walk.row, walk.row.count)
-    return append_all_steps(walk, row, 0, walk.tail, Hash(0), 0) and not walk.notes.undefined
+    notes, evaluated = walk.notes, walk.evaluated
+    notes.rows = notes.words = 0
+    copy_items(walk.evaluated_before, evaluated, evaluated.count)
+    append_steps(walk, walk.steps, array_of(walk.row, walk.row.count), 0, walk.tail, Hash(0), 0)
+    if notes.is_full:
+        copy_items(evaluated, walk.evaluated_before, evaluated.count)
+    return not (notes.is_full or notes.undefined)
 
 
 def take(walk: SeededWalk, k: Word, table: Array[Hash]) -> None:

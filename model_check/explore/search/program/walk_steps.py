@@ -5,7 +5,8 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS, same_rows
 from ionian.model_check.explore.native.kernel_types import Hash, Word
 from ionian.model_check.explore.native.records import List, array_of, copy_items
-from ionian.model_check.explore.search.program.workspace import (
+
+from .workspace import (
     Workspace,
     tail_in,
     violated_in_step,

@@ -26,7 +26,6 @@ from ionian.model_check.explore.native.records import (
     List,
     Record,
     array_of,
-    copy_items,
     inline,
 )
 
@@ -61,21 +60,20 @@ class Workspace(Record):
     """The successors of one or more states. `notes.rows` counts them."""
     evaluated: List[Word]
     """As `kernel.py` describes it."""
-    evaluated_before_state: List[Word]
+    evaluated_before: List[Word]
+    """A copy to return to. Work that does not fit is repeated, and must not count twice."""
     seen: List[Word]
     """For each witness, 1 if it is no longer sought."""
     bad_step: Failure = inline()
     bad_state: Failure = inline()
     next_parent: Word
     """The state at which a search has returned early."""
-    generated: Word
-    """The number of steps of a search."""
 
     def clear(self) -> None:
         """Forget the steps and the results of the last call. Python calls this."""
         notes = self.notes
         notes.rows = notes.words = notes.position = notes.undefined = notes.is_full = 0
-        self.next_parent = self.generated = 0
+        self.next_parent = 0
         self.bad_step.origin = self.bad_state.origin = NONE
 
 
@@ -127,23 +125,6 @@ def append_steps(
     notes = array_of(worker.notes.array, worker.notes.size)
     counts = array_of(worker.evaluated, worker.evaluated.count)
     successors(rows, start, tail, tail_hash, parent, words, starts, hashes, origins, notes, counts)
-
-
-def append_all_steps(
-    worker: Workspace, rows: Array[Word], start: Word, tail: Word, tail_hash: Hash, parent: Word
-) -> bool:
-    """Append all successors of a state to `worker.steps`, or none. Returns whether they fit.
-
-    If they do not, the work will be repeated. So it must not count yet.
-    """
-    notes, evaluated = worker.notes, worker.evaluated
-    rows_before, words_before = notes.rows, notes.words
-    copy_items(worker.evaluated_before_state, evaluated, evaluated.count)
-    append_steps(worker, worker.steps, rows, start, tail, tail_hash, parent)
-    if notes.is_full:
-        notes.rows, notes.words = rows_before, words_before
-        copy_items(evaluated, worker.evaluated_before_state, evaluated.count)
-    return not notes.is_full
 
 
 def is_expandable(worker: Workspace, rows: Array[Word], start: Word, tail: Word) -> bool:

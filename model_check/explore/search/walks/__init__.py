@@ -9,8 +9,9 @@ collision can only make the count too small.
 The walks beside a search count nothing, and need not agree with the interpreter. So they can
 compute one action at a time, and start from stored states. They use no reduction.
 
-Both kinds return to rare values, and neither can replace the other. The seeded walks find a stale
-read sooner in Raft without a rule for reads; the others find `benchmarks/deep_violation.py` sooner.
+Both kinds build on `../program/walk_steps.py`. Both return to rare values, and neither can replace
+the other. The seeded walks find a stale read sooner in Raft without a rule for reads; the others
+find `benchmarks/deep_violation.py` sooner.
 
 - `beside_search.py`: alternates walks with a search. `time_share.py` sets their time budget.
 - `corpus.py`, `corpus_kernel.py`: coverage-guided walks, and their replay under CPython.

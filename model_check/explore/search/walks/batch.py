@@ -15,7 +15,6 @@ from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import BatchLimit, Engine
 from ionian.model_check.explore.search.program.walk_kernel import Aspect, Guide, SeededWalk, Visit
 from ionian.model_check.explore.search.storing.table import Table, Words
-from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol
 
 STEPS = 1 << 12
@@ -29,8 +28,7 @@ class WalkEngine(Engine):
 
     def __init__(self, protocol: Protocol, task: Task) -> None:
         super().__init__(protocol, Options(properties=task.properties))
-        with guarded(protocol, "init", None):
-            self.first, self.first_at = self.rows_of(protocol.initial_states())
+        self.first, self.first_at = self.rows_of(self.initial_states())
         covers = [self.layout.cover({name}) for name in watched(protocol.ir)]
         words = range(self.layout.fixed_words)
         self.watched = np.array([cover.get(i, 0) for cover in covers for i in words], np.int64)
@@ -46,7 +44,7 @@ class WalkBatch:
         self.arena = arena = Arena(_ROOM)
         self.walk = walk = engine.new_worker(arena, SeededWalk)
         walk.seed(task.seed)
-        walk.depth, walk.max_walks, walk.max_depth = NONE, task.walks, task.steps
+        walk.depth, walk.max_walks, walk.max_depth = NONE, task.walks, min(task.steps, NEVER)
         for_actions = (arena.new_list(len(engine.actions)) for _ in range(4))
         walk.enabled, walk.moving, walk.taken, walk.changing = for_actions
         walk.reached, walk.reached_before = (arena.new_list(walk.seen.count) for _ in range(2))

@@ -61,13 +61,13 @@ class CompiledWalks:
         self._reached = np.full(len(self.engine.program.witnesses), kernel.NEVER)
         self.engine.compile(lambda: self.first_batch.run_walks(0))
         self._began = self._reported_at = time.perf_counter()
-        self.met = Walked(compile_seconds=self._began - began)
+        self.walked = Walked(compile_seconds=self._began - began)
 
     def run(self) -> Walked:
         """Run all walks, up to the first violation, an interruption, or a limit."""
         running: dict[Future[None], WalkBatch] = {}
-        with ending_in_order(self.met), ThreadPoolExecutor(self.task.workers) as pool:
-            while self.met.violation is None:
+        with ending_in_order(self.walked), ThreadPoolExecutor(self.task.workers) as pool:
+            while self.walked.violation is None:
                 for batch in self._next_batches(list(running.values())):
                     # Uncompiled code, as for a debugger, needs the caller's settings of NumPy.
                     work = pool.submit(copy_context().run, batch.advance, PROGRESS_SECONDS / 5)
@@ -79,12 +79,13 @@ class CompiledWalks:
                     del running[ended]
                 self._count_ended(running.values())
                 self._look()
-        while self._open and self.met.violation is None:
-            if self.met.stopped != "interrupted":  # an interrupt looks like an undefined expression
+        while self._open and self.walked.violation is None:
+            # An interrupt looks like an undefined expression.
+            if self.walked.stopped != "interrupted":
                 self._open[0].raise_undefined()
             self._count(self._open.popleft())
         self._report()
-        return self.met
+        return self.walked
 
     def _next_batches(self, running: Collection[WalkBatch]) -> list[WalkBatch]:
         """Work for the idle threads. No batch matters if an earlier one has a violation."""
@@ -99,7 +100,7 @@ class CompiledWalks:
         return ready[:idle]
 
     def _count_ended(self, running: Collection[WalkBatch]) -> None:
-        while self._open and self.met.violation is None:
+        while self._open and self.walked.violation is None:
             if self._open[0] in running or not self._open[0].has_ended:
                 return
             self._open[0].raise_undefined()
@@ -108,9 +109,9 @@ class CompiledWalks:
     def _count(self, batch: WalkBatch) -> None:
         """Add a batch's statistics to those of the batches before it."""
         walk, view = batch.walk, batch.arena.view
-        self.met.violation = batch.violation
-        self.met.walks += walk.walk_count
-        self.met.steps += walk.step_count
+        self.walked.violation = batch.violation
+        self.walked.walks += walk.walk_count
+        self.walked.steps += walk.step_count
         self._evaluated += view(walk.evaluated)
         self._enabled += view(walk.enabled)
         self._taken += view(walk.taken)
@@ -122,8 +123,8 @@ class CompiledWalks:
 
     def _look(self) -> None:
         """Report progress, and stop at the time limit, or if the tables need too much memory."""
-        walks = self.met.walks + sum(batch.walk.walk_count for batch in self._open)
-        if self.met.violation is not None or (walks == self.task.walks and not self._open):
+        walks = self.walked.walks + sum(batch.walk.walk_count for batch in self._open)
+        if self.walked.violation is not None or (walks == self.task.walks and not self._open):
             return
         held, now = memory.held(), time.perf_counter()
         states = sum(batch.walk.visit_count for batch in self._open)
@@ -132,18 +133,18 @@ class CompiledWalks:
         end_after(self.task.max_time and self.task.max_time + overtime, now - self._began)
         if self.task.progress and now - self._reported_at > PROGRESS_SECONDS:
             self._reported_at = now
-            steps = self.met.steps + sum(batch.walk.step_count for batch in self._open)
+            steps = self.walked.steps + sum(batch.walk.step_count for batch in self._open)
             known = max(states, int(self._new.sum()))
             taken = self.first_batch.arena.view(self.first_batch.walk.taken)
             busiest = self.engine.actions[int(np.argmax(taken))]
             self.task.progress(Progress(walks, known, steps, now - self._began, held, 0, busiest))
 
     def _report(self) -> None:
-        met, engine = self.met, self.engine
-        met.seconds = time.perf_counter() - self._began
-        met.distinct_states = int(self._new.sum())
-        met.coverage = engine.coverage(self._evaluated, self._enabled, self._new[1:])
-        met.taken = dict(zip(engine.actions, map(int, self._taken), strict=True))
-        met.changing = set(itertools.compress(engine.actions, self._changing))
-        met.left_scope = engine.left_scope(self._evaluated)
-        met.witnesses = engine.witnesses(self._reached)
+        walked, engine = self.walked, self.engine
+        walked.seconds = time.perf_counter() - self._began
+        walked.distinct_states = int(self._new.sum())
+        walked.coverage = engine.coverage(self._evaluated, self._enabled, self._new[1:])
+        walked.taken = dict(zip(engine.actions, map(int, self._taken), strict=True))
+        walked.changing = set(itertools.compress(engine.actions, self._changing))
+        walked.left_scope = engine.left_scope(self._evaluated)
+        walked.witnesses = engine.witnesses(self._reached)

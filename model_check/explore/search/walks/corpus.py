@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import random
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack
 from functools import partial
 
 import numpy as np
@@ -14,7 +13,7 @@ from ionian.model_check.explore.common.time_limit import in_time
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened, until_violation
 from ionian.model_check.explore.native.compiling import kernel
-from ionian.model_check.explore.native.generating.actions import BEFORE, define
+from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.model_check.explore.search.program import walk_steps, workspace
@@ -39,11 +38,12 @@ class _CorpusProgram(Program):
     loops = (kernel, workspace, walk_steps, corpus_kernel)
 
     def _actions(self, fairness: Fairness | None) -> None:
-        super()._actions(fairness)
-        define(self.writer, "steps_of(action, S, o, n, C, CO, TH, CM, notes, EV)")
+        # A walk has no use for the number of the parent, so `p` chooses the only action to try.
+        write_actions(self.writer, "walk_")
+        define(self.writer, "successors(S, o, n, h, p, C, CO, TH, CM, notes, EV)")
         for number, action in enumerate(self.protocol.ir.actions):
-            call = f"act_{number}_{action.name}(S, o, n, Hash(0), 0, C, CO, TH, CM, notes, EV)"
-            self.writer.when(f"action == {number}", call)
+            call = f"walk_act_{number}_{action.name}(S, o, n, h, 0, C, CO, TH, CM, notes, EV)"
+            self.writer.when(f"p == {number}", call)
         self.writer.line("return")
         define(self.writer, "features_of(S, o, features)")
         self.writer.line("features[0] = Hash(1)")  # it stays if the spec has only large sets
@@ -54,11 +54,7 @@ class _CorpusProgram(Program):
     def _write_feature(self, number: int, slot: Slot) -> None:
         """A sum of hashes does not depend on the order of a map's entries."""
         self.writer.line("total = Hash(0)")
-        keys = [f"k{i}" for i in range(len(slot.variable.keys))]
-        with ExitStack() as loops:
-            for key, sort in zip(keys, slot.variable.keys, strict=True):
-                head = f"for {key} in range({self.layout.size(sort)}):"
-                loops.enter_context(self.writer.block(head))
+        with self.writer.over_keys(slot) as keys:
             code = Translator(self.writer, BEFORE).entry(BEFORE, slot, keys)
             match slot.variable.value_type:
                 case SetType():
@@ -90,8 +86,7 @@ class CorpusEngine(Engine):
 
     def __init__(self, protocol: Protocol, options: Options) -> None:
         super().__init__(protocol, options)
-        with guarded(protocol, "init", None):
-            self.first = options.start or protocol.initial_states()
+        self.first = self.initial_states()
         self.first_rows, self.first_at = self.rows_of(self.first)
 
     def allow_optimizing(self, is_allowed: bool) -> None:

@@ -39,6 +39,7 @@ from ionian.model_check.explore.search.program.walk_steps import (
     violated_by,
 )
 from ionian.model_check.explore.search.program.workspace import (
+    append_steps,
     is_expandable,
     tail_in,
     violated_in_state,
@@ -54,7 +55,6 @@ SPREAD = 8
 CANDIDATES = 8
 """A walk starts at the least visited of up to this many random pairs."""
 
-steps_of: Callable[..., None] = generated
 features_of: Callable[[Array[Word], Word, Array[Hash]], None] = generated
 
 
@@ -140,21 +140,10 @@ def rare_record(corpus: Corpus, walk: Walk) -> Run:
     return best.run
 
 
-def list_action(walk: Walk, action: Word) -> None:
-    """Compute the steps of one action. If they do not all fit, the first ones do."""
-    steps, row = walk.steps, array_of(walk.row, walk.row.count)
-    walk.notes.rows = walk.notes.words = walk.notes.position = walk.notes.is_full = 0
-    words = array_of(steps.words, steps.word_room)
-    starts = array_of(steps.starts, steps.row_room)
-    unused = array_of(steps.origins, steps.row_room)
-    notes = array_of(walk.notes.array, walk.notes.size)
-    counts = array_of(walk.evaluated, walk.evaluated.count)
-    steps_of(action, row, 0, walk.tail, words, starts, unused, unused, notes, counts)
-
-
 def random_step(walk: CorpusWalk) -> Word:
     """A step that changes the state, as a word of a path; NONE if there is none."""
     weights, notes, total = walk.weights, walk.notes, 0
+    row = array_of(walk.row, walk.row.count)
     for action in range(weights.count):
         weights[action] = max(weights[action], -weights[action])
         total += weights[action]
@@ -165,7 +154,9 @@ def random_step(walk: CorpusWalk) -> Word:
             left -= max(0, weights[action])
         total -= weights[action]
         weights[action] = -weights[action]
-        list_action(walk, action)
+        # If the steps of the action do not all fit, the first ones do.
+        notes.rows = notes.words = notes.is_full = 0
+        append_steps(walk, walk.steps, row, 0, walk.tail, Hash(0), action)
         chosen, count = NONE, 0
         for k in range(notes.rows):
             fits = FIXED_WORDS + tail_in(walk.steps, k) <= walk.row.count
