@@ -55,6 +55,8 @@ class Command:
     long: bool = False
     quick: str = ""
     distinct: str = ""
+    prints: tuple[str, ...] = ()
+    """Lines of its output, as a transcript has them, if the README shows none."""
 
 
 # The README's commands, and the main ones of the pages that it leads to.
@@ -72,11 +74,22 @@ COMMANDS = {
     "ionian prove paxos": Command(long=True),
     "ionian check raft --nodes 3 --terms 2": Command(),
     'ionian break raft --rule "vote once per term"': Command(),
-    "ionian check paxos --acceptors 5 --ballots 2": Command(),
+    "ionian check paxos --acceptors 5 --ballots 2": Command(
+        prints=("...", "HOLDS  3 properties, in every reachable state of this scope", "...")
+    ),
     "ionian refine impl raft --nodes 3 --seeds 1": Command(),
-    "ionian refine impl paxos --nodes 5 --seeds 1": Command(),
+    "ionian refine impl paxos --nodes 5 --seeds 1": Command(
+        prints=("CONFORMS  48 runs match the spec", "...")
+    ),
     'ionian why "Leader Completeness"': Command(),
-    "ionian why agreement --spec paxos": Command(),
+    "ionian why agreement --spec paxos": Command(
+        prints=(
+            "...",
+            "2. An acceptor that has promised a ballot never votes in a lower one.",
+            "   [promises_bind, votes_bind]",
+            "...",
+        )
+    ),
     'ionian why "vote once per term" --full': Command(),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
@@ -189,8 +202,8 @@ def test_the_python_is_from_the_example_that_it_names() -> None:
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
     status, printed = ionian(command)
     assert status == COMMANDS[command].status
-    if SHOWN.get(command):
-        _agree(SHOWN[command], printed)
+    for transcript in filter(None, (SHOWN.get(command), list(COMMANDS[command].prints))):
+        _agree(transcript, printed)
 
 
 @pytest.mark.slow

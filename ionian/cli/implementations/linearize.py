@@ -10,6 +10,7 @@ from rich.console import Console
 from ionian.cli import USAGE_ERROR
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
 from ionian.model_check.histories import FORMATS, MODELS, Result, read_history
 from ionian.model_check.histories.checker import INTERRUPTED, decide_history, located
@@ -67,7 +68,7 @@ _LEAST_FOR_LOCATING = 2.0
     "--timeout",
     "timeout",
     cls=NewerOption,
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     metavar="SECONDS",
     help="Stop after this time. Per file.",
 )

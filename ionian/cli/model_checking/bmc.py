@@ -9,6 +9,7 @@ import click
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import property_option, start_of, start_options
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
 from ionian.model_check.bounded.bmc import bmc as run_bmc
 from ionian.model_check.shared.process.progress import live_line
@@ -42,7 +43,7 @@ from ionian.spec.language import Protocol
     "--timeout",
     "timeout",
     cls=NewerOption,
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     default=None,
     metavar="SECONDS",
     help="Stop after this time.",

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -138,21 +138,7 @@ def check(
         return 0
     start = start_of(protocol, from_file, at)
     saved = save_of(settings.pop("save"), settings.pop("resume"))
-    asked_time = settings.pop("max_time")
-
-    def search(sized: Protocol, max_time: float | None = asked_time) -> Result:
-        with live_progress(console(stderr=True)) as progress:
-            return run_check(
-                sized,
-                properties=properties or None,
-                start=start,
-                save=saved,
-                progress=progress,
-                prover=prover,
-                max_time=max_time,
-                **settings,
-            )
-
+    search = _searching(properties=properties or None, start=start, save=saved, **settings)
     if thorough:
         found = check_thoroughly(protocol, search, partial(print_scope_row, console()))
         last = _prove(found.origin.spec) if found else ""
@@ -164,6 +150,16 @@ def check(
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
         result = replace(result, bounds=bounds)
     return output.finish(protocol, result, print_result, _next(protocol, result, saved))
+
+
+def _searching(max_time: float | None, **settings: Any) -> Callable[..., Result]:
+    """A search with these settings, for any scope. It shows its progress."""
+
+    def search(sized: Protocol, max_time: float | None = max_time) -> Result:
+        with live_progress(console(stderr=True)) as progress:
+            return run_check(sized, progress=progress, prover=prover, max_time=max_time, **settings)
+
+    return search
 
 
 def _finish_default_check(output: Output, found: DefaultCheckResult) -> int:

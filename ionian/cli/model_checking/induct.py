@@ -11,6 +11,7 @@ from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.files import html_option, json_option, write_counterexample, write_json
 from ionian.cli.shared.output import stats_option
 from ionian.cli.shared.search_options import byte_size
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
 from ionian.model_check.bounded.induction import induct as run_induct
 from ionian.model_check.shared.process.files import write_file
@@ -55,7 +56,7 @@ from ionian.spec.language import Protocol
     "--timeout",
     "timeout",
     cls=NewerOption,
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     default=None,
     metavar="SECONDS",
     help="Stop after this time.",

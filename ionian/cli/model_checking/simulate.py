@@ -7,6 +7,7 @@ import click
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import engine_option, property_option, workers_option
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
 from ionian.model_check.simulation.simulate import simulate as run_simulation
 from ionian.report.model_checking.check import print_simulation
@@ -50,7 +51,7 @@ from ionian.spec.language import Protocol
 @click.option(
     "--max-time",
     cls=NewerOption,
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     metavar="SECONDS",
     help="Stop after this time. Includes compilation.",
 )

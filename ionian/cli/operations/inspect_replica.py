@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import math
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -13,6 +12,7 @@ import msgspec
 
 from ionian.cli.shared.files import json_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
 from ionian.impl.runtime.errors import REPLACE_IT, ReplicaError
 from ionian.impl.runtime.network.certificates import TLS
@@ -66,7 +66,7 @@ _OF_SERVE = "raft"
 )
 @click.option(
     "--max-time",
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     metavar="SECONDS",
     help=f"Stop after this time. Only with --compare; default: {_COMPARING_SECONDS:g}.",
 )
@@ -92,8 +92,6 @@ def inspect(
     path = Path(target)
     if (may_pause or max_time) and not compare:
         raise IonianError("--may-pause and --max-time need --compare")
-    if max_time and math.isnan(max_time):
-        raise IonianError("--max-time must be a number of seconds; got nan")
     if compare and (path.is_dir() or not is_address(target)):
         raise IonianError(f"--compare needs a running node's HOST:PORT, not {target}")
     if compare:

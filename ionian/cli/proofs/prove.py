@@ -19,6 +19,7 @@ from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.files import json_option, output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import stats_option
+from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import ALL_NAMES, NewerOption, resume_option, smt_option, why_option
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
@@ -112,7 +113,7 @@ class ProveCommand(GroupedCommand):
 )
 @click.option(
     "--max-time",
-    type=click.FloatRange(min=0, min_open=True),
+    type=Seconds(),
     metavar="SECONDS",
     help="Stop after this time. Only with --suggest; default: 360.",
 )

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import math
 from pathlib import Path
 
 import click
 
 from ionian.cli.shared.files import json_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.cli.shared.seconds import Seconds
 from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live
@@ -74,7 +74,7 @@ class _Name(click.Choice[str]):
 )
 @click.option(
     "--timeout",
-    type=click.FloatRange(0, 10**6, min_open=True),
+    type=Seconds(most=10**6),
     default=Settings.timeout,
     show_default=True,
     metavar="SECONDS",
@@ -118,8 +118,6 @@ def prove_impl(
 
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
     """
-    if math.isnan(timeout):  # no range excludes it
-        raise click.BadParameter("it must be a number above 0; got nan", param_hint="--timeout")
     workers = jobs or min(default_workers(SOLVER_BYTES), _USUAL_JOBS)
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
     errors = console(stderr=True)

@@ -6,6 +6,7 @@ import click
 
 from ionian.cli.shared.files import together
 from ionian.cli.shared.search_options import byte_size
+from ionian.cli.shared.seconds import Seconds
 from ionian.model_check.prove.solving.prover import Limits
 
 solver_options = together(
@@ -18,7 +19,7 @@ solver_options = together(
     ),
     click.option(
         "--timeout",
-        type=click.FloatRange(min=0, min_open=True),
+        type=Seconds(),
         default=Limits.timeout,
         show_default=True,
         metavar="SECONDS",

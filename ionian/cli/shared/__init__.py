@@ -4,6 +4,7 @@
 - `option_groups.py`: the sections of each command's help.
 - `option_clashes.py`: resolves name clashes between a scope's options and a command's.
 - `size_synonyms.py`: suggests `--acceptors` for `--nodes`, and so on.
+- `seconds.py`: the type of the time limits.
 - `search_options.py`, `long_search.py`, `watch.py`: the options of searches.
 - `output.py`, `files.py`, `broken_lemmas.py`: the report and the output files, with their options.
 - `internal_error.py`: reports a bug in Ionian, with status 4.

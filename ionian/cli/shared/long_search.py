@@ -8,6 +8,7 @@ from pathlib import Path
 import click
 
 from ionian.cli.shared.files import together
+from ionian.cli.shared.seconds import Seconds
 from ionian.model_check.explore.common.contract import BACKENDS, Save
 from ionian.spec.language import IonianError
 
@@ -27,7 +28,7 @@ long_search_options = together(
     ),
     click.option(
         "--max-time",
-        type=click.FloatRange(min=0, min_open=True),
+        type=Seconds(),
         metavar="SECONDS",
         help="Stop after this time. Includes compilation.",
     ),

@@ -9,7 +9,8 @@ import click
 
 from ionian.cli.shared.files import together
 from ionian.cli.shared.protocols import read_trace
-from ionian.model_check.explore.common.contract import ENGINES
+from ionian.model_check.explore.common.contract import ENGINES, MAX_PERMUTATIONS
+from ionian.model_check.explore.confirm.unused_reductions import permutation_count
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.trace import (
@@ -17,6 +18,7 @@ from ionian.model_check.shared.running.trace import (
     Trace,
     first_invalid_step,
 )
+from ionian.model_check.shared.words.wording import number
 from ionian.spec.language import IonianError, Protocol
 
 # Each worker has its own buffers, some 100 MB.
@@ -131,7 +133,7 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     """
     symmetry, eager = asked["symmetry"], asked["eager"]
     if symmetry is None:
-        symmetry = "symmetry" in protocol.default_reductions and not protocol.quorum_systems
+        symmetry = _is_symmetry_default(protocol)
     cover, boxes = cover_of(asked.get("cover"), asked.get("boxes")), asked.get("boxes")
     if cover and (eager is False or asked["max_depth"] is not None):
         other = "--no-eager" if eager is False else "--max-depth"
@@ -145,6 +147,17 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
     cover = eager if cover is None else cover
     boxes = cover if boxes is None else boxes
     return asked | {"symmetry": symmetry, "eager": eager, "cover": cover, "boxes": boxes}
+
+
+def _is_symmetry_default(protocol: Protocol) -> bool:
+    """Whether the spec asks for symmetry, and this scope allows it."""
+    if "symmetry" not in protocol.default_reductions or protocol.quorum_systems:
+        return False
+    if permutation_count(protocol) <= MAX_PERMUTATIONS:
+        return True
+    reason = f"this scope has more than {number(MAX_PERMUTATIONS)} permutations"
+    click.echo(f"warning: symmetry is not used, because {reason}", err=True)
+    return False
 
 
 def cover_of(cover: bool | None, boxes: bool | None) -> bool | None:

@@ -91,7 +91,7 @@ def _print_command(out: Console, command: str, style: str) -> None:
 def print_next(out: Console, text: str) -> None:
     """Print the next useful command, if there is one."""
     for line in text.splitlines():
-        if line.startswith("next: ionian "):
+        if ": ionian " in line:
             _print_command(out, line, "dim")
         else:
             put(out, line, 0, style="dim")

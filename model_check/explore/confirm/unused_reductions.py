@@ -16,7 +16,7 @@ from ionian.model_check.explore.prepare.reduction.message_sets import received_s
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.prepare.stage import Prepared
 from ionian.model_check.shared.running.evaluation import DEADLOCK
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, Sort
 from ionian.spec.quorums import symmetric
 
 
@@ -30,10 +30,19 @@ def unused_reductions(prepared: Prepared) -> tuple[str, ...]:
     return (*symmetry, *_of_messages(prepared))
 
 
+def permutation_count(protocol: Protocol) -> int:
+    """The number of ways to rename the elements of all unordered sorts."""
+    return math.prod(map(math.factorial, _unordered_sizes(protocol).values()))
+
+
+def _unordered_sizes(protocol: Protocol) -> dict[type[Sort], int]:
+    return {s.cls: protocol.context.sizes[s.cls] for s in protocol.ir.sorts if not s.ordered}
+
+
 def _is_symmetric(protocol: Protocol) -> bool:
-    sizes = {s.cls: protocol.context.sizes[s.cls] for s in protocol.ir.sorts if not s.ordered}
-    if not 1 < math.prod(map(math.factorial, sizes.values())) <= MAX_PERMUTATIONS:
+    if not 1 < permutation_count(protocol) <= MAX_PERMUTATIONS:
         return False
+    sizes = _unordered_sizes(protocol)
     return all(symmetric(protocol.context.quorums[sort], size) for sort, size in sizes.items())
 
 
