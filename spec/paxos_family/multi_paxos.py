@@ -122,8 +122,8 @@ class MultiPaxos(Protocol):
                 "keep the promise",
             ),
         ),
-        ThoroughScope(Scope(slot=2)),
-        ThoroughScope(Scope(ballot=3, slot=1)),
+        ThoroughScope(Scope(slot=2), seconds=2),
+        ThoroughScope(Scope(ballot=3, slot=1), seconds=1),
         ThoroughScope(
             Scope(leases=1, slot=1, value=1, time=2),
             shows=(
@@ -139,7 +139,7 @@ class MultiPaxos(Protocol):
                 "a read sees what its leader has committed",
             ),
         ),
-        ThoroughScope(Scope(leases=1, acceptor=2, slot=2, value=1, time=3)),
+        ThoroughScope(Scope(leases=1, acceptor=2, slot=2, value=1, time=3), seconds=3),
     )
 
     max_bal: Map[Acceptor, Option[Ballot]]

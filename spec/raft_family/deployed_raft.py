@@ -54,9 +54,12 @@ class DeployedRaft(RaftWithReads):
                 "leader counts what it has written",
             ),
         ),
-        ThoroughScope(Scope(term=4), shows=("commit only entries of the current term",)),
+        ThoroughScope(
+            Scope(term=4), shows=("commit only entries of the current term",), seconds=10
+        ),
         ThoroughScope(
             Scope(index=2, reads=1),
+            seconds=30,
             shows=(
                 "a read needs a majority",
                 "confirm no earlier term",
@@ -81,7 +84,7 @@ class DeployedRaft(RaftWithReads):
                 "a simple change concerns one voter",
             ),
         ),
-        ThoroughScope(Scope(term=3, members=1), shows=("commit before a change",)),
+        ThoroughScope(Scope(term=3, members=1), shows=("commit before a change",), seconds=40),
     )
 
     snapshot_index: Map[Node, Index]

@@ -322,10 +322,9 @@ def _check_raft_options(
     if protocol == "multi-paxos" and drift is not None:
         raise click.UsageError("--drift is for raft; multi-paxos has --clock-error", context)
     if protocol == "paxos" and (leases or drift is not None):
-        option = "--leases" if leases else "--drift"
-        raise click.UsageError(
-            f"{option}: {protocol} has no leases; use raft or multi-paxos", context
-        )
+        option = "--leases" if drift is None else "--drift"
+        others = "raft or multi-paxos" if drift is None else "raft"
+        raise click.UsageError(f"{option}: {protocol} has no leases; use {others}", context)
     if MEMBERS in faults and faults != FAULT_KINDS:
         raise click.UsageError(f"--faults members: {protocol} has fixed members; use raft", context)
 

@@ -17,7 +17,12 @@ from ionian.cli.model_checking.thorough import (
     showing_removed_rules,
     thorough_suggestion,
 )
-from ionian.cli.shared.long_search import long_search_options, resume_command, save_of
+from ionian.cli.shared.long_search import (
+    long_search_options,
+    naming_native_options,
+    resume_command,
+    save_of,
+)
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import (
     property_option,
@@ -45,6 +50,8 @@ from ionian.report.shared.printing import console
 from ionian.spec.language import Protocol
 
 _TO_ESTIMATE = 20.0
+_WORTH_SAVING = 100_000
+"""Fewer states take a few megabytes, so moving them to disk would free nothing."""
 
 
 @click.command(cls=CheckCommand)
@@ -156,7 +163,7 @@ def _searching(max_time: float | None, **settings: Any) -> Callable[..., Result]
     """A search with these settings, for any scope. It shows its progress."""
 
     def search(sized: Protocol, max_time: float | None = max_time) -> Result:
-        with live_progress(console(stderr=True)) as progress:
+        with naming_native_options(), live_progress(console(stderr=True)) as progress:
             return run_check(sized, progress=progress, prover=prover, max_time=max_time, **settings)
 
     return search
@@ -188,7 +195,8 @@ def _print_code(protocol: Protocol, settings: Mapping[str, bool]) -> None:
     from ionian.model_check.explore.search.program_source import source  # noqa: PLC0415  # only native runs need the compiler
 
     chosen = ("symmetry", "eager", "cover", "boxes", "diagrams")
-    click.echo(source(protocol, *(settings[name] for name in chosen)))
+    with naming_native_options():
+        click.echo(source(protocol, *(settings[name] for name in chosen)))
 
 
 def _beside_diagrams(asked: dict[str, Any], estimate: bool) -> dict[str, Any]:
@@ -213,21 +221,30 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
     spec = result.origin.spec
     if result.objection or (result.stopped_in_audit and not saved):
         return ""
-    if result.verdict == "inconclusive" and saved:
-        return f"{expectation(result)}\n{resume_command(saved)}"
     if result.verdict == "inconclusive":
-        larger = (
-            "keep older states on disk: --save DIR"
-            if result.stopped.startswith("memory") and not (result.boxes or result.diagrams)
-            else f"sample long runs: ionian simulate {shlex.join(result.origin.arguments())}"
-        )
-        return f"{expectation(result)}\nnext: choose a smaller scope, or {larger}"
+        return f"{expectation(result)}\n{_how_to_finish(result, saved)}"
     without = result.origin.without
     if result.untested_rules:
         return thorough_suggestion(result.origin, ScopeList.of(type(protocol)))
     if without and spec in SHIPPED and ScopeList.of(type(protocol)).showing(without) is None:
         return f"next: ionian break {spec} --rule {without[0]}"
     return _prove(spec)
+
+
+def _how_to_finish(result: Result, saved: Save | None) -> str:
+    """The advice after a search has stopped at a limit."""
+    lacks_memory = result.stopped.startswith("memory")
+    if saved:
+        more = "the same limit would stop it again, so raise --max-memory\n"
+        return more * lacks_memory + resume_command(saved)
+    is_native_by_states = result.engine == "native" and not (result.boxes or result.diagrams)
+    if not (lacks_memory and is_native_by_states):
+        larger = f"sample long runs: ionian simulate {shlex.join(result.origin.arguments())}"
+    elif result.distinct_states < _WORTH_SAVING:
+        return "next: raise --max-memory; it also counts Python and the compiler"
+    else:
+        larger = "keep older states on disk: --save DIR"
+    return f"next: choose a smaller scope, or {larger}"
 
 
 def _prove(spec: str) -> str:

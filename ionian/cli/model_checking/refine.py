@@ -12,7 +12,12 @@ import click
 
 from ionian.cli.implementations.refine_impl import refine_impl
 from ionian.cli.shared.command_kinds import SpecCommand
-from ionian.cli.shared.long_search import long_search_options, resume_command, save_of
+from ionian.cli.shared.long_search import (
+    long_search_options,
+    naming_native_options,
+    resume_command,
+    save_of,
+)
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import search_options, settings_of
 from ionian.conformance.campaign import IMPLEMENTATIONS
@@ -89,7 +94,7 @@ def refine(
     To check an implementation against its spec, see `ionian refine impl --help`.
     """
     saved = save_of(save, resume)
-    with live_progress(console(stderr=True)) as progress:
+    with naming_native_options(), live_progress(console(stderr=True)) as progress:
         result = run_refine(
             protocol,
             find_protocol(abstract),

@@ -35,7 +35,8 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
     if scope_list.seconds >= 120:
         cost = f"about {scope_list.seconds / 60:.0f} min on two cores"
     elif scope_list.seconds:
-        cost = f"about {10 * math.ceil(scope_list.seconds / 10)} s on two cores"
+        step = 10 if scope_list.seconds > 10 else 1
+        cost = f"about {step * math.ceil(scope_list.seconds / step)} s on two cores"
     else:
         cost = "the larger ones may take minutes"
     command = f"ionian check {shlex.quote(origin.spec)} --thorough{removed}"

@@ -29,6 +29,7 @@ from ionian.spec.language import IonianError
 _FILE = click.Path(exists=True, dir_okay=False, path_type=Path)
 _SECONDS = 5.0
 _COMPARING_SECONDS = 60.0
+_TLS_OPTIONS = "--cert-file, --key-file and --trusted-ca-file"
 _OF_SERVE = "raft"
 """Where `ionian serve` keeps its replica within its data folder."""
 
@@ -120,7 +121,7 @@ def inspect(
 def _tls(files: Mapping[str, Path | None]) -> TLS | None:
     given = {name: file for name, file in files.items() if file is not None}
     if given and len(given) < len(files):
-        raise IonianError("TLS needs all three of --cert-file, --key-file and --trusted-ca-file")
+        raise IonianError(f"TLS needs all three of {_TLS_OPTIONS}")
     return TLS(**given) if given else None
 
 
@@ -131,11 +132,10 @@ def _visit(
         return asyncio.run(visit(address, Endpoints(tls, insecure), _SECONDS, request))
     except ValueError as error:
         problem, has_fix, _ = str(error).partition("; pass tls=")
-        options = "--cert-file, --key-file and --trusted-ca-file"
-        fix = f"; pass {options}, or --insecure" if has_fix else ""
+        fix = f"; pass {_TLS_OPTIONS}, or --insecure" if has_fix else ""
         raise IonianError(problem + fix) from None
     except ReplicaError as error:
-        fix = "name a running node as in `members`; if it uses TLS, pass a member's --cert-file"
+        fix = f"name a running node as in `members`; if it uses TLS, pass {_TLS_OPTIONS}"
         raise IonianError(f"{error}; {fix}") from None
 
 
@@ -197,6 +197,8 @@ def _of_node(status: Status) -> Iterator[str]:
     yield f"last sync: {_ago(status.sync_age)}; last snapshot: {_ago(status.snapshot_age)}"
     if status.compared_index is not None:
         yield f"state: last compared at index {status.compared_index}"
+    if status.not_compared:
+        yield f"state: not compared at the last attempt, since {status.not_compared}"
     yield f"problem: {_problem(status) or 'none'}"
 
 

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import shlex
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import click
 
 from ionian.cli.shared.files import together
 from ionian.cli.shared.seconds import Seconds
-from ionian.model_check.explore.common.contract import BACKENDS, Save
+from ionian.model_check.explore.common.contract import BACKENDS, NotCompilable, Save
 from ionian.spec.language import IonianError
 
+_ONLY_NATIVE = ("--save", "--resume", "--on", "--print-code")
 _FOLDER = click.Path(path_type=Path, file_okay=False)
 long_search_options = together(
     click.option(
@@ -43,6 +46,19 @@ def save_of(save: Path | None, resume: Path | None) -> Save | None:
         )
     folder = resume or save
     return Save(folder, resume=resume is not None) if folder else None
+
+
+@contextmanager
+def naming_native_options() -> Iterator[None]:
+    """Complete the advice to use the interpreter, which does not support some options."""
+    try:
+        yield
+    except NotCompilable as error:
+        asked = click.get_current_context().params
+        given = [name for name in _ONLY_NATIVE if asked.get(name[2:].replace("-", "_"))]
+        if given:
+            error.advice = f", and leave out {' and '.join(given)}{error.advice}"
+        raise
 
 
 def former_defaults(resume: Path | None) -> dict[str, object]:

@@ -14,10 +14,10 @@ class Seconds(click.FloatRange):
         super().__init__(0, most, min_open=True)
 
     def convert(
-        self, value: object, param: click.Parameter | None, ctx: click.Context | None
+        self, value: float, param: click.Parameter | None, ctx: click.Context | None
     ) -> float:
         """The number of seconds."""
-        seconds = float(super().convert(value, param, ctx))
+        seconds = super().convert(value, param, ctx)
         if math.isnan(seconds):
             self.fail("it must be a number above 0; got nan", param, ctx)
         return seconds

@@ -50,7 +50,7 @@ def expectation(result: Result) -> str:
     if result.boxes:
         return "estimate: none for boxes; --no-boxes estimates the slower search over states"
     if result.diagrams:
-        return "estimate: none for decision diagrams; --estimate uses a slower search"
+        return "estimate: none for decision diagrams; --no-diagrams estimates a slower search"
     expected = estimate(result.levels, result.bounds.max_depth)
     if expected is None:
         return "estimate: too early to say how many states there are"

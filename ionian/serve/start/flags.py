@@ -20,6 +20,7 @@ _HTTP_URL = replace(CLIENT_URL, port=2381)
 IDENTITY_FILE = "member.json"
 ANY_HOST = ("0.0.0.0", "::")
 _SECONDS = {"h": 3600, "ms": 0.001, "m": 60, "s": 1}
+_PEER_FILES = "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
 _DURATION = rf"([0-9]{{1,12}}(?:\.[0-9]+)?)({'|'.join(_SECONDS)})"
 
 
@@ -206,8 +207,7 @@ def _peer_tls(flags: Flags) -> TLS | None:
     if not (certificate or key or authority or flags.peer_client_cert_auth):
         return None
     if certificate is None or key is None or authority is None:
-        needed = "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
-        raise StartError(f"TLS between peers needs {needed}")
+        raise StartError(f"TLS between peers needs {_PEER_FILES}")
     _check_files("--peer-", certificate, key, authority)
     return TLS(certificate, key, authority)
 
@@ -235,7 +235,7 @@ def _peers(flags: Flags) -> Peers:
             raise StartError(f"{flag(name)}: a member has one peer URL; got {len(urls)}")
         for url in urls:
             if url.is_secure != (tls is not None):
-                fix = "write https://" if tls else "pass --peer-cert-file, or write http://"
+                fix = "write https://" if tls else f"write http://, or pass {_PEER_FILES}"
                 raise StartError(f"{flag(name)}: {url} does not fit the flags for TLS; {fix}")
             _check_plain_text(flags, name, url)
         return urls[0] if urls else None

@@ -27,6 +27,7 @@ _WORDS = {
     "needs add_member": "needs `etcdctl member add`",
     "by one with a new id and an empty folder": "with `etcdctl member remove` and `member add`",
     "new cluster from a backup": "new cluster with --restore",
+    "from_backup, not join": "--restore, not --initial-cluster-state existing",
     "from_backup": "--restore",
 }
 

@@ -12,6 +12,7 @@ from pathlib import Path
 from starlette.types import ASGIApp
 
 from ionian import Replica, Stopped
+from ionian.impl.runtime.errors import WrongFolder
 from ionian.serve.ports import gateway, port
 from ionian.serve.ports.listening import StartError, bound
 from ionian.serve.ports.metrics import Metrics
@@ -48,8 +49,9 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
             identity.store(who, config.data_dir)
         try:
             await server.open(opened)
-        except Exception:
-            if stored is None and not who.joins:  # the user may correct the flags
+        except Exception as error:
+            may_have_joined = who.joins and not isinstance(error, WrongFolder)
+            if stored is None and not may_have_joined:  # the user may correct the flags
                 (config.data_dir / IDENTITY_FILE).unlink()
             raise
         if stored is not None:

@@ -53,11 +53,12 @@ def with_all_messages(options: Options) -> Options:
 
 def why_no_diagrams(prepared: Prepared, options: Options) -> str:
     """Why the options rule out decision diagrams; empty if they do not."""
+    used = {"--no-eager": options.eager, "--no-symmetry": options.symmetry}
+    switches = " ".join(switch for switch, is_needed in used.items() if is_needed)
     reasons = (
         (options.engine != "native", "only the native engine supports them"),
-        (options.eager, "they allow no reductions; add --no-eager"),
+        (switches, f"they allow no reductions; add {switches}"),
         (options.save or prepared.request.on, ONE_PROCESS),
-        (options.symmetry, "they allow no reductions; add --no-symmetry"),
         (options.max_depth is not None, "they take many steps at once; leave --max-depth out"),
         (options.constraints, "they take many steps at once; leave --constraint out"),
         (options.refinement, "they cannot check a refinement"),

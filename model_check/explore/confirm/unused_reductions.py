@@ -16,7 +16,7 @@ from ionian.model_check.explore.prepare.reduction.message_sets import received_s
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.prepare.stage import Prepared
 from ionian.model_check.shared.running.evaluation import DEADLOCK
-from ionian.spec.language import Protocol, Sort
+from ionian.spec.language import Protocol
 from ionian.spec.quorums import symmetric
 
 
@@ -35,7 +35,7 @@ def permutation_count(protocol: Protocol) -> int:
     return math.prod(map(math.factorial, _unordered_sizes(protocol).values()))
 
 
-def _unordered_sizes(protocol: Protocol) -> dict[type[Sort], int]:
+def _unordered_sizes(protocol: Protocol) -> dict[type, int]:
     return {s.cls: protocol.context.sizes[s.cls] for s in protocol.ir.sorts if not s.ordered}
 
 

@@ -87,6 +87,11 @@ def test_a_shipped_spec_holds_on_its_scope_list(spec, capsys):
     assert "never reached" not in " ".join(capsys.readouterr().out.split())
 
 
+@pytest.mark.parametrize("spec", [Paxos, Raft, MultiPaxos, DeployedRaft])
+def test_a_shipped_scope_list_says_how_long_it_takes(spec):
+    assert ScopeList.of(spec).seconds > 0
+
+
 @pytest.mark.parametrize("spec", [MultiPaxos, DeployedRaft])
 def test_a_scope_list_has_the_rules_behind_switches_too(spec):
     assert ScopeList.of(spec).rules_without_scope == ()

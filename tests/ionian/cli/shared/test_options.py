@@ -31,6 +31,16 @@ def test_help_shows_each_option_once_and_in_a_group(name, capsys, monkeypatch):
     assert "Engine" not in titles[:-1]
 
 
+def test_no_option_accepts_nan():
+    options = [option for command in COMMANDS.values() for option in command.params]
+    fractional = [o for o in options if isinstance(o.type, click.types.FloatParamType)]
+    assert {o.opts[0] for o in fractional} == {"--max-time", "--timeout"}
+    for option in fractional:
+        assert option.type.convert("0.5", option, None) == 0.5
+        with pytest.raises(click.BadParameter, match="got nan"):
+            option.type.convert("nan", option, None)
+
+
 def test_the_size_of_the_cluster_comes_first(capsys):
     text = help_of("check paxos", capsys)
     parts = ["Cluster size:", "  --ballots N", "Common options:", "Engine:", "--print-code"]
