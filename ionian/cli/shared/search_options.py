@@ -155,8 +155,8 @@ def _is_symmetry_default(protocol: Protocol) -> bool:
         return False
     if permutation_count(protocol) <= MAX_PERMUTATIONS:
         return True
-    reason = f"this scope has more than {number(MAX_PERMUTATIONS)} permutations"
-    click.echo(f"warning: symmetry is not used, because {reason}", err=True)
+    reason = f"it needs more than {number(MAX_PERMUTATIONS)} permutations"
+    click.echo(f"warning: symmetry is not used: {reason}", err=True)
     return False
 
 

@@ -11,8 +11,7 @@ from pathlib import Path
 
 from starlette.types import ASGIApp
 
-from ionian import Replica, Stopped
-from ionian.impl.runtime.errors import WrongFolder
+from ionian import Replica, Stopped, WrongFolder
 from ionian.serve.ports import gateway, port
 from ionian.serve.ports.listening import StartError, bound
 from ionian.serve.ports.metrics import Metrics
