@@ -7,13 +7,15 @@ of the box. If it holds there, its conjuncts for the chosen nodes hold in all of
 
 from __future__ import annotations
 
+from typing import Any
+
 from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import NULL, PackedList
 
 from .closure import build_row, check_closure, find_absent, is_contained
 from .loading import grouped, load_box, load_links, local_in, masked, shared_in, singleton
-from .memory import Bits, Failure, add_bit, pair
+from .memory import Bits, Failure, Scratch, add_bit, pair
 from .records import Context, LocalSet, Memory, Obligation, Part, Row
 from .rows import check_state, list_messages
 
@@ -39,7 +41,7 @@ def check_boxes(
         load_links(H, data, entries, data[positions[i] + BoxEntry.LINKS])
         find_absent(H, H.absent, H.box.sets, H.box.messages)
         for obligation in H.obligations:
-            if not H.failure:
+            if not H.failure and not is_repeated(H, obligation):
                 check_obligation(H, obligation)
 
 
@@ -55,6 +57,26 @@ def contains_row(H: Memory) -> bool:
     for message in list_messages(H, H.row):
         add_bit(H.wanted.messages, message)
     return is_contained(H, H.wanted)
+
+
+def is_repeated(H: Memory, obligation: Obligation) -> bool:
+    """Whether some properties read no messages, and an earlier box had all that they read."""
+    if obligation.mover >= 0 or obligation.all_of:
+        return False
+    key = begin_context(H, obligation)
+    for node in range(H.nodes):
+        if obligation.views[node]:
+            key.append(H.box.sets[node])
+    whole = H.whole_sets.intern(key)
+    was_checked, whole.is_checked = whole.is_checked, True
+    return was_checked
+
+
+def begin_context(H: Memory, obligation: Obligation) -> Scratch[Any]:
+    """The first words of a context in the current box."""
+    H.context[0], H.context.count = obligation, 2
+    H.context[1] = H.box.shared if obligation.reads_shared else NULL
+    return H.context
 
 
 def check_obligation(H: Memory, obligation: Obligation) -> None:
@@ -82,8 +104,7 @@ def check_obligation(H: Memory, obligation: Obligation) -> None:
 
 def choose_parts(H: Memory, obligation: Obligation, number: Word) -> Context:
     """Put a combination of the parts of `H.partitions` into `H.parts`, and return its context."""
-    key = H.context.zeros(2)
-    key[0], key[1] = obligation, H.box.shared if obligation.reads_shared else NULL
+    key = begin_context(H, obligation)
     for node in range(H.nodes):
         if obligation.views[node]:
             count = H.partitions[node].count // Part.SIZE

@@ -18,7 +18,7 @@ from ionian.model_check.explore.native.records import NULL, List, PackedList
 
 from .loading import grouped, local_in, shared_in, singleton, union
 from .memory import Bits, Failure, Scratch, add_bit, has_bit, pair
-from .records import Box, Context, Label, Local, LocalSet, Memory, Part, Situation, Step, Steps
+from .records import Box, Context, Label, Local, LocalSet, Memory, Part, Row, Situation, Step, Steps
 from .rows import add_message, check_step, list_new_messages, successors
 
 
@@ -147,9 +147,8 @@ def receive(H: Memory, context: Context, local: Local, message: Word, steps: Ste
     """Check the steps of `H.row`, and add them to `steps` unless that is NULL."""
     mover = context.obligation.mover
     for after in successors(H, context.obligation.group, mover):
-        target, shared = local_in(H, after, mover), shared_in(H, after)
-        if shared == H.box.shared:
-            shared = NULL
+        target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
+        shared = shared_in(H, after) if differs(H, after, H.shared_mask) else NULL
         H.sent[0], H.sent.count = shared.address, 1
         list_new_messages(H, H.sent, after, H.row)
         changes = target != local or shared != NULL
@@ -160,6 +159,14 @@ def receive(H: Memory, context: Context, local: Local, message: Word, steps: Ste
             label = H.labels.intern(H.sent)
             label.shared = shared
             add_step(H, steps, message, label, target)
+
+
+def differs(H: Memory, after: Row, mask: Row) -> bool:
+    """Whether a successor differs from `H.row` in some bits."""
+    difference = 0
+    for j in range(H.fixed):
+        difference |= (after[j] ^ H.row[j]) & mask[j]
+    return difference != 0
 
 
 def check_effects(H: Memory, local: Local, message: Word, target: Local, changes: bool) -> None:
@@ -207,13 +214,14 @@ def is_member(local: Local, members: LocalSet) -> bool:
     return rest[0] == local
 
 
-def is_subset(some: LocalSet, members: LocalSet) -> bool:
+def is_subset(H: Memory, some: LocalSet, members: LocalSet) -> bool:
     """Whether a set of local states is within another one."""
-    if some != members:
-        for local in some:
-            if not is_member(local, members):
-                return False
-    return True
+    if some == members or H.is_subset.get(pair(some, members)):
+        return True
+    for local in some:
+        if not is_member(local, members):
+            return False
+    return H.is_subset.put(pair(some, members), True)
 
 
 def find_absent(H: Memory, absent: Bits, sets: List[LocalSet], messages: Bits) -> Bits:
@@ -249,7 +257,7 @@ def contains(H: Memory, box: Box, wanted: Box) -> bool:
     if box.shared != wanted.shared:
         return False
     for node in range(H.nodes):
-        if not is_subset(wanted.sets[node], box.sets[node]):
+        if not is_subset(H, wanted.sets[node], box.sets[node]):
             return False
     return not wanted.messages.intersects(find_absent(H, H.bits, wanted.sets, box.messages))
 

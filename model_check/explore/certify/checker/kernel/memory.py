@@ -142,6 +142,15 @@ def begins_with(items: Items[Word], other: Array[Word]) -> bool:
     return difference == 0
 
 
+def hash_of(items: List[Word]) -> Word:
+    """A hash of a list, with 56 bits."""
+    total = items.count
+    for word in items:
+        # Each word is mixed by itself, so that the multiplications need not wait for each other.
+        total = 33 * total ^ Word(stir(Hash(word)))
+    return Word(mix(total) >> 8)
+
+
 def pair(first: Any, second: Any) -> Word:
     """Two records, or numbers below MAX_WORDS, as one key."""
     return int(first) << ADDRESS_BITS | int(second)
@@ -198,11 +207,7 @@ class Values(Container[T]):
     def intern(self, items: List[Any]) -> T:
         """The one value that has the elements of a list. A new one has zeros in its fields."""
         words = List[Word](self, items.address)
-        key = words.count
-        for word in words:
-            # Each word is mixed by itself, so that no multiplication waits for another one.
-            key = 33 * key ^ Word(stir(Hash(word)))
-        key = Word(mix(key) >> 8) + 1
+        key = hash_of(words) + 1
         value = self.by_hash.get(key)
         while value and not equals(value, array_of(words, words.count)):
             key += 1  # another list has the same hash

@@ -13,7 +13,14 @@ from typing import Any
 
 from ionian.model_check.explore.native.compiling.kernel import Notes
 from ionian.model_check.explore.native.kernel_types import Word
-from ionian.model_check.explore.native.records import Items, List, PackedList, Record, inline
+from ionian.model_check.explore.native.records import (
+    Items,
+    List,
+    Packed,
+    PackedList,
+    Record,
+    inline,
+)
 
 from .memory import ROOM, Allocator, Bits, Scratch, Table, Values
 
@@ -125,6 +132,12 @@ class Wanted(Record):
     state: Scratch[Word] = inline()
 
 
+class Recent(Record):
+    """A slot of the cache of states that were looked up."""
+
+    state: Scratch[Word] = inline(39)
+
+
 class Memory(Allocator):
     """The heap of one worker. `../worker.py` fills in the description of the claim."""
 
@@ -160,6 +173,7 @@ class Memory(Allocator):
     labels: Values[Label] = inline()
     groupings: Values[PackedList[Part]] = inline()
     contexts: Values[Context] = inline()
+    whole_sets: Values[Context] = inline()
     situations: Values[Situation] = inline()
 
     # Each cache has the results of the function of its name.
@@ -168,6 +182,7 @@ class Memory(Allocator):
     union: Table[Bits] = inline()
     load_local: Table[Local] = inline()
     load_set: Table[LocalSet] = inline()
+    is_subset: Table[bool] = inline()
     steps_of: Table[Steps] = inline()
     exits_of: Table[PackedList[Part]] = inline()
     partition_of: Table[PackedList[Part]] = inline()
@@ -189,6 +204,7 @@ class Memory(Allocator):
     # For listed states.
     queue: Scratch[Wanted] = inline(_GAP)
     waiting: List[Word] = inline(_GAP)
+    recent: Packed[Recent] = inline(_GAP)
     # For boxes. `boxes` has the current one, and then those that it links to.
     boxes: Scratch[Box] = inline(_GAP)
     absent: Bits = inline(_GAP)

@@ -13,8 +13,8 @@ from ionian.model_check.explore.native.compiling.runtime import copy_words, part
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import List, array_of
 
-from .memory import ROOM, Failure, add_bit, begins_with, equals
-from .records import Memory, Question, Row, Wanted
+from .memory import ROOM, Failure, add_bit, begins_with, equals, hash_of
+from .records import Memory, Question, Recent, Row, Wanted
 from .rows import (
     add_message,
     add_renamed,
@@ -31,6 +31,7 @@ from .rows import (
 )
 
 _BATCH_WORDS = 512
+_RECENT_STATES = 2048
 _ORDER = 0xFFFFFFFF
 
 
@@ -107,6 +108,11 @@ def want(H: Memory, index: Array[Word], row: Row, sent: List[Word]) -> None:
     for word in row[H.fixed :]:
         if not is_message(H, word):
             state.append(word)
+    if state.count < Recent.SIZE:  # neighbours have many successors in common
+        recent = H.recent[hash_of(state) & _RECENT_STATES - 1].state
+        if equals(recent, array_of(state, state.count)):
+            return
+        recent.assign(state, state.count)
     wanted.signature = signature_of(H, H.core.assign(state[width:], state.count - width))
     wanted.ties = H.ties
     prefetch(index, first_slot(index, wanted.signature))
