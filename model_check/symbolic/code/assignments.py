@@ -47,11 +47,14 @@ def declared_type(cls: type, field: str) -> object:
 
 
 def _annotation_in(code: CodeType, field: str) -> str | None:
-    lines = {line for *_, line in code.co_lines()}
     for statement in _statements_in(code.co_filename).get(field, {}).values():
-        if isinstance(statement, ast.AnnAssign) and statement.lineno in lines:
+        if isinstance(statement, ast.AnnAssign) and _has_line(code, statement.lineno):
             return ast.unparse(statement.annotation)
     return None
+
+
+def _has_line(code: CodeType, number: int) -> bool:
+    return code.co_firstlineno <= number and any(line == number for _, _, line in code.co_lines())
 
 
 @lru_cache(maxsize=256)
