@@ -98,7 +98,7 @@ COMMANDS = {
     "ionian prove multi-paxos": Command(long=True),
     "ionian refine impl raft": Command(
         long=True,
-        quick=" --seeds 2",
+        quick=" --seeds 2 --nodes 2",
         distinct="covered: impl/raft against deployed_raft.py, ",
     ),
 }

@@ -233,7 +233,11 @@ ionian.main()
     ("command", "begun", "covered"),
     [
         (["check", "raft", "--engine", "interpreter"], "distinct of", "distinct_states"),
-        (["refine", "impl", "raft", "--seeds", "1000000"], "events checked", "runs"),
+        (
+            ["refine", "impl", "raft", "--nodes", "2", "--seeds", "1000000"],
+            "events checked",
+            "runs",
+        ),
         (
             ["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"],
             "no violation within",
