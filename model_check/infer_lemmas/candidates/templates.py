@@ -57,6 +57,14 @@ class _Context:
     terms: tuple[_Term, ...]
 
 
+@dataclass(frozen=True)
+class _Fact:
+    """The texts of a condition and of its negation."""
+
+    text: str
+    negation: str
+
+
 def templates(protocol: type[Protocol]) -> list[Template]:
     """All templates for a protocol, simplest first within each kind."""
     variables = [v for v in protocol.ir.variables if len(v.keys) <= 1]
@@ -214,41 +222,39 @@ def _clauses(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterator
             if len(chosen) > _MAX_CLAUSES:
                 break
             for clause in chosen:
-                facts = [fact if positive else _negated(fact) for _, fact, positive in clause]
+                facts = [fact.text if positive else fact.negation for _, fact, positive in clause]
                 yield Template(
                     f"all({' or '.join(facts)} for x in {sort.name})",
                     facts=frozenset((sort.name, *facts)),
                 )
 
 
-def _facts(variable: ir.Variable, sort: SortType) -> list[str]:
+def _facts(variable: ir.Variable, sort: SortType) -> list[_Fact]:
     """The facts that a variable gives about element x, or about no particular element."""
     if variable.keys not in ((), (sort,)):
         return []
     text = f"self.{variable.name}[x]" if variable.keys else f"self.{variable.name}"
     match variable.value_type:
         case SetType(of=of) if of == sort:
-            return [f"x in {text}"]
+            return [_Fact(f"x in {text}", f"x not in {text}")]
         case BoolType():
-            return [text]
+            return [_Fact(text, f"not {text}")]
+        case type_:
+            return _cases(text, type_)
+
+
+def _cases(text: str, type_: Type) -> list[_Fact]:
+    """That an Option is None, or that an enum has one of its members."""
+    match type_:
         case EnumType(name=name, members=members):
-            return [f"{text} == {name}.{m}" for m in members]
-        case OptionType(of=EnumType(name=name, members=members)):
-            return [f"{text} is None", *(f"{text} == {name}.{m}" for m in members)]
-        case OptionType():
-            return [f"{text} is None"]
+            return [_Fact(f"{text} == {name}.{m}", f"{text} != {name}.{m}") for m in members]
+        case OptionType(of=of):
+            return [_Fact(f"{text} is None", f"{text} is not None"), *_cases(text, of)]
         case _:
             return []
 
 
-def _negated(fact: str) -> str:
-    for operator, opposite in ((" == ", " != "), (" is ", " is not "), (" in ", " not in ")):
-        if operator in fact:
-            return fact.replace(operator, opposite)
-    return f"not {fact}"
-
-
-def _says_something(clause: tuple[tuple[int, str, bool], ...]) -> bool:
+def _says_something(clause: tuple[tuple[int, _Fact, bool], ...]) -> bool:
     """Whether no literal makes another one, or the whole clause, superfluous.
 
     Facts about one variable exclude each other.
