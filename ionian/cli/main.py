@@ -10,9 +10,7 @@ import errno
 import importlib
 import os
 import shlex
-import shutil
 import sys
-import textwrap
 import traceback
 from collections.abc import Sequence
 from pathlib import Path
@@ -21,6 +19,7 @@ from typing import cast
 import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
+from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.internal_error import report_internal_error
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
@@ -163,15 +162,15 @@ def run(arguments: Sequence[str] | None = None) -> int:
         click.echo(error.format_message(), err=True)
         return USAGE_ERROR
     except click.ClickException as error:
-        return _error(_with_advice(error, words))
+        return report_error(_with_advice(error, words))
     except InternalError as error:
         return report_internal_error(error)
     except IonianError as error:
-        return _error(str(error))
+        return report_error(str(error))
     except SyntaxError as error:
         if not Path(error.filename or "").is_file():
             return report_internal_error(error)  # the user cannot edit this file
-        return _error(f"{short_path(str(error.filename))}:{error.lineno}: {error.msg}")
+        return report_error(f"{short_path(str(error.filename))}:{error.lineno}: {error.msg}")
     except (click.Abort, KeyboardInterrupt):
         click.echo("interrupted", err=True)
         return INCONCLUSIVE
@@ -192,12 +191,14 @@ def run(arguments: Sequence[str] | None = None) -> int:
     except Exception as error:
         if isinstance(error, OSError) and error.errno == errno.ENOSPC:
             os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-            return _error(f"{error.filename or 'the output'} cannot be written: the disk is full")
+            return report_error(
+                f"{error.filename or 'the output'} cannot be written: the disk is full"
+            )
         # Users edit the implementations. An exception from anywhere else is a bug in Ionian.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("ionian.impl."):
             return report_internal_error(error)
-        return _error(
+        return report_error(
             f"{short_path(frame.f_code.co_filename)}:{line}: {type(error).__name__}: {error}"
         )
 
@@ -233,23 +234,3 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
         # Only the help for a spec lists the options of its scope.
         command = [error.ctx.command_path, *map(shlex.quote, error.ctx.meta.get("spec_named", ()))]
     return f"{message} (see `{' '.join(command)} --help`)"
-
-
-def _error(message: str) -> int:
-    """Print an error, and return its exit status.
-
-    A terminal would break a long line within a word, so it is wrapped before.
-    """
-    from ionian.report.shared.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
-
-    lines = f"error: {visible(message)}".split("\n")
-    if sys.stderr.isatty():
-        wrapper = textwrap.TextWrapper(
-            shutil.get_terminal_size().columns,
-            subsequent_indent="  ",
-            break_on_hyphens=False,
-            break_long_words=False,
-        )
-        lines = [wrapper.fill(line) for line in lines]
-    click.echo("\n".join(lines), err=True)
-    return USAGE_ERROR

@@ -7,7 +7,7 @@ from pathlib import Path
 import click
 from rich.console import Console
 
-from ionian.cli import USAGE_ERROR
+from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.seconds import Seconds
@@ -110,8 +110,7 @@ def linearize(
                 else:
                     result = decide_history(history, model, timeout, existing_data=existing_data)
         except InputError as fault:
-            click.echo(f"error: {fault}", err=True)
-            statuses.add(USAGE_ERROR)
+            statuses.add(report_error(str(fault)))
             continue
         result = _report(out, result, timeout, is_alone=len(files) == 1)
         began_empty = history.format != "ionian" if existing_data is None else not existing_data

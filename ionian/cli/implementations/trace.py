@@ -6,8 +6,8 @@ from pathlib import Path
 
 import click
 
-from ionian.cli import USAGE_ERROR
 from ionian.cli.shared.command_kinds import UsualCommand
+from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.files import output_option, write_json
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import InputError
@@ -82,8 +82,7 @@ def validate(
                     path, format_name, SHOWN_STEPS if html_file else 0, keeps_going
                 )
         except InputError as fault:
-            click.echo(f"error: {fault}", err=True)
-            statuses.add(USAGE_ERROR)
+            statuses.add(report_error(str(fault)))
             continue
         except KeyboardInterrupt:
             click.echo(f"interrupted: {path} and the files after it are not checked", err=True)
