@@ -7,7 +7,6 @@ from types import ModuleType
 
 from ionian.model_check.explore.common.contract import BY_STUTTER, NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
-from ionian.model_check.explore.interpreted import walk_guide
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
 from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.emitter import SWITCHES, Writer, switch
@@ -22,13 +21,7 @@ from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.explore.native.generating.refinement import write_refinement
 from ionian.model_check.explore.native.generating.symmetry import fingerprint_function
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
-from ionian.model_check.explore.search.program import (
-    search_kernel,
-    walk_kernel,
-    walk_steps,
-    wide_kernel,
-    workspace,
-)
+from ionian.model_check.explore.search.program import search_kernel, wide_kernel, workspace
 from ionian.model_check.explore.search.program.dead_messages import tables, write_forgetting
 from ionian.model_check.explore.search.program.possible_deadlocks import MARK_POSSIBLE_DEADLOCK
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
@@ -53,14 +46,7 @@ class Program:
 
     libraries: tuple[ModuleType, ...] = (runtime, orders, wide_kernel)
     """The program imports the functions of these modules."""
-    loops: tuple[ModuleType, ...] = (
-        kernel,
-        workspace,
-        search_kernel,
-        walk_steps,
-        walk_guide,
-        walk_kernel,
-    )
+    loops: tuple[ModuleType, ...] = (kernel, workspace, search_kernel)
     """These modules use the program's functions or records, so it repeats their functions. Only
     what a search calls is compiled.
     """

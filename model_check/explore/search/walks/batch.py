@@ -7,11 +7,14 @@ import time
 import numpy as np
 
 from ionian.model_check.explore.common.contract import Options, Violation
+from ionian.model_check.explore.interpreted import walk_guide
 from ionian.model_check.explore.interpreted.random_walks import Task, Walker
-from ionian.model_check.explore.interpreted.walk_guide import watched
+from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.compiling.kernel import NEVER, NONE
 from ionian.model_check.explore.native.records import Packed
+from ionian.model_check.explore.search.program import walk_kernel, walk_steps, workspace
 from ionian.model_check.explore.search.program.arena import Arena
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import BatchLimit, Engine
 from ionian.model_check.explore.search.program.walk_kernel import Aspect, Guide, SeededWalk, Visit
 from ionian.model_check.explore.search.storing.table import Table, Words
@@ -23,13 +26,21 @@ _ROOM = 1 << 22
 """The words of a usual batch, so that its heap seldom moves."""
 
 
+class WalkProgram(Program):
+    """A program with the loop of seeded walks."""
+
+    loops = (kernel, workspace, walk_steps, walk_guide, walk_kernel)
+
+
 class WalkEngine(Engine):
     """The program and the initial states, which all batches share."""
+
+    program_class = WalkProgram
 
     def __init__(self, protocol: Protocol, task: Task) -> None:
         super().__init__(protocol, Options(properties=task.properties))
         self.first, self.first_at = self.rows_of(self.initial_states())
-        covers = [self.layout.cover({name}) for name in watched(protocol.ir)]
+        covers = [self.layout.cover({name}) for name in walk_guide.watched(protocol.ir)]
         words = range(self.layout.fixed_words)
         self.watched = np.array([cover.get(i, 0) for cover in covers for i in words], np.int64)
 
