@@ -222,10 +222,10 @@ def _clauses(protocol: type[Protocol], variables: list[ir.Variable]) -> Iterator
             if len(chosen) > _MAX_CLAUSES:
                 break
             for clause in chosen:
-                facts = [fact.text if positive else fact.negation for _, fact, positive in clause]
+                texts = [fact.text if positive else fact.negation for _, fact, positive in clause]
                 yield Template(
-                    f"all({' or '.join(facts)} for x in {sort.name})",
-                    facts=frozenset((sort.name, *facts)),
+                    f"all({' or '.join(texts)} for x in {sort.name})",
+                    facts=frozenset((sort.name, *texts)),
                 )
 
 
