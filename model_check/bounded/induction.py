@@ -3,7 +3,8 @@
 The first state is any well-typed one, reachable or not. A *counterexample to induction* is a step
 from a state that satisfies all invariants to a state that does not. With k > 1, it is k steps
 through different states that satisfy them. It shows that the invariants together are too weak. It
-is a violation only if its first state is reachable, so the explorer searches for that state.
+is a violation only if its first state is reachable, so the explorer searches for that state. Any
+other violation that the explorer meets is reported too.
 """
 
 from __future__ import annotations
@@ -52,8 +53,8 @@ class InductionResult(EngineResult):
     Attributes:
         goals: For each property, `inductive`, `not inductive` or `unknown`, and the seconds that it
             took.
-        violation: A behaviour that violates a property: from the base case, or from a
-            counterexample whose first state is reachable.
+        violation: A behaviour that violates a property: from the base case, or from the search
+            for the first state of a counterexample.
         bounded: The variables whose sets were tried with at most `slots` members.
         untested: The properties that were assumed but are not among the goals. They may be false,
             so without them the goals prove nothing.
@@ -195,6 +196,15 @@ def induct(
     return within(timeout, run, nothing)
 
 
+@dataclass(frozen=True)
+class _Reach:
+    """Whether a search has reached a state, how far it went, and which property it found false."""
+
+    answer: str
+    extent: str
+    violated: str = ""
+
+
 class _Attempt:
     """One attempt at induction."""
 
@@ -254,13 +264,21 @@ class _Attempt:
             if answer.verdict == "sat" and first is None:
                 first = name, self.unrolling.smaller(self.solver, failing, answer)
         if first is not None:
-            cti = self.unrolling.counterexample(*first)
-            reachable, searched = self._reachable(cti.states[0])
-            self.result.counterexample = replace(cti, reachable=reachable, searched=searched)
-            if reachable == "reachable" and cti.explanation is not None:
-                self._violated(bmc_as_a_part(self.protocol, 1 << 10, (cti.goal,), self.left))
+            self._search_for(self.unrolling.counterexample(*first), names)
         elif names and not self.result.stopped and not self.result.untested:
             self._confirm(names)
+
+    def _search_for(self, cti: Counterexample, names: tuple[str, ...]) -> None:
+        """Search for the first state, and check the goals meanwhile: no lemma helps a false one."""
+        reach = self._reachable(cti.states[0], names)
+        violated = reach.violated
+        if violated and reach.answer != "reachable":
+            reach = self._reachable(cti.states[0], ())  # the violation has ended the first search
+        self.result.counterexample = replace(cti, reachable=reach.answer, searched=reach.extent)
+        if reach.answer == "reachable" and cti.explanation is not None:
+            violated = cti.goal
+        if violated:
+            self._violated(bmc_as_a_part(self.protocol, 1 << 10, (violated,), self.left))
 
     def _confirm(self, names: tuple[str, ...]) -> None:
         """All goals are inductive.
@@ -300,35 +318,34 @@ class _Attempt:
         if undefined != FALSE:
             yield DEFINED, undefined
 
-    def _reachable(self, state: State) -> tuple[str, str]:
-        """Whether the explorer reaches a state, and how far it looked.
+    def _reachable(self, state: State, properties: tuple[str, ...]) -> _Reach:
+        """Let the explorer search for a state, until one of some properties is violated.
 
         Raises SpecError if a reachable step or property is undefined.
         """
         if self.deadline is not None and time.monotonic() > self.deadline:
-            return "not known", "no time left"
+            return _Reach("not known", "no time left")
         systems = self.protocol.quorum_systems
         symmetry = all(
             symmetric(system, self.protocol.scope.sizes[name]) for name, system in systems.items()
         )
-        options = Options(symmetry=symmetry, workers=default_workers(), properties=())
+        options = Options(symmetry=symmetry, workers=default_workers(), properties=properties)
         try:
             outcome, visited = self._searched(options, state)
         except ScopeError as error:
-            return "not known", str(error).splitlines()[0]
+            return _Reach("not known", str(error).splitlines()[0])
         if outcome.stopped == "interrupted":
             self.result.stopped = outcome.stopped
         how = (
             f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}, "
             f"depth {outcome.depth}"
         )
+        violated = outcome.violation.property if outcome.violation else ""
         if visited:
-            return "reachable", how
-        return (
-            ("not known", f"{how}, stopped: {outcome.stopped}")
-            if outcome.stopped
-            else ("not reachable", how)
-        )
+            return _Reach("reachable", how, violated)
+        if outcome.stopped:
+            return _Reach("not known", f"{how}, stopped: {outcome.stopped}", violated)
+        return _Reach("not reachable", how, violated)
 
     def _searched(self, options: Options, state: State) -> tuple[Outcome, bool]:
         """Search for a state.

@@ -179,6 +179,13 @@ def test_where_the_first_state_is_reachable_it_is_a_violation(
     assert (found.violation.property, found.violation.depth) == ("agreement", 2)
 
 
+def test_no_lemma_is_advised_if_another_run_violates_the_property(capsys):
+    """Nearly all states of this spec are unreachable, and so is the one that Z3 chooses."""
+    spec = Path(__file__).parents[2] / "verdicts/cases/induct_slots.py"
+    assert run(["induct", str(spec), "--nodes", "4", "--max-set-size", "4"]) == 1
+    assert "VIOLATED  someone_is_silent after 4 steps" in capsys.readouterr().out
+
+
 @pytest.mark.slow
 def test_the_search_for_the_first_state_has_a_limit() -> None:
     found = induct(Paxos(Scope(acceptor=3, ballot=4, value=2)), max_memory=1)
