@@ -11,6 +11,7 @@ from ionian.impl.runtime.network.frames import Hashed
 ADVICE = "to find and repair the difference, see docs/how-to/compare-replicas.md"
 OTHER_LAYOUT = "its release has other fields; compare again after the upgrade"
 UNDECIDED = "its snapshot may differ only in form, which the next comparison decides"
+BY_ATTRIBUTES = "their snapshots differ, but the attributes that snapshot() reads are equal"
 
 
 @dataclass(frozen=True)
@@ -23,7 +24,7 @@ class StateComparison:
     skipped: dict[int, str] = field(default_factory=dict)
     """The other members, each with the reason."""
     caveat: str = ""
-    """Why a difference may be harmless, and how to find out."""
+    """Why a difference may be harmless, and how to find out. Or why equality is less sure."""
 
     @property
     def differs(self) -> bool:
@@ -36,13 +37,14 @@ class StateComparison:
         return tuple(sorted(node for group in self.groups for node in group))
 
     def __str__(self) -> str:
+        caveat = f"; {self.caveat}" if self.caveat else ""
         if self.differs:
             sides = " versus ".join(map(named, self.groups))
-            caveat = f"; {self.caveat}" if self.caveat else ""
             return f"the states differ at index {self.index}: {sides}{caveat}"
         if len(self.compared) > 1:
             rest = f"; not compared: {named(self.skipped)}" if self.skipped else ""
-            return f"{named(self.compared)} have the same state at index {self.index}{rest}"
+            same = f"{named(self.compared)} have the same state at index {self.index}"
+            return f"{same}{caveat}{rest}"
         return f"no two states were compared at index {self.index}"
 
 
@@ -69,6 +71,8 @@ def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -
     kept = [group for group in groups if any(a in group for a, _ in opposed)] or groups[:1]
     skipped |= {node: OTHER_LAYOUT for group in groups if group not in kept for node in group}
     caveat = max((_caveat(hashed[a], hashed[b]) for a, b in opposed), default="")
+    if len(kept) == 1 and len({hashed[node].state for node in kept[0]}) > 1:
+        caveat = BY_ATTRIBUTES
     return StateComparison(index, tuple(kept), dict(sorted(skipped.items())), caveat)
 
 

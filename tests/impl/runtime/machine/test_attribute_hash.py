@@ -3,18 +3,21 @@
 import enum
 import json
 import pickle
+import random
 import sqlite3
-from collections import Counter, OrderedDict, defaultdict, deque, namedtuple
-from dataclasses import dataclass
+from collections import Counter, OrderedDict, UserDict, defaultdict, deque, namedtuple
+from dataclasses import asdict, dataclass
 from datetime import date
 from functools import partial
 from pathlib import Path
 from types import SimpleNamespace
 
+import msgspec
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from ionian import Copy
 from ionian.impl.runtime.machine.attribute_hash import AttributeHash
 from ionian.impl.runtime.machine.state_layout import Release
 from ionian.impl.runtime.machine.values import PLAIN
@@ -78,7 +81,14 @@ def test_order_counts_only_where_it_counts_for_python(kind):
 
 
 def test_an_attribute_counts_if_snapshot_may_read_it():
-    for kind, counts in ((Pickled, True), (Listed, False)):
+    class Resetting(Listed):
+        def snapshot(self):
+            return Copy(msgspec.json.encode(super().snapshot()))
+
+        def restore(self, state):
+            self.state, self.cache = state, 0
+
+    for kind, counts in ((Pickled, True), (Listed, False), (Resetting, False)):
         one, other = kind({1}), kind({1})
         other.cache = 1
         assert (hashed(one) != hashed(other)) == counts
@@ -98,6 +108,105 @@ def test_a_state_outside_the_object_counts():
     before = [hashed(kind({1})) for kind in (Global, OfClass)]
     SHARED.append(1)
     assert {hashed(kind({1})) for kind in (Global, OfClass)}.isdisjoint(before)
+
+
+class Dict(dict):
+    def __init__(self, state):
+        self["state"] = state
+
+    def snapshot(self):
+        return json.dumps(self)
+
+
+class Inheriting(UserDict):
+    def __init__(self, state):
+        super().__init__(state=state)
+        self.version = 1
+
+    def snapshot(self):
+        return self.version, list(self.items())
+
+
+@dataclass
+class PassingOn:
+    state: object
+    version: int = 1
+
+    def snapshot(self):
+        return self.version, asdict(self)
+
+
+class PassingOnInside(PassingOn):
+    def snapshot(self):
+        return self.version, [dump(self) for dump in (pickle.dumps,)]
+
+
+class Stored:
+    def __get__(self, owner, _):
+        return getattr(owner, "STATE".lower())
+
+
+class Described(PassingOn):
+    rows = Stored()
+
+    def snapshot(self):
+        return self.version, self.rows
+
+
+@pytest.mark.parametrize("kind", [Dict, Inheriting, PassingOn, PassingOnInside, Described])
+def test_a_value_counts_that_snapshot_does_not_name(kind):
+    assert hashed(kind(1)) == hashed(kind(1)) != hashed(kind(2))
+
+
+def test_a_default_argument_counts():
+    def holding(state):
+        class Holding:
+            def snapshot(self, state=state):
+                return state
+
+        return Holding()
+
+    assert hashed(holding(1)) == hashed(holding(1)) != hashed(holding(2))
+
+
+def test_the_class_attributes_of_a_helper_count():
+    class Helper:
+        count = 0
+
+        def dump(self):
+            return self.count
+
+    before = hashed(Delegating(Helper()))
+    Helper.count = 1
+    assert hashed(Delegating(Helper())) != before
+
+
+def test_an_own_generator_counts():
+    one, same, other = (hashed(Pickled(random.Random(seed))) for seed in (1, 1, 2))
+    assert one == same != other
+
+
+class Seeded:
+    def snapshot(self):
+        return pickle.dumps(random.getstate())
+
+
+class Closing:
+    def __getstate__(self):
+        pytest.fail("the hash has run the user's code")
+
+
+class Expiring(dict):
+    items = Closing.__getstate__
+
+
+class Lines:
+    def __iter__(self):
+        return iter(File().dump())
+
+
+def closure(state):
+    return lambda: state
 
 
 class File:
@@ -130,6 +239,11 @@ def doubled(depth):
         (Pickled({Path("state")}), "uses pathlib"),
         (Pickled(File().dump), "type method"),
         (Pickled(sqlite3.Connection.__new__(sqlite3.Connection)), "Connection"),
+        (Listed(Lines()), "uses _?io"),
+        (Seeded(), "uses random"),
+        (Listed([Closing()]), "Closing has its own way"),
+        (Listed(Expiring()), "Expiring has its own way"),
+        (Listed([closure(1), closure(2)]), "too hard to follow"),
         (Pickled(doubled(60)), "too many references"),
     ],
 )

@@ -243,7 +243,9 @@ async def test_the_form_of_a_snapshot_raises_no_alarm_and_hides_nothing(virtual,
     await asyncio.sleep(2)
     assert virtual.status(3).compared_index == virtual.status(3).last_index
     await restart(virtual, written_as(FORMS[form]), 1)
-    assert ((await virtual[1].compare_states()).groups, alarms(virtual)) == ((ALL,), [])
+    found = await virtual[1].compare_states()
+    assert (found.groups, alarms(virtual)) == ((ALL,), [])
+    assert "snapshots differ, but the attributes" in str(found)
     await virtual[1].submit("odd")
     found = await virtual[1].compare_states()
     assert (found.groups, found.caveat) == (((1, 2), (3,)), "")
