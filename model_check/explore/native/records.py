@@ -18,8 +18,8 @@ only allocators and hash tables should need them. Records are equal if their add
 0 is `NULL`, and only that is false: an empty list is true. No index is checked.
 
 A record may have methods. In their annotations, `Self` and `T` mean the class of the record that
-they are called on, and its parameter. The compiler chooses a method by the declared class, so no
-subclass may override one.
+they are called on, and its parameter. The compiler chooses a method or a field by the declared
+class, so a class has one base, and overrides nothing.
 """
 
 from __future__ import annotations
@@ -64,6 +64,17 @@ def _stored_kind(annotation: object) -> Any:
     if kind_of(annotation) is None and annotation not in (Word, int, bool, None):
         raise TypeError(f"a record cannot hold {annotation}")
     return kind_of(annotation)
+
+
+def _refuse_overrides(kind: type[Record]) -> None:
+    """Raise TypeError if a name could mean one thing in a class and another in its base."""
+    base, *others = (base for base in kind.__bases__ if base is not Generic)
+    if others:
+        raise TypeError(f"`{kind.__name__}` cannot have several base classes")
+    methods = [name for name, value in vars(kind).items() if hasattr(value, "__get__")]
+    for name in (*methods, *kind.__annotations__):
+        if hasattr(base, name) or name in kind.LAYOUT:
+            raise TypeError(f"`{kind.__name__}` cannot override `{name}`")
 
 
 @dataclass
@@ -111,9 +122,8 @@ class Record:
 
     def __init_subclass__(cls) -> None:
         cls.GENERIC = vars(cls).get("GENERIC", cls)
-        for name in vars(cls):
-            if name[0].islower() and hasattr(cls.__base__, name):
-                raise TypeError(f"`{cls.__name__}` cannot override `{name}`")
+        if cls.__module__ != __name__:  # the compiler knows the classes of this module
+            _refuse_overrides(cls)
         cls.LAYOUT = {name: replace(field, owner=cls) for name, field in cls.LAYOUT.items()}
         for name, annotation in vars(cls).get("__annotations__", {}).items():
             field = cls.LAYOUT[name] = Field(cls, cls.__module__, annotation, name in vars(cls))

@@ -69,7 +69,8 @@ def _layout(
     """The bases, constants, methods and fields of a class of records."""
     for base in kind.__mro__[:-1]:
         yield base.__name__
-        for name, value in vars(base).items():
+        for name, member in vars(base).items():
+            value = member.__func__ if isinstance(member, staticmethod) else member
             is_method = isinstance(value, FunctionType) and base.__module__ != records.__name__
             if is_method or isinstance(value, int | np.integer | np.ndarray):
                 yield name

@@ -292,6 +292,8 @@ class _Function(Expressions):
         for parameter, value in zip(inner.tree.args.args, given, strict=True):
             inner._assign(ast.Name(parameter.arg), value)
         inner._block(inner.tree.body)
+        if inner.heap != self.heap:
+            inner.refuse("a generator must get its heap from the caller")
         self.end_block(f"br label {end}", end)
 
     def _return(self, values: Sequence[Value]) -> None:
@@ -299,7 +301,7 @@ class _Function(Expressions):
         kinds = self.module.annotations.kinds(self.function, "return")
         for kind, value in zip(kinds, values, strict=False):
             self.expect(kind, value)
-            if isinstance(kind, type) and self.heap != _CALLERS_HEAP:
+            if kind and self.heap not in ("", _CALLERS_HEAP):
                 self.refuse("a record can be returned only if the caller has given its heap")
         if self.results not in (None, types):
             self.refuse(f"an earlier `return` has the types {self.results}")

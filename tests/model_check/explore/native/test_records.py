@@ -19,7 +19,7 @@ from tests.model_check.explore.native.test_compiler import either  # noqa: F401
 DECLARATIONS = """
 from __future__ import annotations
 from collections.abc import Iterator
-from typing import Self
+from typing import Any, Self
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import (
     NULL, Container, Heap, Items, List, Packed, PackedList, Record, T, array_of, copy_items, inline
@@ -86,6 +86,19 @@ def early(node: Node) -> Iterator[Node]:
 
 def foreign(words: Array[Word]) -> Node:
     return Memory(words).first
+
+def foreign_any(words: Array[Word]) -> Any:
+    return Memory(words).first
+
+def foreign_nodes(words: Array[Word]) -> Iterator[Node]:
+    H = Memory(words)
+    yield H.first
+
+def mixed(words: Array[Word], others: Array[Word]) -> Word:
+    for node in foreign_nodes(others):
+        pass
+    H = Memory(words)
+    return node.mark
 
 def f(words: Array[Word]) -> Word:
     H = Memory(words)
@@ -179,9 +192,30 @@ def test_a_heap_holds_only_signed_words():
         records.Items[kernel_types.Hash]
 
 
-def test_no_method_is_overridden(load):
-    with pytest.raises(TypeError, match="cannot override `bump`"):
-        load(_source([]) + "class Other(Node):\n    def bump(self): pass\n")
+@pytest.mark.parametrize(
+    ("text", "words"),
+    [
+        ("(Node):\n    def bump(self): pass", "override `bump`"),
+        ("(Node):\n    def _end(self): pass", "override `_end`"),
+        ("(Node):\n    def __bool__(self): pass", "override `__bool__`"),
+        ("(Node):\n    def mark(self): pass", "override `mark`"),
+        ("(Node):\n    mark: Word", "override `mark`"),
+        ("(Node):\n    bump: Word", "override `bump`"),
+        ("(Node, Pair): pass", "several base classes"),
+    ],
+)
+def test_nothing_is_overridden(text, words, load):
+    with pytest.raises(TypeError, match=words):
+        load(f"{_source([])}class Other{text}\n")
+
+
+def test_the_cache_key_follows_a_static_method(load):
+    f = load(_source([]))
+    keys = set()
+    for name in ("same", "put"):
+        f.__globals__["Pair"].helper = staticmethod(f.__globals__[name])
+        keys.add(identity(f))
+    assert len(keys) == 2
 
 
 def test_the_cache_key_follows_the_calls_of_a_method(load, monkeypatch):
@@ -227,6 +261,8 @@ NOT_COMPILED = [
     "for node in early(node): pass",
     "other = Memory(words)",
     "node = foreign(words)",
+    "node = foreign_any(words)",
+    "mixed(words, words)",
     "x = H.nodes[0:] if H.total else H.more",
     "x = node < H.first",
     "x = min(node, H.first)",
