@@ -23,6 +23,7 @@ message, so it leaves the box, and the linked box 1 must contain the result. In 
 
 A mistake of the search shows as one `Failure` of the loops in `kernel/`:
 
+- No initial link leads to box 0: NOT_CONTAINED, from `check_boxes`.
 - Box 1 lacks `done`, or box 0 lacks its link: NOT_CONTAINED, from `check_effects` or
   `check_closure`. A step ends in a state that no box is known to have. If a linked box has it,
   the certificate is right after all.
@@ -31,7 +32,7 @@ A mistake of the search shows as one `Failure` of the loops in `kernel/`:
   message anyway, and `check_effects` sees that b changes.
 - Box 0 also has `done`: STATE, from `check_state`, since the box then contains (idle, done).
 
-**What the checker establishes itself**, by static analysis of the spec:
+**What the checker establishes itself**, by static analysis of the spec, before any loop runs:
 
 - *Monotonicity*: more messages disable no step, change no effect, and repair no violation. So it
   is enough to evaluate a state with all messages that it may have.

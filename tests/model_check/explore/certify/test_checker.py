@@ -149,6 +149,34 @@ def test_each_entry_is_checked_by_some_worker(make, load_spec, monkeypatch):
     )
 
 
+@pytest.mark.parametrize("make", [of_boxes, of_states])
+def test_a_closed_certificate_must_contain_the_initial_state(make, load_spec):
+    protocol = load_spec(CASES["election"]).Cluster()
+    certificate = make(protocol)
+    empty = replace(
+        certificate,
+        data=np.zeros(1, np.int64),
+        entries=certificate.entries[:0],
+        initial_links=1,
+    )
+    assert "lacks an initial state" in objection(protocol, empty)
+
+
+def test_each_set_of_a_box_needs_its_last_local_state(load_spec):
+    protocol = load_spec(CASES["election"]).Cluster()
+    certificate = of_boxes(protocol, symmetry=False)
+    checker = Checker(claim_of(protocol), certificate)
+    sets = certificate.data[certificate.entries + BoxEntry.SETS]
+    larger = {position for position in sets if len(list_at(certificate, position)) > 1}
+    assert larger
+    for position in larger:
+        data = certificate.data.copy()
+        data[position - 1] -= 1
+        checker.certificate = replace(certificate, data=data)
+        with pytest.raises(Rejected, match="a successor"):
+            checker.run()
+
+
 @pytest.mark.parametrize(
     ("part", "words"),
     [

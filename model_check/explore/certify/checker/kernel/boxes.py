@@ -50,7 +50,7 @@ def contains_row(H: Memory) -> bool:
     H.wanted.shared = shared_in(H, H.row)
     for node in range(H.nodes):
         local = local_in(H, H.row, node)
-        if not local.effects:
+        if not local.effects:  # no box has it
             return False
         H.wanted.sets[node] = singleton(H, local)
     H.wanted.messages.zeros(H.width)

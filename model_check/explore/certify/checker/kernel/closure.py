@@ -29,12 +29,11 @@ def check_closure(H: Memory, context: Context, mover: Word) -> None:
         H.fail(Failure.EFFECTS)
     for exits in exits_of(H, context, H.parts[mover]):
         label = Label(H, exits.key)
-        if leads_inside(H, mover, label, exits.members):
-            continue
-        # No single box contains all targets, but each target may have its own.
-        for target in exits.members:
-            if not leads_inside(H, mover, label, singleton(H, target)):
-                H.fail(Failure.NOT_CONTAINED)
+        if not leads_inside(H, mover, label, exits.members):
+            # No single box contains all targets, but each target may have its own.
+            for target in exits.members:
+                if not leads_inside(H, mover, label, singleton(H, target)):
+                    H.fail(Failure.NOT_CONTAINED)
 
 
 def leads_inside(H: Memory, mover: Word, label: Label, targets: LocalSet) -> bool:
@@ -149,7 +148,7 @@ def receive(H: Memory, context: Context, local: Local, message: Word, steps: Ste
     for after in successors(H, context.obligation.group, mover):
         target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
         shared = shared_in(H, after) if differs(H, after, H.shared_mask) else NULL
-        H.sent[0], H.sent.count = shared.address, 1
+        H.sent[0], H.sent.count = shared.address, 1  # the first word of a `Label`
         list_new_messages(H, H.sent, after, H.row)
         changes = target != local or shared != NULL
         if changes:  # any other step is a stutter for the properties

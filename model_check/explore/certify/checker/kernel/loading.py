@@ -87,7 +87,7 @@ def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -
             add_renamed(H, effects[image * width :], data, position + reply * width, renaming)
         else:
             H.fail(Failure.MALFORMED)
-    add_bit(effects, 0)
+    add_bit(effects, 0)  # a step that needs no message may change the node
     # A live message may cause any reply. So effects that shrink do so row by row.
     for j in range(width, rows * width):
         effects[j] |= effects[j % width]

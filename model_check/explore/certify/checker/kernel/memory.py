@@ -207,7 +207,7 @@ class Values(Container[T]):
     def intern(self, items: List[Any]) -> T:
         """The one value that has the elements of a list. A new one has zeros in its fields."""
         words = List[Word](self, items.address)
-        key = hash_of(words) + 1
+        key = hash_of(words) + 1  # no key may be 0
         value = self.by_hash.get(key)
         while value and not equals(value, array_of(words, words.count)):
             key += 1  # another list has the same hash

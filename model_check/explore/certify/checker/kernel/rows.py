@@ -123,7 +123,7 @@ def is_message(H: Memory, word: Word) -> bool:
 
 def message_images(H: Memory, renaming: Word) -> Items[Word]:
     """The renaming of each message."""
-    images = H.message_images.get(renaming + 1)
+    images = H.message_images.get(renaming + 1)  # no key may be 0
     if not images:
         images = H.message_images.put(renaming + 1, Items[Word](H, H.allocate(H.messages.count)))
         for message in range(H.messages.count):

@@ -1,7 +1,7 @@
 """Checks a certificate that lists states. The *core* of a state is its row without messages.
 
-Successors wait in `H.queue`, and are looked up in batches, so that the processor can fetch their
-memory meanwhile.
+Successors are looked up in batches, so that the processor can fetch their memory meanwhile. Their
+`Wanted` records lie end to end in `H.waiting`, and `H.queue` lists them.
 """
 
 from __future__ import annotations
@@ -165,7 +165,7 @@ def contains(H: Memory, data: Array[Word], listed: Word, state: List[Word], rena
 
 
 def signature_of(H: Memory, core: Row) -> Word:
-    """The signature of a row. `H.ties` gets the ties of its order."""
+    """A row's signature, which is never 0. `H.ties` gets the ties of its order (`orders.py`)."""
     return ask(H, Question.SIGNATURE, core, 0, 0) | 1 << 32
 
 
@@ -184,9 +184,10 @@ def suggestions(index: Array[Word], signature: Word) -> Iterator[Word]:
 
 
 def renamings_between(H: Memory, order: Word, other: Word) -> Iterator[Word]:
-    """The renamings that turn one order into another."""
+    """The renamings that turn one order into another, with any permutation of the other sorts."""
     names = array_of(H.key, H.first_sort)
     matching(order, other, names)
+    # Renamings are in lexicographic order, so these are consecutive, from the rank of `names` on.
     first, count = 0, H.renamings.count
     for i in range(names.size - 1):
         count //= names.size - i
