@@ -43,7 +43,10 @@ from ionian.model_check.symbolic.values.terms import (
 
 def refuse(what: str) -> NoReturn:
     """A use that is modelled only for a fixed number of nodes."""
-    advice = "use a comprehension over the nodes, with `len`, `sum`, `any`, `all` or `sorted`"
+    advice = (
+        "use a comprehension over the nodes, with `len`, `sum`, `any`, `all`, `min` or `max`; "
+        "`max(items, key=...)` picks a record, and `sorted` works only on numbers"
+    )
     raise NeedsASize(f"{what} is not modelled for any number of nodes", advice)
 
 
