@@ -16,7 +16,7 @@ from random_cases import Case
 
 from ionian import SpecError, check, refine, simulate
 from ionian.model_check.bounded.bmc import bmc
-from ionian.model_check.bounded.induction import induct
+from ionian.model_check.bounded.induction import _Attempt, _Reach, induct
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.prove import proof
@@ -120,9 +120,7 @@ def bounded(case: Case) -> str:
 def induction(case: Case) -> str:
     # Whether a counterexample to induction is reachable does not matter here, and takes a whole
     # search.
-    with mock.patch(
-        "ionian.model_check.bounded.induction._Attempt._reachable", return_value=("not known", "")
-    ):
+    with mock.patch.object(_Attempt, "_reachable", return_value=_Reach("not known", "")):
         result = induct(case.protocol, k=1 + (case.seed % 5 == 0))
     assert result.verdict != "holds", "HOLDS"
     return _quiet(result)
