@@ -60,7 +60,7 @@ class Worker:
             raise Rejected("its list of messages is malformed")
         memory.width = len(listed) // 64 + 1
         memory.messages = self._list([0, *listed, *[0] * 63][: 64 * memory.width])
-        memory.message_mask = self._list(self._mask(sets))
+        memory.message_mask = self._list(self.layout.mask_of(sets))
         others = (slot for slot in self.layout.tagged if slot.variable.name not in sets)
         memory.other_tags = sum(1 << slot.tag for slot in others)
 
@@ -82,7 +82,7 @@ class Worker:
         memory.initial_links = self.certificate.initial_links
         memory.wanted = new_box(memory)
         memory.effect_rows = self.certificate.effect_rows
-        memory.shared_mask = self._list(self._mask(locality.shared))
+        memory.shared_mask = self._list(self.layout.mask_of(locality.shared))
         memory.node_masks = self._list([self._view(locality.local, node) for node in nodes])
         obligations = []
         for number, group in enumerate(program.properties):
@@ -110,16 +110,12 @@ class Worker:
     def _messages_in(self, variables: frozenset[str]) -> int:
         """The listed messages of some sets, as bits."""
         tags = {slot.tag for slot in self.layout.tagged if slot.variable.name in variables}
-        mask = sum(part << 64 * j for j, part in self.layout.cover(variables).items())
+        mask = sum(part << 64 * j for j, part in enumerate(self.layout.mask_of(variables)))
         bits = 0
         for number, word in enumerate(self.certificate.messages if variables else (), 1):
             belongs = mask >> ~word & 1 if word < 0 else word >> TAG_SHIFT in tags
             bits |= belongs << number
         return bits
-
-    def _mask(self, variables: frozenset[str]) -> list[int]:
-        masks = self.layout.cover(variables)
-        return [masks.get(word, 0) for word in range(self.layout.fixed_words)]
 
     def _view(self, variables: frozenset[str], node: int) -> Any:
         return self._list(self.layout.mask_of_key(variables, node))

@@ -403,6 +403,11 @@ class Layout:
                 masks[slot.word] = masks.get(slot.word, 0) | mask
         return masks
 
+    def mask_of(self, names: AbstractSet[str]) -> list[int]:
+        """For each fixed word: the bits of some variables."""
+        masks = self.cover(names)
+        return [masks.get(word, 0) for word in range(self.fixed_words)]
+
     def mask_of_key(self, names: AbstractSet[str], key: int) -> list[int]:
         """For each fixed word: the bits of some maps' entries with a given first key."""
         masks = [0] * self.fixed_words

@@ -95,11 +95,6 @@ class BoxEngine(Engine):
         """Differs between two searches if their steps or properties do."""
         return digest([self.program.source.encode(), repr(self.masks).encode()])
 
-    def mask(self, names: frozenset[str]) -> list[int]:
-        """The bits of some variables in a row."""
-        masks = self.layout.cover(names)
-        return [masks.get(word, 0) for word in range(self.layout.fixed_words)]
-
 
 class Heap:
     """The memory of one worker."""
@@ -202,13 +197,13 @@ class Heap:
 
     def _describe_rows(self) -> None:
         engine, memory, program = self.engine, self.memory, self.engine.program
-        locality = program.locality
+        layout, locality = engine.layout, program.locality
         memory.notes = Notes(memory, self.new_list(engine.first_notes).address)
         memory.notes.size = len(engine.first_notes)
-        memory.base = self.new_list(engine.base & ~np.array(engine.mask(locality.sent)))
-        memory.message_mask = self.new_list(engine.mask(locality.sent))
-        memory.shared_mask = self.new_list(engine.mask(locality.shared))
-        mask_of_node = functools.partial(engine.layout.mask_of_key, locality.local)
+        memory.base = self.new_list(engine.base & ~np.array(layout.mask_of(locality.sent)))
+        memory.message_mask = self.new_list(layout.mask_of(locality.sent))
+        memory.shared_mask = self.new_list(layout.mask_of(locality.shared))
+        mask_of_node = functools.partial(layout.mask_of_key, locality.local)
         memory.node_masks = self._new_lists(map(mask_of_node, range(self.nodes)))
         memory.orders = self._new_lists(list(itertools.chain(*o)) for o in program.orders)
         memory.message_images = self._new_zeros(len(program.orders), 64 * self.capacity)
@@ -250,7 +245,7 @@ class Heap:
                 number = -program.joint_group(permit)
                 joint.test = self._new_test(number, UNDECIDED, joint.view, whole)
         memory.joints = self.new_list(joints)
-        memory.view_masks = self._new_lists(map(self.engine.mask, views))
+        memory.view_masks = self._new_lists(map(self.engine.layout.mask_of, views))
 
 
 def numbers_in(bits: int) -> Iterator[int]:

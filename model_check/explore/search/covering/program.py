@@ -66,5 +66,4 @@ class CoveringProgram(Program):
         writer.line("return False")
         self.sent_table = kernel.NOTES + len(self.statuses)
         writer.lines += [f"SENT = {self.sent_table}", f"MESSAGE_TAGS = {self.message_tags}"]
-        masks = layout.cover(sent)
-        writer.table("CORE_MASK", [~masks.get(word, 0) for word in range(layout.fixed_words)])
+        writer.table("CORE_MASK", [~mask for mask in layout.mask_of(sent)])

@@ -115,8 +115,8 @@ class DiagramProgram:
 
     def _for_each_effect(self, prop: ir.Property, topic: int) -> None:
         """An effect on nothing that a property reads is a stutter for it, which is tried once."""
-        writer, masks = self.writer, self.layout.cover(ir.reads(prop.body))
-        read = writer.table("READ", [masks.get(i, 0) for i in range(self.layout.fixed_words)])
+        writer = self.writer
+        read = writer.table("READ", self.layout.mask_of(ir.reads(prop.body)))
         self._define(f"test_{topic}(S, notes)")
         writer.line("before = H.question_count")
         writer.line(f"step_{topic}(S, notes, S, o, FULL)")

@@ -40,9 +40,8 @@ class WalkEngine(Engine):
     def __init__(self, protocol: Protocol, task: Task) -> None:
         super().__init__(protocol, Options(properties=task.properties))
         self.first, self.first_at = self.rows_of(self.initial_states())
-        covers = [self.layout.cover({name}) for name in walk_guide.watched(protocol.ir)]
-        words = range(self.layout.fixed_words)
-        self.watched = np.array([cover.get(i, 0) for cover in covers for i in words], np.int64)
+        masks = [self.layout.mask_of({name}) for name in walk_guide.watched(protocol.ir)]
+        self.watched = np.array(masks, np.int64).ravel()
 
 
 class WalkBatch:
