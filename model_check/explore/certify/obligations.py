@@ -87,12 +87,10 @@ class Obligations:
         )
 
     def _demand_unread(self, ignored: tuple[str, ...]) -> None:
-        protocol = self.request.protocol
-        names = self.request.options.constraints
+        protocol, names = self.request.protocol, self.request.options.constraints
         constraints = (p for p in protocol.ir.of_kind("constraint") if p.name in names)
-        unread = unread_history(
-            protocol.ir, *self.unproved, *constraints, *self._mappings(protocol)
-        )
+        conditions = (*self.unproved, *constraints)
+        unread = unread_history(protocol.ir, *conditions, *self._mappings(protocol))
         if needed := set(ignored).difference(unread):
             raise Rejected(f"it lacks the variable `{min(needed)}`")
 

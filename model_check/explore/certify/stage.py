@@ -60,9 +60,8 @@ def certify(obligations: Obligations, entry: Entry, closed: ClosedSet) -> Ending
                 closed.audit(steps)
     except Rejected as rejection:
         reason = f"the certificate of the search ({entry.name}) was rejected: {rejection}"
-        return Unsuited(
-            Cause.REJECTED, reason, f"{reason}. The search is repeated with fewer reductions."
-        )
+        warning = f"{reason}. The search is repeated with fewer reductions."
+        return Unsuited(Cause.REJECTED, reason, warning)
     except AuditError as error:
         return Unsuited.after_audit(error)
     if outcome.stopped:

@@ -18,15 +18,7 @@ from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
 from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
-from ionian.model_check.explore.native.compiling.compiler import (
-    NUMBER,
-    WORDS,
-    Compiled,
-    Level,
-    address_of,
-    compile_ahead,
-    shared_loops,
-)
+from ionian.model_check.explore.native.compiling import compiler
 
 _REASONS = {
     Failure.MALFORMED: "it is malformed",
@@ -37,7 +29,7 @@ _REASONS = {
     Failure.MESSAGE: "a step sends a message that it does not list",
     Failure.EFFECTS: "it ignores a message that can still have an effect",
 }
-_ANSWER = (WORDS, *[NUMBER] * 4)
+_ANSWER = (compiler.WORDS, *[compiler.NUMBER] * 4)
 _SECONDS_PER_ANSWER = 0.2e-6
 _SLICE_SECONDS = 0.1
 """Compiled code cannot be interrupted, so each call gets about this much work."""
@@ -52,8 +44,8 @@ Loop = Callable[..., None]
 def compile_loops(for_boxes: bool, is_small: bool) -> None:
     """Begin to compile the loops, which suit every spec, while the search is prepared."""
     loop: Loop = check_boxes if for_boxes else check_states
-    level = Level.QUICK if is_small else Level.CHEAP
-    compile_ahead(shared_loops(loop), (WORDS,) * 4, level)
+    level = compiler.Level.QUICK if is_small else compiler.Level.CHEAP
+    compiler.compile_ahead(compiler.shared_loops(loop), (compiler.WORDS,) * 4, level)
 
 
 class Checker:
@@ -67,7 +59,7 @@ class Checker:
         self.claim = claim
         self.certificate = certificate
         self.program = Program(claim, certificate)
-        self.code = Compiled(self.program.source)
+        self.code = compiler.Compiled(self.program.source)
         self._count = len(certificate.entries)
         self._index = np.zeros(0, np.int64)
         self._lock = threading.Lock()
@@ -109,9 +101,8 @@ class Checker:
             left = self._left
             if not left[own]:
                 other = left.index(max(left, key=len))
-                longest = left[other]
-                left[other] = longest[: len(longest) // 2]
-                left[own] = longest[len(longest) // 2 :]
+                half = len(left[other]) // 2
+                left[other], left[own] = left[other][:half], left[other][half:]
             taken, left[own] = left[own][:limit], left[own][limit:]
         return taken
 
@@ -129,10 +120,10 @@ class Checker:
         memory, certificate = worker.memory, self.certificate
         # The program is optimized once it has been called often.
         seconds, memory.questions = memory.questions * _SECONDS_PER_ANSWER, 0
-        memory.program = address_of(self.code.answer, _ANSWER, seconds)
+        memory.program = compiler.address_of(self.code.answer, _ANSWER, seconds)
         positions = certificate.entries[numbers.start : numbers.stop]
         others = certificate.entries if certificate.node else self._index
-        shared_loops(loop)(worker.words, certificate.data, positions, others)
+        compiler.shared_loops(loop)(worker.words, certificate.data, positions, others)
         if memory.failure == Failure.TOO_LARGE:
             raise TooLarge("a state or a box has too many steps for the checker")
         if memory.failure:

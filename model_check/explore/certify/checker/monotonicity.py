@@ -1,7 +1,8 @@
 """Establishes that more messages disable no step, change no effect, and repair no violation.
 
 It computes how each value may move when the sets of messages grow. False is less than true, and
-sets are ordered by inclusion. An expression without a rule may move either way if any part moves.
+sets are ordered by inclusion. A bound variable moves like the set of values that it takes. An
+expression without a rule may move either way if any part moves.
 """
 
 from __future__ import annotations
@@ -35,7 +36,7 @@ def demand_monotone(claim: Claim, message_sets: frozenset[str]) -> None:
         raise Rejected("a variable with messages is not a set")
     for action in spec.actions:
         trends = _Trends(message_sets)
-        if Trend.FALLS in trends.of_choices(action.parameters) or not trends.allow(action.body):
+        if Trend.FALLS in trends.of(*action.parameters) or not trends.allow(action.body):
             raise Rejected(f"more messages may disable or change `{action.name}`")
     for condition in (*claim.properties, *claim.constraints):
         forbidden = Trend.RISES if condition.kind == "invariant" else Trend.EITHER
@@ -81,10 +82,6 @@ class _Trends:
             trend |= self._of(part)
         return trend
 
-    def of_choices(self, binders: Iterable[ir.Binder]) -> Trend:
-        """The trend of the set of values that some bound variables take."""
-        return self.of(*(part for binder in binders for part in (binder.domain, *binder.filters)))
-
     def _of(self, e: object) -> Trend:
         match e:
             case ir.Read() if e.variable in self.message_sets:
@@ -104,7 +101,7 @@ class _Trends:
                 return self.of(e.left) | self.of(e.right).opposite
             case ir.Junction() | ir.SetOperation() | ir.Arithmetic(operator="+") | ir.Extremum():
                 return self.of(*ir.children(e))
-            case ir.IsQuorum() | ir.SetDomain() | ir.Size(of=ir.Expr(type=SetType())):
+            case ir.Binder() | ir.SetDomain() | ir.IsQuorum() | ir.Size(of=ir.Expr(type=SetType())):
                 return self.of(*ir.children(e))
             case ir.Arithmetic(operator="*") if ir.never_negative(e):
                 return self.of(e.left, e.right)
@@ -119,13 +116,13 @@ class _Trends:
             case ir.IsMajority():
                 return self._unordered(e.of) | self.of(e.members)
             case ir.SetComprehension():
-                return self.of_choices(e.binders) | self._unordered(e.element)
+                return self.of(*e.binders) | self._unordered(e.element)
             case ir.Quantifier(operator="all"):
-                return self.of_choices(e.binders).opposite | self.of(e.body)
+                return self.of(*e.binders).opposite | self.of(e.body)
             case ir.Quantifier(operator="any"):
-                return self.of_choices(e.binders) | self.of(e.body)
+                return self.of(*e.binders, e.body)
             case ir.Total() if ir.never_negative(e.body):
-                return self.of_choices(e.binders) | self.of(e.body)
+                return self.of(*e.binders, e.body)
         return self._unordered(*ir.children(e))
 
     def _of_comparison(self, e: ir.Compare) -> Trend:

@@ -5,7 +5,7 @@ Actions or properties with the same footprint form a *group*, which is evaluated
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel import records
@@ -16,7 +16,6 @@ from ionian.model_check.explore.native.generating.actions import ActionTranslato
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.properties import (
-    call_of,
     write_property,
     write_type_invariant,
 )
@@ -55,13 +54,12 @@ def answer(S, question, o, first, second):
 """
 
 
-@dataclass
+@dataclass(frozen=True)
 class Group:
-    """Calls of generated functions. `movers` are the nodes that take them, if they are steps."""
+    """What some actions have in common. `movers` are the nodes that take their steps."""
 
     footprint: Footprint
     movers: range
-    calls: list[str] = field(default_factory=list)
 
 
 class Program:
@@ -91,7 +89,7 @@ class Program:
         return "\n".join([*lines, *self.writer.lines, _ENTRY])
 
     def _write_actions(self) -> list[Group]:
-        groups: dict[object, Group] = {}
+        groups: dict[Group, list[str]] = {}
         for number, action in enumerate(self.claim.protocol.ir.actions):
             footprint, movers = Footprint(), range(1)
             if self.locality:
@@ -100,22 +98,22 @@ class Program:
                 if owner:
                     action, movers = _taken_by_mover(action, owner), range(self.locality.nodes)
             call = f"action_{number}{_OF_ACTION}"
-            groups.setdefault((footprint, movers), Group(footprint, movers)).calls.append(call)
+            groups.setdefault(Group(footprint, movers), []).append(call)
             define(self.writer, call)
             self.writer.line("leaves = False")
             self.writer.leaves = False
             translator = _Uncounted(self.writer, number, None)
             translator.names[_MOVER] = "p"
             translator.write(action)
-        constraints = [self._write_condition(each) for each in self.claim.constraints]
+        constraints = [write_property(self.writer, each) for each in self.claim.constraints]
         define(self.writer, f"steps(group, {_OF_ACTION[1:]}")
         self.writer.when(f"not ({_conjunction(constraints)})", "return")
-        for number, group in enumerate(groups.values()):
-            self.writer.when(f"group == {number}", *group.calls)
-        return list(groups.values())
+        for number, calls in enumerate(groups.values()):
+            self.writer.when(f"group == {number}", *calls)
+        return list(groups)
 
-    def _write_properties(self) -> list[Group]:
-        calls = {self._write_condition(p): p for p in self.claim.properties}
+    def _write_properties(self) -> list[Footprint]:
+        calls = {write_property(self.writer, p): p for p in self.claim.properties}
         on_steps = [call for call, p in calls.items() if p.on_step]
         if self.claim.refinement:
             abstract, mapping = abstraction(self.claim.protocol, self.claim.refinement.name)
@@ -123,24 +121,20 @@ class Program:
             on_steps.append(f"allowed_by_mapping{_OF_PROPERTY}")
         define(self.writer, f"step_holds{_OF_PROPERTY}")
         self.writer.line(f"return {_conjunction(on_steps)}")
-        if self.locality:
-            groups = self._grouped(self.locality, calls)
-        else:
-            invariants = [call for call in calls if call not in on_steps]
-            groups = [Group(Footprint(), range(0), [_WELL_TYPED, *invariants])]
+        groups = self._grouped(calls)
         write_type_invariant(self.writer)
         define(self.writer, f"state_holds(group, {_OF_PROPERTY[1:]}")
-        for number, group in enumerate(groups):
-            self.writer.when(f"group == {number}", f"return {_conjunction(group.calls)}")
+        for number, tests in enumerate(groups.values()):
+            self.writer.when(f"group == {number}", f"return {_conjunction(tests)}")
         self.writer.line("return False")
-        return groups
+        return list(groups)
 
-    def _grouped(self, locality: Locality, calls: dict[str, ir.Property]) -> list[Group]:
-        """The tests of the states of a box. An action property is tested with a stutter."""
-        tests = {
-            Footprint(shared=True): [_WELL_TYPED],
-            Footprint(1, locality.local): [_WELL_TYPED],
-        }
+    def _grouped(self, calls: dict[str, ir.Property]) -> dict[Footprint, list[str]]:
+        """The tests of states. In a box, an action property is tested with a stutter."""
+        if not (locality := self.locality):
+            return {Footprint(): [_WELL_TYPED, *(c for c, p in calls.items() if not p.on_step)]}
+        shared, local = Footprint(shared=True), Footprint(1, locality.local)
+        tests = {shared: [_WELL_TYPED], local: [_WELL_TYPED]}
         parts = {call: conjuncts(p.body, {}) for call, p in calls.items()}
         if self.claim.refinement:
             parts[f"allowed_by_mapping{_OF_PROPERTY}"] = [locality.mapping]
@@ -149,11 +143,7 @@ class Program:
             if footprint.nodes == 1 and not footprint.shared:
                 footprint = replace(footprint, view=locality.local)
             tests.setdefault(footprint, []).append(call)
-        return [Group(footprint, range(0), members) for footprint, members in tests.items()]
-
-    def _write_condition(self, condition: ir.Property) -> str:
-        write_property(self.writer, condition)
-        return call_of(condition)
+        return tests
 
     def _write_renaming(self, certificate: Certificate) -> None:
         """Write `renamed_row`, and the `signature` that only `kernel/states.py` uses."""

@@ -12,8 +12,8 @@ from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.loading import new_box
 from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, Values
 from ionian.model_check.explore.certify.checker.kernel.records import Memory, Obligation
-from ionian.model_check.explore.certify.checker.locality import Locality
-from ionian.model_check.explore.certify.checker.program import Group, Program
+from ionian.model_check.explore.certify.checker.locality import Footprint, Locality
+from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import renamings
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.native.compiling.pages import reserved
@@ -85,20 +85,21 @@ class Worker:
         memory.shared_mask = self._list(self.layout.mask_of(locality.shared))
         memory.node_masks = self._list([self._view(locality.local, node) for node in nodes])
         obligations = []
-        for number, group in enumerate(program.properties):
-            for chosen in itertools.combinations(nodes, group.footprint.nodes):
-                obligations.append(self._obligation(number, group, -1, chosen))
+        for number, reads in enumerate(program.properties):
+            for chosen in itertools.combinations(nodes, reads.nodes):
+                obligations.append(self._obligation(number, reads, -1, chosen))
         for number, group in enumerate(program.actions):
             for mover in group.movers:
-                obligations.append(self._obligation(number, group, mover, set(nodes) - {mover}))
+                others = set(nodes) - {mover}
+                obligations.append(self._obligation(number, group.footprint, mover, others))
         memory.obligations = self._list(obligations)
 
     def _obligation(
-        self, number: int, group: Group, mover: int, viewed: Iterable[int]
+        self, group: int, reads: Footprint, mover: int, viewed: Iterable[int]
     ) -> Obligation:
-        memory, reads = self.memory, group.footprint
+        memory = self.memory
         new = Obligation(memory, memory.allocate(Obligation.SIZE + memory.nodes))
-        new.group, new.mover, new.reads_shared = number, mover, reads.shared
+        new.group, new.mover, new.reads_shared = group, mover, reads.shared
         one_of = self._messages_in(reads.one_of) | 1
         new.one_of = self._bits(one_of, memory.width if reads.one_of else 1)
         if reads.all_of:
@@ -121,8 +122,7 @@ class Worker:
         return self._list(self.layout.mask_of_key(variables, node))
 
     def _bits(self, bits: int, width: int) -> Any:
-        data = bits.to_bytes(8 * width, "little")
-        return self._list(np.frombuffer(data, "<i8").tolist())
+        return self._list(np.frombuffer(bits.to_bytes(8 * width, "little"), "<i8").tolist())
 
     def _list(self, items: Sequence[Any]) -> Any:
         """A list that never changes. Equal lists are one record, so they share their results."""

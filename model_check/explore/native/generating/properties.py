@@ -10,11 +10,12 @@ from ionian.spec.language import ir
 from ionian.spec.language.types import SetType
 
 
-def write_property(writer: Writer, p: ir.Property) -> None:
-    """Write the function of a property of states or of steps. `call_of` calls it."""
+def write_property(writer: Writer, p: ir.Property) -> str:
+    """Write the function of a property of states or of steps. Returns its call."""
     check_ranges(writer.layout, [p])
     define(writer, call_of(p))
     writer.line(f"return {Translator(writer, BEFORE, NEXT).value(p.body)}")
+    return call_of(p)
 
 
 def write_type_invariant(writer: Writer) -> None:
