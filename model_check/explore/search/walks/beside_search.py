@@ -27,7 +27,7 @@ from ionian.model_check.explore.common.stages import Ending, Search, Unsuited, V
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.walks.corpus import WALKER_BYTES, CorpusEngine, CorpusWalker
-from ionian.model_check.explore.search.walks.time_share import SHORT_SEARCH, seconds_for_walks
+from ionian.model_check.explore.search.walks.time_share import seconds_for_walks
 from ionian.model_check.shared.process.progress import doing
 from ionian.spec.language import Protocol
 
@@ -91,8 +91,6 @@ class WalksBesideSearch:
             self._least_turn = _COMPILING * (time.perf_counter() - began)
         elif self._walkers:
             self._least_turn = _SHORTEST_TURN
-            # Optimizing takes seconds, which is more than a short search can spare.
-            self._walkers[0].engine.allow_optimizing(self._searched > SHORT_SEARCH)
             with ThreadPoolExecutor(len(self._walkers)) as pool, generating():
                 list(pool.map(partial(self._walk, until), self._walkers))
 

@@ -89,10 +89,6 @@ class CorpusEngine(Engine):
         self.first = self.initial_states()
         self.first_rows, self.first_at = self.rows_of(self.first)
 
-    def allow_optimizing(self, is_allowed: bool) -> None:
-        """Say whether the compiler may optimize the walks when they have run for a while."""
-        self.code.walk_from_corpus.may_optimize = is_allowed
-
     def counterexample(self, run: Sequence[int]) -> Trace:
         """A walk's run under CPython, shortened. Raises AuditError if it has no violation."""
         protocol, options = self.protocol, self.options
