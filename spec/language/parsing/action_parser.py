@@ -15,6 +15,7 @@ from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.signatures import annotation_of, check_signature, parameter_type
 from ionian.spec.language.parsing.statements.inherited import action_body, parameter_names
 from ionian.spec.language.parsing.statements.loops import refuse_members_beyond_scope
+from ionian.spec.language.scope_bounds.flow import Change
 from ionian.spec.language.source import Source, docstring
 from ionian.spec.language.types import (
     KeyType,
@@ -107,9 +108,7 @@ def _check_shared_maps(definitions: Definitions, body: list[ir.Statement]) -> No
     """Refuse a change of an entry after `self.x = c`: under CPython, it would also change c."""
     if not definitions.shared_maps:
         return
-    writes = [
-        s for s in ir.walk_all(tuple(body)) if isinstance(s, ir.Store | ir.Insert | ir.Remove)
-    ]
+    writes = [s for s in ir.walk_all(tuple(body)) if isinstance(s, Change)]
     changed = {statement.variable for statement in writes if statement.keys}
     for statement in writes:
         name = definitions.shared_maps.get(statement.place)

@@ -18,30 +18,23 @@ def check_protocol(protocol: ir.ProtocolIR) -> None:
     """Refuse variables without an initial value and history that guards or other variables read."""
     for item in ir.walk_all((*protocol.init.parameters, *protocol.init.body)):
         if isinstance(item, ir.Read):
+            problem = f"cannot read `self.{item.variable}`; write the initial value itself"
             if protocol.variable(item.variable).channels:
-                raise item.place.error(
-                    f"`init` cannot use the channels `{item.variable}`, which start empty; "
-                    "send in an action"
-                )
-            raise item.place.error(
-                f"`init` cannot read `self.{item.variable}`; write the initial value itself"
-            )
+                channels = f"the channels `{item.variable}`, which start empty"
+                problem = f"cannot use {channels}; send in an action"
+            raise item.place.error(f"`init` {problem}")
     assigned = _assigned(protocol.init.body)
     if unset := [v for v in protocol.variables if v.name not in assigned]:
-        message = (
-            "`init` does not set the variable `{0}`; add `self.{0} = ...` to it, outside any `if`"
-        )
+        problem = "`init` does not set the variable `{0}`"
+        message = problem + "; add `self.{0} = ...` to it, outside any `if`"
         raise SpecError.of(v.place.error(message.format(v.name)) for v in unset)
     history = {v.name for v in protocol.variables if v.kind == "history"}
-    if history:
-        for action in protocol.actions:
-            for binder in action.parameters:
-                if read := _reads(binder.domain, history, {}):
-                    raise action.place.error(
-                        f"the parameter `{binder.name}` is taken from the history variable "
-                        f"`{read}`; {_ACTIONS}"
-                    )
-            _check_history(action.body, history, ghost=False, tainted={})
+    for action in protocol.actions if history else ():
+        for binder in action.parameters:
+            if read := _reads(binder.domain, history, {}):
+                problem = f"the parameter `{binder.name}` is taken from the history variable"
+                raise action.place.error(f"{problem} `{read}`; {_ACTIONS}")
+        _check_history(action.body, history, ghost=False, tainted={})
 
 
 def _assigned(body: tuple[ir.Statement, ...]) -> set[str]:
@@ -69,7 +62,7 @@ def _reads(node: object, history: set[str], tainted: dict[str, str]) -> str:
     for item in ir.walk(node):
         if isinstance(item, ir.Read) and item.variable in history:
             return item.variable
-        if isinstance(item, ir.Name) and item.name in tainted:
+        if isinstance(item, ir.Name) and tainted.get(item.name):
             return tainted[item.name]
     return ""
 
@@ -98,12 +91,9 @@ def _check_history(
             case ir.ForEach(body=inner_body):
                 _check_history(inner_body, history, ghost, dict(tainted))
             case ir.Perform(procedure=procedure, arguments=arguments):
-                inner_tainted = {
-                    p: read
-                    for (p, _), a in zip(procedure.parameters, arguments, strict=True)
-                    if (read := _reads(a, history, tainted))
-                }
-                _check_history(procedure.body, history, ghost, inner_tainted)
+                pairs = zip(procedure.parameters, arguments, strict=True)
+                passed = {name: _reads(given, history, tainted) for (name, _), given in pairs}
+                _check_history(procedure.body, history, ghost, passed)
 
 
 def order_dependent(binder: str, body: tuple[ir.Statement, ...]) -> str | None:

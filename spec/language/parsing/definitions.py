@@ -219,11 +219,8 @@ class Definitions:
 
     def unused(self) -> set[str]:
         """The functions of mixins that nothing has called."""
-        return {
-            name
-            for name, method in self.methods.items()
-            if not method.kind and self._parsed.keys().isdisjoint(method.chain())
-        }
+        unmarked = ((name, method) for name, method in self.methods.items() if not method.kind)
+        return {name for name, method in unmarked if self._parsed.keys().isdisjoint(method.chain())}
 
     def _helper(
         self, key: Definition, method: bool, receiver: Type | None = None

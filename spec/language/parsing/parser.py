@@ -221,9 +221,8 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
             match method.kind:
                 case kind if name in _names_in(cls, "dropped_lemmas"):
                     if kind != "lemma":
-                        raise method.place.error(
-                            f"only a lemma can be dropped; remove `{name}` from `dropped_lemmas`"
-                        )
+                        instead = f"remove `{name}` from `dropped_lemmas`"
+                        raise method.place.error(f"only a lemma can be dropped; {instead}")
                 case "action":
                     marked.actions.append(definitions.action(method))
                 case "column":
@@ -245,11 +244,8 @@ def _names_in(cls: type, attribute: str) -> tuple[str, ...]:
     """The names of methods that an attribute of the class lists."""
     names = getattr(cls, attribute, ())
     # A subclass of a shipped spec gets its lemmas only in `prove`, which then checks the names.
-    packages = {
-        base.__module__.split(".")[1]
-        for base in cls.__mro__
-        if "__reading__" in vars(base) and base.__module__.startswith("ionian.")
-    }
+    modules = (base.__module__ for base in cls.__mro__ if "__reading__" in vars(base))
+    packages = {module.split(".")[1] for module in modules if module.startswith("ionian.")}
     is_early = attribute == "dropped_lemmas" and packages & {"spec", "proofs"} == {"spec"}
     if not isinstance(names, tuple) or not all(
         isinstance(name, str) and (is_early or hasattr(cls, name)) for name in names
@@ -269,13 +265,10 @@ def _fact(definitions: Definitions, name: str) -> ir.Helper:
 
 def _emptied(channels: ir.Variable) -> ir.Statement:
     """The statement that makes all channels of a variable empty."""
-    binders = tuple(
-        ir.Binder(f"{channels.name}_{i}", key, ir.SortDomain(key))
-        for i, key in enumerate(channels.keys)
-    )
-    empty = ir.MapComprehension(
-        type=channels.type, binders=binders, value=ir.EmptySeq(type=channels.value_type)
-    )
+    keys = enumerate(channels.keys)
+    binders = tuple(ir.Binder(f"{channels.name}_{i}", key, ir.SortDomain(key)) for i, key in keys)
+    queue = ir.EmptySeq(type=channels.value_type)
+    empty = ir.MapComprehension(type=channels.type, binders=binders, value=queue)
     return ir.Store(variable=channels.name, keys=(), value=empty, place=channels.place)
 
 
@@ -286,24 +279,17 @@ def _own_types(protocol: ir.ProtocolIR) -> list[Type]:
 
 def _types(*definitions: ir.Variable | ir.Action | ir.Property | ir.Expr) -> list[Type]:
     """All types that some definitions mention."""
-    typed = (
-        item
-        for item in ir.walk_once(definitions)
-        if isinstance(item, (ir.Variable, ir.Expr, ir.Binder))
-    )
-    return closure(
-        dict.fromkeys(item.of if isinstance(item, ir.SortSize) else item.type for item in typed)
-    )
+    items = ir.walk_once(definitions)
+    typed = (item for item in items if isinstance(item, ir.Variable | ir.Expr | ir.Binder))
+    mentioned = (item.of if isinstance(item, ir.SortSize) else item.type for item in typed)
+    return closure(dict.fromkeys(mentioned))
 
 
 def _declare(definitions: Definitions, declared: Declaration) -> None:
     """Declare a state variable or a constant; the literal below it, if any, documents it."""
     source, item, name = declared.source, declared.line, declared.name
-    doc = "".join(
-        inspect.cleandoc(str(s.value.value))
-        for s in declared.following
-        if isinstance(s, ast.Expr) and isinstance(s.value, ast.Constant)
-    )
+    below = (line.value for line in declared.following if isinstance(line, ast.Expr))
+    doc = "".join(inspect.cleandoc(str(e.value)) for e in below if isinstance(e, ast.Constant))
     if declares_switch(source, item.annotation):
         definitions.switches.add(name)
     if name in definitions.switches or is_constant(source, item.annotation):

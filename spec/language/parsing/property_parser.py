@@ -69,17 +69,9 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
 
     premise = condition(side_of(method, 0)) if is_pair else None
     body = condition(tree.body if premise is None else side_of(method, 1))
-    return ir.Property(
-        tree.name,
-        kind,
-        False,
-        capped(body, *parameters),
-        docstring(tree),
-        source.place(tree),
-        "",
-        tuple(parameters),
-        premise and capped(premise, *parameters),
-    )
+    body, premise = capped(body, *parameters), premise and capped(premise, *parameters)
+    doc, place = docstring(tree), source.place(tree)
+    return ir.Property(tree.name, kind, False, body, doc, place, "", tuple(parameters), premise)
 
 
 def _topic(method: Definition) -> str:

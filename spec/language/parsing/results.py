@@ -12,6 +12,7 @@ from collections.abc import Iterable
 from ionian.spec.language import ir
 from ionian.spec.language.introspection.functions import Definition, name_after_super
 from ionian.spec.language.rewriting.origins import copy_tree
+from ionian.spec.language.rewriting.templates import names_in
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import Type
 
@@ -94,8 +95,7 @@ class _Unpacking(ast.NodeTransformer):
             case [ast.Name(id=name)] if name_after_super(call) == self.tree.name:
                 # The call moves to the uses of the name, so the names in it must mean the same
                 # there.
-                used = {part.id for part in ast.walk(node) if isinstance(part, ast.Name)}
-                if node in self.outermost and self.reused.isdisjoint(used):
+                if node in self.outermost and self.reused.isdisjoint(names_in(node)):
                     self.wholes[name] = call
                     return []
         return [node]

@@ -46,10 +46,8 @@ def parts(whole: ir.Expr) -> list[ir.Expr]:
             return [replace(whole, type=a.type, then=a, otherwise=b) for a, b in pairs]
         case ir.LetIn():
             return [replace(whole, type=part.type, body=part) for part in parts(whole.body)]
-    return [
-        ir.Field(type=type_, record=whole, name=name, place=whole.place)
-        for name, type_ in whole.type.fields
-    ]
+    types = whole.type.fields
+    return [ir.Field(type=of, record=whole, name=name, place=whole.place) for name, of in types]
 
 
 def written_parts(node: ast.expr) -> list[ast.expr]:

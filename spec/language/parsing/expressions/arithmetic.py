@@ -161,7 +161,7 @@ class Arithmetic(Part):
                 self.source.error(argument, f"`len` cannot count `{sort}`", instead)
             return ir.SortSize(type=INT, of=sort)
         if fixed := self.fixed.collection(argument):
-            return self.fixed.size(fixed)
+            return self.fixed.measured(fixed, len)
         argument = simplified(self.parser, argument)
         if isinstance(argument, ast.ListComp):
             with self.env.inner():

@@ -73,9 +73,7 @@ class Binders(Part):
             self.refuse_as_sequence(node)
         selection = self.set_comprehension(node, expected)
         match selection:
-            case ir.SetComprehension(element=ir.Name(name=name), binders=[only]) if (
-                name == only.name
-            ):
+            case ir.SetComprehension(element=ir.Name() as x, binders=[only]) if x.name == only.name:
                 self.parser.convert(node, selection.type)
                 return selection
         members = ast.unparse(ast.SetComp(node.elt, node.generators))

@@ -465,8 +465,5 @@ def refuse_use_of_channels(
     """Refuse a call on channels, and say which methods they have."""
     assert isinstance(type_, MapType)
     name, keys = ast.unparse(owner), "sender, receiver" if len(type_.keys) > 1 else "receiver"
-    instead = (
-        f"in an action, write {name}.send({keys}, message) or m = {name}.receive({keys}) on a "
-        "line of its own"
-    )
-    source.refuse(node, "is not allowed here", instead)
+    forms = f"{name}.send({keys}, message) or m = {name}.receive({keys})"
+    source.refuse(node, "is not allowed here", f"in an action, write {forms} on a line of its own")

@@ -50,19 +50,18 @@ class _Before:
         self.sum = self.sum or inner.sum
 
 
+@dataclass
 class Enabling:
     """The condition under which one action is enabled. `asked` is the place of `enabled`."""
 
-    def __init__(
-        self,
-        action: ir.Action,
-        variables: Mapping[str, ir.Variable],
-        register: Register,
-        asked: ir.Place,
-    ) -> None:
-        self.action, self.register, self.asked = action, register, asked
-        self.history = {name for name, v in variables.items() if v.kind == "history"}
-        self._may_lack_entry = may_lack_entry(action)
+    action: ir.Action
+    variables: Mapping[str, ir.Variable]
+    register: Register
+    asked: ir.Place
+
+    def __post_init__(self) -> None:
+        self.history = {name for name, v in self.variables.items() if v.kind == "history"}
+        self._may_lack_entry = may_lack_entry(self.action)
 
     def helper(self, given: int) -> ir.Helper:
         """A helper of the first parameters: whether the guards pass for some values of the rest."""

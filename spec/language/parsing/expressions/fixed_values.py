@@ -48,6 +48,7 @@ from ionian.spec.language.values.tuples import FIELDS
 EMPTY = SetType(NoneType())
 NAMED_ELEMENTS = "to name them, declare `class {0}(Ordered)` or an enumeration"
 _COLLECTIONS = (set, frozenset, tuple, list, dict)
+_Entries = Sequence[tuple[tuple[ir.Expr, ...], ir.Expr]]
 
 
 class FixedValues(Part):
@@ -146,15 +147,10 @@ class FixedValues(Part):
             self._map_type(fixed, table.items())
         return self._selected(fixed, Map, expected)
 
-    def size(self, fixed: Fixed) -> ir.Expr:
-        """`len(MEMBERS)`."""
+    def measured(self, fixed: Fixed, measure: Callable[[Any], int]) -> ir.Expr:
+        """`len(MEMBERS)` or `bool(MEMBERS)`. The latter needs no number, so a proof can use it."""
         self._check_all(fixed, _COLLECTIONS, "a set")
-        return self._selected(fixed, len, None)
-
-    def is_filled(self, fixed: Fixed) -> ir.Expr:
-        """`if MEMBERS`. It needs no number, so a proof can use it."""
-        self._check_all(fixed, _COLLECTIONS, "a set")
-        return self._selected(fixed, bool, None)
+        return self._selected(fixed, measure, None)
 
     def contains(self, fixed: Fixed, node: ast.expr) -> ir.Expr:
         """`x in MEMBERS` and `(m, n) in EDGES`."""
@@ -172,11 +168,8 @@ class FixedValues(Part):
         self._note_keys(fixed)
         # Python evaluates the left side of `in` first.
         names = _parameters(given, "x") + _parameters(fixed.keys, "key")
-        rows = [
-            (*self._parts(fixed, member, node), *keys)
-            for keys, members in fixed.rows
-            for member in members
-        ]
+        pairs = ((keys, member) for keys, members in fixed.rows for member in members)
+        rows = [(*self._parts(fixed, member, node), *keys) for keys, member in pairs]
         tests = [(row, self._tests(fixed, names, row)) for row in rows]
         body = has_row([test for _, test in sorted(tests, key=lambda pair: order(pair[0]))])
         return self._call(fixed, f"in_{fixed.name}", names, body, (*given, *fixed.keys))
@@ -413,13 +406,7 @@ class FixedValues(Part):
             entries.append((keys, self._part(fixed, entry, type_.value)))
         return self.listed_map(f"`{fixed.name}`", fixed.node, type_, entries)
 
-    def listed_map(
-        self,
-        name: str,
-        node: ast.expr,
-        type_: MapType,
-        entries: Sequence[tuple[tuple[ir.Expr, ...], ir.Expr]],
-    ) -> ir.Expr:
+    def listed_map(self, name: str, node: ast.expr, type_: MapType, entries: _Entries) -> ir.Expr:
         """A map from its entries, whose keys are constants in ascending order."""
         place = self.source.place(node)
         self._note(ir.Table(name, type_.keys, frozenset(numbers(k) for k, _ in entries), place))
@@ -478,11 +465,9 @@ def _entries(table: Any) -> Iterable[tuple[Any, Any]]:
 
 
 def _parameters(arguments: Sequence[ir.Expr], stem: str) -> list[ir.Name]:
-    numbered = len(arguments) > 1
-    return [
-        ir.Name(type=argument.type, name=f"{stem}{i}" if numbered else stem)
-        for i, argument in enumerate(arguments, start=1)
-    ]
+    if len(arguments) == 1:
+        return [ir.Name(type=arguments[0].type, name=stem)]
+    return [ir.Name(type=each.type, name=f"{stem}{i}") for i, each in enumerate(arguments, 1)]
 
 
 def _is_listed(type_: Type) -> bool:

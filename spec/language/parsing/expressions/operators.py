@@ -56,7 +56,7 @@ class Operators(Part):
             return choice(test, then, otherwise, place)
         fixed = self.fixed.collection(node)
         if fixed and fixed.has(set, frozenset, tuple, list, dict):
-            return replace(self.fixed.is_filled(fixed), place=place)
+            return replace(self.fixed.measured(fixed, bool), place=place)
         value = self.parser.parse(node)
         if isinstance(value.type, OptionType) and _is_always_true(value.type.of):
             return negated(ir.IsNone(type=BOOL, option=value, place=place), place)
@@ -83,9 +83,8 @@ class Operators(Part):
     def conditional(self, node: ast.IfExp, expected: Type | None) -> ir.Expr:
         """`a if c else b`."""
         condition = self.condition(node.test)
-        then, otherwise = self.alike(
-            node.body, node.orelse, expected, shown(condition, True), shown(condition, False)
-        )
+        if_true, if_false = shown(condition, True), shown(condition, False)
+        then, otherwise = self.alike(node.body, node.orelse, expected, if_true, if_false)
         if expected is None:
             site = node.body.site if isinstance(node.body, Branch) else Site.of(node)
             self.parser.note_choice(node, site, then.type)
@@ -142,10 +141,8 @@ class Operators(Part):
 
 def in_sum(node: ast.expr) -> str:
     """The text of an expression as the right operand of `+` or `-`."""
-    sum_or_choice = isinstance(node, ast.IfExp) or (
-        isinstance(node, ast.BinOp) and isinstance(node.op, (ast.Add, ast.Sub))
-    )
-    return f"({ast.unparse(node)})" if sum_or_choice else ast.unparse(node)
+    is_sum = isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add | ast.Sub)
+    return f"({ast.unparse(node)})" if is_sum or isinstance(node, ast.IfExp) else ast.unparse(node)
 
 
 def _is_always_true(type_: Type) -> bool:

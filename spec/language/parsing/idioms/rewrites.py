@@ -35,35 +35,33 @@ def simplified(parser: Parser, node: ast.expr) -> ast.expr:
 
 def meaning_of(parser: Parser, node: ast.expr) -> ast.expr | None:
     """A simpler expression of the same value. None if there is none."""
+    called = parser.called(node.func) if isinstance(node, ast.Call) else None
     match node:
         case ast.Call(ast.Attribute(owner, "fromkeys"), [keys, *value], []) if (
             parser.called(owner) is dict and not value[1:]
         ):
             each = value[0] if value else expression(node, "None")
             return expression(node, "{key: V for key in K}", K=keys, V=each)
-        case ast.Call(function, [given], []) if parser.called(function) in _COPYING:
+        case ast.Call(_, [given], []) if called in _COPYING:
             return _copy(parser, node, given)
-        case ast.Call(function, [test, given], []) if parser.called(function) is filter:
+        case ast.Call(_, [test, given], []) if called is filter:
             return expression(node, "(each for each in S if F(each))", S=given, F=test)
-        case ast.Call(function, [test, given], []) if parser.called(function) is map:
+        case ast.Call(_, [test, given], []) if called is map:
             return expression(node, "(F(each) for each in S)", S=given, F=test)
-        case ast.Call(function, [ast.GeneratorExp() as each], []) if parser.called(function) in (
-            all,
-            any,
-        ):
+        case ast.Call(_, [ast.GeneratorExp() as each], []) if called in (all, any):
             return _over_both_orders(parser, node, each)
         case ast.Call(ast.Attribute(owner, "copy" | "count" | "get" as name), _, []):
             is_helper = ast.unparse(owner).partition("(")[0] in (*parser.env.states, "super")
             return None if is_helper else _method(parser, node, owner, name)
-        case ast.Call(function, [ast.BinOp(a, ast.Sub(), b)], []) if parser.called(function) is abs:
+        case ast.Call(_, [ast.BinOp(a, ast.Sub(), b)], []) if called is abs:
             return expression(node, "max(int(A) - int(B), int(B) - int(A))", A=a, B=b)
-        case ast.Call(function, [number], []) if parser.called(function) is abs:
+        case ast.Call(_, [number], []) if called is abs:
             return expression(node, "max(int(A), -int(A))", A=number)
         case (
             ast.Call(function, [one, ast.Starred(others)], [])
             | ast.Call(function, [ast.BinOp(ast.List([one]), ast.Add(), others)], [])
             | ast.Call(function, [ast.BinOp(others, ast.Add(), ast.List([one]))], [])
-        ) if parser.called(function) in (min, max):
+        ) if called in (min, max):
             same = moved(one, one, "default")
             return expression(node, "F(A, F(S, default=B))", F=function, A=one, B=same, S=others)
         case ast.Dict([None, ast.expr() as key], [old, new]):
@@ -279,10 +277,9 @@ def _after_call(
             return assignment(target, expression(call, "set()"))
         case SeqType(), "clear", []:
             return assignment(target, expression(call, "[]"))
-        case SeqType(), "extend", [more] if isinstance(more, ast.List) or isinstance(
-            parser.type_of(more), SeqType
-        ):
-            return assignment(target, expression(call, "S + T", S=owner, T=more))
+        case SeqType(), "extend", [more]:
+            if isinstance(more, ast.List) or isinstance(parser.type_of(more), SeqType):
+                return assignment(target, expression(call, "S + T", S=owner, T=more))
         case SeqType(), "pop", [] | [ast.Constant(0)]:
             entry, rest = ("S.head", "S.tail") if call.args else ("S[-1]", "S.part(1, S.last - 1)")
             if result is None:

@@ -108,9 +108,8 @@ def _in_later_steps(heap: Heap, changes: Changes) -> Iterator[Conflict]:
         if variable in heap.variables:
             later = heap.next_step()
             path = tuple(heap.symbols.unknown() for _ in range(depth))
-            later.change(
-                part_at(heap.symbols, later.variable(variable), path), change, variable, path
-            )
+            changed = part_at(heap.symbols, later.variable(variable), path)
+            later.change(changed, change, variable, path)
             _read_variables(later)
             # The run does not tell the positions of a list apart, so all would seem to be shared.
             own = f"self.{variable}" if heap.lists_collections(variable) else None

@@ -385,12 +385,11 @@ class Evaluator:
 
     def _copy(self, e: ir.Expr, note: notes.Copied, value: Holdings) -> Holdings:
         self.heap.read(value if note.is_deep else outermost(value))
+        made = self._made_at(e, note.place, "copy")
         if not note.is_deep:
             is_collection = isinstance(content_of(e.type), notes.COLLECTION)
-            own = [Holding((), self._made_at(e, note.place, "copy"))] if is_collection else []
-            return inner(value).union(own)
+            return inner(value).union([Holding((), made)] if is_collection else [])
         # Parts that were one object remain one in a deep copy.
-        made = self._made_at(e, note.place, "copy")
         return frozenset(
             Holding(path, Object((made.origin, old.origin), (*made.keys, *old.keys)), facts)
             for path, old, facts, *_ in value

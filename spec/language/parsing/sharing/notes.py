@@ -170,11 +170,11 @@ def noted_value(value: ir.Expr, note: ir.Note) -> ir.Expr:
     return noted(value, note) if has_collection(value.type) else value
 
 
-def with_change(line: ast.stmt, place: ir.Place, found: list[ir.Statement]) -> list[ir.Statement]:
+def with_change(line: ast.stmt, place: ir.Place, block: list[ir.Statement]) -> list[ir.Statement]:
     """The IR of a line, with a note if the line changes a variable's collection in place."""
-    last = found[-1] if found else None
+    last = block[-1] if block else None
     if not isinstance(last, ir.Store | ir.Insert | ir.Remove):
-        return found
+        return block
     match line:
         case ast.AugAssign(target=target):
             change = _augmented(line, place, last)
@@ -186,13 +186,11 @@ def with_change(line: ast.stmt, place: ir.Place, found: list[ir.Statement]) -> l
         ) if instead := _without_method(call, target, method, last):
             change = Changed(place, ast.unparse(target), instead, is_inner=_is_inner(target))
         case _:
-            return found
+            return block
     if change is None:
-        return found
-    # `.update({a, b})` is one statement for each member.
-    return [
-        noted(s, change) if s is last or isinstance(s, ir.Insert | ir.Remove) else s for s in found
-    ]
+        return block
+    by_member = ir.Insert | ir.Remove  # `.update({a, b})` is one statement for each member
+    return [noted(s, change) if s is last or isinstance(s, by_member) else s for s in block]
 
 
 def _is_inner(target: ast.expr) -> bool:

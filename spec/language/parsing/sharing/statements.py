@@ -181,10 +181,8 @@ class Runner(Evaluator):
     def _for_each_key(self, variable: str, depth: int, key: Symbol) -> None:
         """What an arbitrary iteration has assigned to its own entry, each one has."""
         value, each = self.heap.variable(variable), self.symbols.each()
-        entries = (
-            substituted(self.symbols, holding, key, each)
-            for holding in at_key(self.symbols, value, depth, key)
-        )
+        own = at_key(self.symbols, value, depth, key)
+        entries = (substituted(self.symbols, holding, key, each) for holding in own)
         above = frozenset(holding for holding in value if len(holding.path) <= depth)
         self.heap.variables[variable] = merged(above.union(entries))
 

@@ -167,12 +167,10 @@ class Stores(Part):
                 instead = ONE_PER_STEP if kind is SeqType else instead
             problem = f"only a variable can change in place, not `{owner.id}`"
             self.source.error(call, problem, instead)
-        if name != "remove" and (meant := as_assignment(self.parser, change)):
-            self.source.edits[Site.of(node)] = meant
-            return [self.store(meant.targets[0], meant.value)]
         if name != "remove":
-            self.source.edits[Site.of(node)] = change
-            return self.augmented(change)
+            meant = as_assignment(self.parser, change)
+            self.source.edits[Site.of(node)] = meant or change
+            return [self.store(meant.targets[0], meant.value)] if meant else self.augmented(change)
         place, is_member = self.source.place(node), ast.Compare(given, [ast.In()], [owner])
         test = self.parser.parse(ast.copy_location(is_member, node))
         checks, _ = self.parser.evaluated_once("removed", assertion(test, place), place)

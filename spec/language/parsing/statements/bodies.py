@@ -88,10 +88,10 @@ class Statements(Part):
             self.definitions.errors.append(error)
             for part in ast.walk(node):
                 match part:
-                    case (ast.Name(ctx=ast.Store()) as lost) | ast.Compare(
-                        left=lost, ops=[ast.Is() | ast.IsNot()]
-                    ):
-                        self.env.refused[ast.unparse(lost)] = error
+                    case ast.Name(ctx=ast.Store()):
+                        self.env.refused[part.id] = error
+                    case ast.Compare(ops=[ast.Is() | ast.IsNot()]):
+                        self.env.refused[ast.unparse(part.left)] = error
 
     def branch_condition(self, node: ast.expr) -> ir.Expr:
         """The condition of an `if`.
@@ -152,11 +152,8 @@ class Statements(Part):
         return assertion(test, self.source.place(node))
 
     def _on_channels(self, call: ast.Call) -> bool:
-        return (
-            isinstance(call.func, ast.Attribute)
-            and isinstance(call.func.value, ast.Attribute)
-            and are_channels(self.parser.parse(call.func.value).type)
-        )
+        owner = call.func.value if isinstance(call.func, ast.Attribute) else None
+        return isinstance(owner, ast.Attribute) and are_channels(self.parser.parse(owner).type)
 
     def _send_or_receive(self, node: ast.stmt, call: ast.Call) -> list[ir.Statement]:
         """`self.net.send(a, b, m)` or `m = self.net.receive(a, b)`, as operations on a sequence."""

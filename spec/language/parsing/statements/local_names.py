@@ -188,10 +188,8 @@ class LocalNames(Part):
         self.definitions.changes_names = True
         name, longer = ast.unparse(line.target), ast.unparse(written_out(line))
         looped = sorted(origin_of(line).read_in_loop & self.env.locals.keys() - {name})
-        target, *others = (
-            self.parser.parse(ast.copy_location(ast.Name(each, ast.Load()), line))
-            for each in (name, *looped)
-        )
+        reads = (ast.copy_location(ast.Name(each, ast.Load()), line) for each in (name, *looped))
+        target, *others = map(self.parser.parse, reads)
         change = notes.Changed(self.source.place(line), name, longer)
         match self.env.values.get(self.env.locals[name][0]):
             case ir.Field(record=ir.Name()) if not origin_of(line.value).made:

@@ -113,13 +113,10 @@ def _through_sort(parser: Parser, loop: ir.ForEach) -> list[ir.Statement]:
     if isinstance(binder.domain, ir.SortDomain) and not binder.filters:
         return [loop]
     element = ir.Name(type=binder.type, name=binder.name, place=place)
-    members: ir.Expr
-    if isinstance(binder.domain, ir.SetDomain):
-        members = binder.domain.set
-    else:
-        members = set_of(element, (binder,))
+    domain = binder.domain
+    members = domain.set if isinstance(domain, ir.SetDomain) else set_of(element, (binder,))
     before = []
-    is_plain = isinstance(binder.domain, ir.SetDomain) and not ir.may_lack_value(members)
+    is_plain = isinstance(domain, ir.SetDomain) and not ir.may_lack_value(members)
     if not is_plain or ir.reads(members) & ir.written(loop):
         # Python evaluates the set once, before the first iteration.
         before.append(ir.Let(name=parser.env.unique("members"), value=members, place=place))
@@ -137,10 +134,8 @@ def _error_of_order(
     name, place = stored_names(node.target)[0], parser.source.place(node)
     for item, own in accesses(body, frozenset({binder.name})):
         if isinstance(item, ir.Store) and not own:
-            instead = (
-                f"move the line out of the `for`, or set only the entry of `{name}`: "
-                f"self.x[{name}] = ..."
-            )
+            entry = f"the entry of `{name}`: self.x[{name}] = ..."
+            instead = f"move the line out of the `for`, or set only {entry}"
             if isinstance(item.value, (ir.Neighbour, ir.Shift)) and not item.keys:
                 each = f"for {ast.unparse(node.target)} in {ast.unparse(node.iter)}"
                 instead = f"add up without a `for`: self.{item.variable} += sum(... {each})"
