@@ -78,11 +78,8 @@ class InductionResult(EngineResult):
         """The goals, and what their proofs assumed."""
         if self.counterexample is not None:
             return None
-        limits = [
-            f"{name} has at most {counted(self.slots, 'member')}"
-            for name in self.bounded
-            if not self.within_slots
-        ]
+        unproved = () if self.within_slots else self.bounded
+        limits = [f"{name} has at most {counted(self.slots, 'member')}" for name in unproved]
         checked = tuple(name for name in self.goals if name != DEFINED)
         caveats = (*self._obstacles(limits), *beyond_solvers(checked, self.not_checked))
         return Grounds(judged=len(self.goals), unit="goal", checked=checked, caveats=caveats)
@@ -94,9 +91,8 @@ class InductionResult(EngineResult):
         if self.untested:
             fix = "inductive only if all properties are: leave out --property"
         if self.goals:
-            yield from naming(
-                "assumed", "assumed without proof", (*self.untested, *limits), fix, "not_green"
-            )
+            assumed = (*self.untested, *limits)
+            yield from naming("assumed", "assumed without proof", assumed, fix, "not_green")
 
     @property
     def verdict(self) -> Verdict:
@@ -104,11 +100,9 @@ class InductionResult(EngineResult):
 
         Goals hold only together with all that was assumed.
         """
-        return (
-            "inconclusive"
-            if self.trace is None and self.counterexample is not None
-            else super().verdict
-        )
+        if self.trace is None and self.counterexample is not None:
+            return "inconclusive"
+        return super().verdict
 
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON values."""
@@ -121,18 +115,8 @@ class InductionResult(EngineResult):
             "violation": self.violation,
             "bounded": dict.fromkeys(self.bounded, self.slots),
         }
-        return self.select(
-            "k",
-            "verdict",
-            "stopped",
-            "seconds",
-            "not_checked",
-            "cross_check",
-            "objection",
-            engine="induction",
-            goals=goals,
-            **details,
-        )
+        plain = ("k", "verdict", "stopped", "seconds", "not_checked", "cross_check", "objection")
+        return self.select(*plain, engine="induction", goals=goals, **details)
 
 
 def induct(
@@ -223,16 +207,10 @@ class _Attempt:
         self.deadline, self.max_memory, self.began = deadline, max_memory, time.monotonic()
         self.unrolling = InductionSteps(protocol, k, assumed, slots)
         self.solver = self.unrolling.solver(deadline)
-        untested = tuple(
-            p.name for p in assumed if (k > 1 or not p.on_step) and p not in self.goals
-        )
-        self.result = InductionResult(
-            origin=Origin.of(protocol),
-            k=k,
-            slots=slots,
-            bounded=self.unrolling.arbitrary.bounded,
-            untested=untested,
-        )
+        origin, bounded = Origin.of(protocol), self.unrolling.arbitrary.bounded
+        self.result = InductionResult(origin=origin, k=k, slots=slots, bounded=bounded)
+        used = (p for p in assumed if k > 1 or not p.on_step)
+        self.result.untested = tuple(p.name for p in used if p not in self.goals)
         self.result.not_checked = temporal_names(protocol.ir) if wanted is None else ()
 
     @property
@@ -288,16 +266,10 @@ class _Attempt:
         result = self.result
         result.cross_check = cross_check([self.protocol], Claim(names))
         if refutation := result.cross_check.refutation:
-            trace, steps = refutation.trace, len(refutation.trace.steps)
-            self._violated(
-                BmcResult(
-                    origin=result.origin,
-                    trace=trace,
-                    explanation=refutation.explanation,
-                    max_depth=steps,
-                    depth=steps,
-                )
-            )
+            steps = len(refutation.trace.steps)
+            violation = BmcResult(origin=result.origin, max_depth=steps, depth=steps)
+            violation.trace, violation.explanation = refutation.trace, refutation.explanation
+            self._violated(violation)
         elif result.bounded:
             answer = outgrows_slots(self.unrolling, self.solver, self.deadline)
             result.within_slots = answer.verdict == "unsat"
@@ -325,10 +297,8 @@ class _Attempt:
         """
         if self.deadline is not None and time.monotonic() > self.deadline:
             return _Reach("not known", "no time left")
-        systems = self.protocol.quorum_systems
-        symmetry = all(
-            symmetric(system, self.protocol.scope.sizes[name]) for name, system in systems.items()
-        )
+        systems, sizes = self.protocol.quorum_systems, self.protocol.scope.sizes
+        symmetry = all(symmetric(system, sizes[name]) for name, system in systems.items())
         options = Options(symmetry=symmetry, workers=default_workers(), properties=properties)
         try:
             outcome, visited = self._searched(options, state)
@@ -336,16 +306,14 @@ class _Attempt:
             return _Reach("not known", str(error).splitlines()[0])
         if outcome.stopped == "interrupted":
             self.result.stopped = outcome.stopped
-        how = (
-            f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}, "
-            f"depth {outcome.depth}"
-        )
+        states = f"{outcome.distinct_states:,} states{' up to symmetry' if symmetry else ''}"
+        extent = f"{states}, depth {outcome.depth}"
         violated = outcome.violation.property if outcome.violation else ""
         if visited:
-            return _Reach("reachable", how, violated)
+            return _Reach("reachable", extent, violated)
         if outcome.stopped:
-            return _Reach("not known", f"{how}, stopped: {outcome.stopped}", violated)
-        return _Reach("not reachable", how, violated)
+            return _Reach("not known", f"{extent}, stopped: {outcome.stopped}", violated)
+        return _Reach("not reachable", extent, violated)
 
     def _searched(self, options: Options, state: State) -> tuple[Outcome, bool]:
         """Search for a state.
@@ -355,13 +323,11 @@ class _Attempt:
         """
         before = memory.held()
         limit = before + min(self.max_memory, _SMALL)
-        outcome, visited = interpreter.explore_for(
-            self.protocol, replace(options, max_memory=limit), state
-        )
+        small = replace(options, max_memory=limit)
+        outcome, visited = interpreter.explore_for(self.protocol, small, state)
         if visited or outcome.memory <= limit:
             return outcome, visited
         from ionian.model_check.explore.search.breadth_first import reachability  # noqa: PLC0415  # only this search needs the compiler
 
-        return reachability.explore_for(
-            self.protocol, replace(options, max_memory=before + self.max_memory), state
-        )
+        large = replace(options, max_memory=before + self.max_memory)
+        return reachability.explore_for(self.protocol, large, state)

@@ -62,9 +62,7 @@ class Confirmed:
     def as_data(self) -> StoredCti:
         """The form for the file."""
         initial = self.cluster.initial_states()[0]
-        changed = [
-            (name, value) for name, value in self.states[0].items() if value != initial[name]
-        ]
+        changed = [(name, now) for name, now in self.states[0].items() if now != initial[name]]
         arguments = [argument for step in self.steps for argument in step.arguments]
         return StoredCti(
             self.question,
@@ -111,15 +109,13 @@ def confirm(
     for name in question.lost:
         if name not in invariants or truth(cluster, invariants[name], (state,)) is not False:
             return None
-    if not all(
-        truth(cluster, invariants[name], (state,)) for name in assumed if name in invariants
-    ):
+    holding = (invariants[name] for name in assumed if name in invariants)
+    if not all(truth(cluster, lemma, (state,)) for lemma in holding):
         return None
     goal = question.obligation.lemma
     if step is None:
-        return (
-            Confirmed(question, cluster, (state,), ()) if _fails(cluster, goal, (state,)) else None
-        )
+        fails = _fails(cluster, goal, (state,))
+        return Confirmed(question, cluster, (state,), ()) if fails else None
     try:
         if step not in cluster.choices(cluster.ir.action(step.action), state):
             return None
@@ -168,10 +164,9 @@ def own_steps(protocol: type[Protocol]) -> list[StoredCti] | None:
     if not path.is_file():
         return None
     try:
-        found = json.loads(path.read_text(encoding="utf-8"))
-        return (
-            list(map(_decoded, found["steps"])) if found["protocol"] == protocol.ir.name else None
-        )
+        stored = json.loads(path.read_text(encoding="utf-8"))
+        is_own = stored["protocol"] == protocol.ir.name
+        return list(map(_decoded, stored["steps"])) if is_own else None
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
             f"{path} is not a file of counterexamples ({type(error).__name__}: {error}); "

@@ -116,14 +116,9 @@ class SmallStep:
         states = tuple(itf.decode_state(cluster, state) for state in self.found["states"])
         steps = tuple(itf.decode_step(cluster, step) for step in self.found["steps"])
         goal = self.found["goal"]
-        return Counterexample(
-            goal,
-            states,
-            steps,
-            explain_failure(cluster, goal, states),
-            without_value=self.found.get("without_value", ""),
-            images=_images(cluster, goal, states),
-        )
+        reason, images = explain_failure(cluster, goal, states), _images(cluster, goal, states)
+        undefined = self.found.get("without_value", "")
+        return Counterexample(goal, states, steps, reason, without_value=undefined, images=images)
 
     def to_json(self) -> dict[str, Any]:
         """The scope, the states and steps, and the reason why the goal fails, as JSON values."""

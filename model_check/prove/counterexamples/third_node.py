@@ -22,11 +22,9 @@ from ionian.spec.language.values import elements, show
 def voters_in(protocol: type[Protocol], question: Question) -> list[str]:
     """The sorts whose quorums the lemmas or the action of a question use, as a scope names them."""
     names = (*question.lost, question.obligation.lemma, question.obligation.action)
-    parts = (
-        *(stated for stated in protocol.ir.properties if stated.name in names),
-        *(action for action in protocol.ir.actions if action.name in names),
-    )
-    nodes = ir.walk_all(parts)
+    properties = (stated for stated in protocol.ir.properties if stated.name in names)
+    actions = (action for action in protocol.ir.actions if action.name in names)
+    nodes = ir.walk_all((*properties, *actions))
     sorts = {node.sort for node in nodes if isinstance(node, ir.QuorumDomain | ir.IsQuorum)}
     return [name for name, sort in protocol.sort_names().items() if sort in sorts]
 
