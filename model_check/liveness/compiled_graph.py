@@ -104,9 +104,8 @@ class GraphExplorer(Explorer):
         Numbering the steps then takes as much room again, and the search for loops needs some for
         each state.
         """
-        return super().reserve() + (
-            0 if self.needed else 16 * self.edge_count + 128 * self.table.count
-        )
+        for_graph = 0 if self.needed else 16 * self.edge_count + 128 * self.table.count
+        return super().reserve() + for_graph
 
     def make_room(self, needed: int) -> None:
         """Discard the graph, and continue to check safety alone."""

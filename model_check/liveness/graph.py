@@ -86,11 +86,9 @@ def interpreted_graph(
             if (label := fairness.of(edge.step)) >= 0 or edge.target != OUTSIDE:
                 edges.append((edge.source, edge.target, label))
     columns = instances(protocol, *temporal(protocol))
-    truth = np.array(
-        [[2 * premise + holds for premise, holds in (c.truth(s) for c in columns)] for s in states],
-        np.uint8,
-    )
-    return graph_of(states, starts, edges, truth)
+    rows = ((column.truth(state) for column in columns) for state in states)
+    truth = [[2 * premise + holds for premise, holds in row] for row in rows]
+    return graph_of(states, starts, edges, np.array(truth, np.uint8))
 
 
 def graph_of(

@@ -43,9 +43,8 @@ class Search:
 
     def __init__(self, graph: Graph, is_strong: list[bool], met: list[frozenset[int]]) -> None:
         self.graph, self.is_strong = graph, is_strong
-        self.first = np.searchsorted(
-            graph.sources, np.arange(graph.size + 1, dtype=graph.sources.dtype)
-        ).astype(np.int64)
+        states = np.arange(graph.size + 1, dtype=graph.sources.dtype)
+        self.first = np.searchsorted(graph.sources, states).astype(np.int64)
         # Sets of conditions are bit masks: one array for each 62 conditions, because an element has
         # 63 bits.
         self.strong = [_mask(is_strong[i : i + _WORD]) for i in range(0, len(is_strong), _WORD)]
@@ -53,9 +52,8 @@ class Search:
         for label, conditions in enumerate(met):
             for condition in conditions:
                 self.bits[condition // _WORD, label + 1] |= 1 << condition % _WORD
-        self.possible = [
-            self._conditions(bits, np.zeros(graph.size, np.int64)) for bits in self.bits
-        ]
+        one_component = np.zeros(graph.size, np.int64)
+        self.possible = [self._conditions(bits, one_component) for bits in self.bits]
         self.possible_beyond = [mask.copy() for mask in self.possible]
         for mask, bits in zip(self.possible_beyond, self.bits, strict=True):
             np.bitwise_or.at(mask, graph.limits[:, 0], bits[graph.limits[:, 1] + 1])
@@ -133,12 +131,10 @@ class Search:
 
         All other states get -1.
         """
-        component, *others = self.room
-        fair, before = np.full(self.graph.size, -1, np.int64), 0
+        graph, component = self.graph, self.room[0]
+        fair, before = np.full(graph.size, -1, np.int64), 0
         while region.any():
-            count = self.graph.code.components(
-                self.first, self.graph.targets, region, component, *others
-            )
+            count = graph.code.components(self.first, graph.targets, region, *self.room)
             alive, split = np.zeros(count, np.bool_), np.zeros(count, np.bool_)
             avoided = np.zeros_like(region)
             alive[component[region & needed]] = True
@@ -178,12 +174,10 @@ class Search:
 
     def _nearest(self, seeds: Mask, allowed: Mask, goal: Mask) -> int:
         queue, parent, *_ = self.room
-        first = np.flatnonzero(seeds)
-        queue[: len(first)] = first
-        graph = self.graph
-        return int(
-            graph.code.nearest(self.first, graph.targets, allowed, goal, queue, len(first), parent)
-        )
+        graph, count = self.graph, int(np.count_nonzero(seeds))
+        queue[:count] = np.flatnonzero(seeds)
+        state = graph.code.nearest(self.first, graph.targets, allowed, goal, queue, count, parent)
+        return int(state)
 
     def _path(self, seeds: Mask, allowed: Mask, goal: Mask) -> list[int]:
         """The steps of a shortest path from a seed to a goal."""
@@ -221,9 +215,8 @@ class Search:
 
         at = go(inside & needed)
         for condition, strong in enumerate(self.is_strong):
-            impossible = inside & (
-                self.possible_beyond[condition // _WORD] >> condition % _WORD & 1 == 0
-            )
+            word, bit = divmod(condition, _WORD)
+            impossible = inside & (self.possible_beyond[word] >> bit & 1 == 0)
             if (impossible == inside).all():
                 continue
             visited = {entry, *(int(graph.targets[e]) for e in loop)}

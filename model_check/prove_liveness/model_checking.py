@@ -88,9 +88,8 @@ class Checked(BaseResult):
         caveats = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
         if self.lasso is None:
             caveats += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
-            caveats += (
-                replace(c, routine=True) for c in unchecked_runs(protocol.ir, self.left_scope)
-            )
+            unchecked = unchecked_runs(protocol.ir, self.left_scope)
+            caveats += (replace(caveat, routine=True) for caveat in unchecked)
             lasting = (prop.name for prop in protocol.ir.of_kind("eventually_always"))
             caveats += not_covered("skipped", "safety", *lasting)
         return tuple(caveats)
@@ -269,10 +268,8 @@ class _Runs:
         inner = [edge for edge in edges if edge in self.allowed and edge.target in component]
         while True:
             possible = [self._possible(state) for state in (entry, *(e.target for e in loop))]
-            missed = neglected(
-                possible, {condition for edge in loop for condition in self.fairness_of[edge]}
-            )
-            if not missed:
+            taken = {condition for edge in loop for condition in self.fairness_of[edge]}
+            if not (missed := neglected(possible, taken)):
                 return loop
             weak = {condition for condition in missed if not condition.strong}
             edge = next(
