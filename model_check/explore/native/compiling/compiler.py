@@ -87,9 +87,8 @@ class Compiled:
     @property
     def compile_seconds(self) -> float:
         """The time for which callers have waited for the compiler so far."""
-        return sum(
-            entry.compile_seconds for entry in list(vars(self).values()) if isinstance(entry, Entry)
-        )
+        entries = [value for value in list(vars(self).values()) if isinstance(value, Entry)]
+        return sum(entry.compile_seconds for entry in entries)
 
 
 def compiled(
@@ -167,9 +166,8 @@ class Entry:
         for argument in arguments:
             if isinstance(argument, np.ndarray):
                 if argument.ndim != 1 or not argument.flags.c_contiguous:
-                    raise TypeError(
-                        f"`{self._function.__name__}` takes only flat, contiguous arrays"
-                    )
+                    name = self._function.__name__
+                    raise TypeError(f"`{name}` takes only flat, contiguous arrays")
                 words += argument.ctypes.data, argument.size
                 types.append((argument.dtype, True))
             else:
@@ -220,11 +218,8 @@ class _Code:
         self._engine = engine = llvm.create_mcjit_compiler(llvm.parse_assembly(""), _machine(0))
         engine.add_object_file(llvm.ObjectFileRef.from_data(machine_code.data))
         engine.finalize_object()
-        parameters = [
-            word
-            for _, array in signature
-            for word in ([ctypes.c_void_p, ctypes.c_int64] if array else [ctypes.c_int64])
-        ]
+        number, array = [ctypes.c_int64], [ctypes.c_void_p, ctypes.c_int64]
+        parameters = [word for _, is_array in signature for word in (array if is_array else number)]
         result = _RESULTS[tuple(machine_code.results)]
         self.address: int = engine.get_function_address(ENTRY)
         self.call = ctypes.CFUNCTYPE(result, *parameters)(self.address)
@@ -347,9 +342,8 @@ def _processor() -> tuple[str, str, str]:
 
 def _machine(level: int) -> Any:
     triple, name, features = _processor()
-    return llvm.Target.from_triple(triple).create_target_machine(
-        name, features, opt=level, jit=True
-    )
+    target = llvm.Target.from_triple(triple)
+    return target.create_target_machine(name, features, opt=level, jit=True)
 
 
 def _machine_code(text: str, level: int) -> bytes:

@@ -260,13 +260,8 @@ class Expressions(Addresses):
         """The results of a call."""
         on_bits = runtime.lowest_bit, runtime.count_bits
         on_arrays = runtime.prefetch, runtime.volatile_read, runtime.copy_words, runtime.part_of
-        if function in (
-            *on_bits,
-            *on_arrays,
-            runtime.call_at,
-            records.array_of,
-            records.copy_items,
-        ):
+        on_records = records.array_of, records.copy_items
+        if function in (*on_bits, *on_arrays, *on_records, runtime.call_at):
             self.module.annotations.check_arguments(function, signature_of(given))
             results = self._built_in(function, *given)
             self.module.annotations.check_results(function, signature_of(results))
@@ -311,10 +306,8 @@ class Expressions(Addresses):
         result = self.emit(call)
         if len(types) == 1:
             return [Value(result, types[0], kind=kinds[0])]
-        return [
-            Value(self.emit(f"extractvalue {result_type(len(types))} {result}, {i}"), t, kind=kind)
-            for i, (t, kind) in enumerate(zip(types, kinds, strict=False))
-        ]
+        part = f"extractvalue {result_type(len(types))} {result}"
+        return [Value(self.emit(f"{part}, {i}"), t, kind=kinds[i]) for i, t in enumerate(types)]
 
 
 def signature_of(values: Sequence[Value]) -> Signature:

@@ -57,9 +57,8 @@ def _definitions(text: str) -> dict[str, ast.FunctionDef]:
     """The functions and methods of a file, by their qualified names."""
     module = ast.parse(text).body
     scopes = [("", module), *((f"{c.name}.", c.body) for c in module if type(c) is ast.ClassDef)]
-    return {
-        prefix + f.name: f for prefix, body in scopes for f in body if type(f) is ast.FunctionDef
-    }
+    members = ((prefix, member) for prefix, body in scopes for member in body)
+    return {prefix + f.name: f for prefix, f in members if type(f) is ast.FunctionDef}
 
 
 def result_type(count: int) -> str:
@@ -109,14 +108,10 @@ class Instructions:
 
     def address(self, array: Value, index: Value) -> Value:
         """The address of an element of an array, or a row."""
-        element = (
-            f"[{array.width} x {ELEMENTS[array.type]}]" if array.width else ELEMENTS[array.type]
-        )
-        return Value(
-            self.emit(f"getelementptr {element}, ptr {array.code}, i64 {index.code}"),
-            array.type,
-            str(array.width or ""),
-        )
+        number = ELEMENTS[array.type]
+        element = f"[{array.width} x {number}]" if array.width else number
+        code = self.emit(f"getelementptr {element}, ptr {array.code}, i64 {index.code}")
+        return Value(code, array.type, str(array.width or ""))
 
     def load(self, place: Value) -> Value:
         """The number at an address. Numbers of fewer than 64 bits become signed ones."""
@@ -155,10 +150,8 @@ class Instructions:
 
     def select(self, bit: str, then: Value, otherwise: Value) -> Value:
         """One of two numbers."""
-        return Value(
-            self.emit(f"select i1 {bit}, i64 {then.code}, i64 {otherwise.code}"),
-            self.common(then, otherwise),
-        )
+        code = self.emit(f"select i1 {bit}, i64 {then.code}, i64 {otherwise.code}")
+        return Value(code, self.common(then, otherwise))
 
     def operate(self, operator: ast.operator, left: Value, right: Value) -> Value:
         """A binary operation."""

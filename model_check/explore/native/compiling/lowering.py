@@ -100,9 +100,8 @@ class Module:
             name, element = f"@table.{len(self._tables)}", ELEMENTS[array.dtype.name]
             values = ", ".join(f"{element} {int(x)}" for x in array.ravel().tolist())
             self.lines.append(f"{name} = internal constant [{array.size} x {element}] [{values}]")
-            self._tables[id(array)] = Value(
-                name, array.dtype.name, str(array.size), array.shape[1] if array.ndim == 2 else 0
-            )
+            width = array.shape[1] if array.ndim == 2 else 0
+            self._tables[id(array)] = Value(name, array.dtype.name, str(array.size), width)
         return self._tables[id(array)]
 
 
@@ -127,19 +126,13 @@ class _Function(Expressions):
         if self.heap and not linkage:
             self.refuse("Python cannot pass a record; pass the array of the heap")
         self._block(self.tree.body)
-        results = tuple((type_, False) for type_ in self.results or ())
-        self.module.annotations.check_results(self.function, results)
-        result = result_type(len(self.results or ()))
-        inline = self._inlining(name)
-        end = f"ret {result} zeroinitializer" if self.results else "ret void"
-        self.module.lines += [
-            f"define {linkage} {result} {name}({parameters}) nounwind {inline} {{",
-            *self.slots,
-            *self.lines,
-            end,
-            "}",
-        ]
-        return self.results or ()
+        results = self.results or ()
+        self.module.annotations.check_results(self.function, tuple((t, False) for t in results))
+        result, inline = result_type(len(results)), self._inlining(name)
+        head = f"define {linkage} {result} {name}({parameters}) nounwind {inline} {{"
+        end = f"ret {result} zeroinitializer" if results else "ret void"
+        self.module.lines += [head, *self.slots, *self.lines, end, "}"]
+        return results
 
     def _parameters(self, signature: Signature) -> str:
         """Make the parameters locals; returns them as LLVM declares them."""

@@ -65,9 +65,8 @@ class Annotations:
         if name not in written:
             _refuse(function, f"`{name}` has no annotation; write {_written(actual)}")
         if actual not in _meaning(self.declared(function, name)):
-            _refuse(
-                function, f"`{name}` is annotated as {written[name]}, but gets {_written(actual)}"
-            )
+            problem = f"`{name}` is annotated as {written[name]}, but gets {_written(actual)}"
+            _refuse(function, problem)
 
 
 def annotations_of(function: _Function) -> dict[str, object]:
