@@ -94,9 +94,8 @@ class _Links:
         # The initial states have the parent -1, which selects the last element.
         numbers = np.append(np.cumsum(is_listed), 0)
         has_list = np.append(is_listed, True)
-        keys = [
-            self._keys(part[has_list[part[:, Link.PARENT]]], numbers) for part in (steps, repeats)
-        ]
+        listed = (part[has_list[part[:, Link.PARENT]]] for part in (steps, repeats))
+        keys = [self._keys(part, numbers) for part in listed]
         self._pack(np.concatenate(keys), 1 + int(is_listed.sum()))
 
     def _follow_covers(self, retired: Rows) -> None:
@@ -157,10 +156,8 @@ def _with_global_numbers(sweep: Sweep, is_listed: np.typing.NDArray[np.bool_]) -
             boxes = np.append(boxes[is_listed[boxes]], np.arange(starts[task], starts[task + 1]))
             links = sweep.links.pop(task).copy()
             links[:, Link.COVER] = boxes[links[:, Link.COVER]]
-            sources = links[:, Link.SOURCE]
-            links[:, Link.PARENT] = np.where(
-                sources < 0, -1, starts[sources] + links[:, Link.PARENT]
-            )
+            sources, parents = links[:, Link.SOURCE], links[:, Link.PARENT]
+            links[:, Link.PARENT] = np.where(sources < 0, -1, starts[sources] + parents)
             parts.append(links)
     return np.concatenate(parts)
 

@@ -36,11 +36,8 @@ def answer_words(layout: Layout, receipt: Receipt) -> list[int]:
 
 def status_tables(layout: Layout, receipts: Receipts) -> list[int]:
     """For each receipt: the words of its answers, then its table."""
-    words: list[int] = []
-    for receipt in itertools.chain(*receipts.values()):
-        words += answer_words(layout, receipt)
-        words += receipt.table
-    return words
+    every = itertools.chain(*receipts.values())
+    return [word for receipt in every for word in (*answer_words(layout, receipt), *receipt.table)]
 
 
 def write_statuses(writer: Writer, locality: Locality, receipts: Receipts) -> None:
@@ -87,9 +84,8 @@ class _Status(_DeadTest):
                 index = f"({index}) * {size} + {part}"
             writer.line(f"status = notes[{offset + len(receipt.answers)} + {index}]")
             writer.when(f"status == {LIVE} or k == out.size", "return -1")
-            writer.when(
-                f"status != {DEAD}", f"out[k] = notes[{offset - ANSWERED} + status]", "k += 1"
-            )
+            answer = f"notes[{offset - ANSWERED} + status]"
+            writer.when(f"status != {DEAD}", f"out[k] = {answer}", "k += 1")
 
 
 def write_kinds(writer: Writer, sent: frozenset[str]) -> list[str]:

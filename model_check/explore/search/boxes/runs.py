@@ -116,9 +116,8 @@ class Unfolding:
         for node in range(heap.nodes):
             own = {each.label: each.targets for each in self.box.closures[node].exits}.get(label)
             if after == [*before[:node], own, *before[node + 1 :]]:
-                self.costs[node], last_moves = self._after(
-                    node, self._moves(node), *heap.label(label)
-                )
+                moves = self._moves(node)
+                self.costs[node], last_moves = self._after(node, moves, *heap.label(label))
                 self.stages.append(_Stage(node, last_moves, True))
                 break
         else:
@@ -252,11 +251,10 @@ class Unfolding:
 
     def _step_to(self, state: State, action: str, goal: State) -> Step | None:
         """A step that leads to a state, or to the same one with more messages."""
+        sent = self.heap.engine.program.locality.sent
         for step in self.protocol.choices(self.protocol.ir.action(action), state):
             after = outcome(self.protocol, state, step)
-            if isinstance(after, State) and includes(
-                self.heap.engine.program.locality.sent, after, goal
-            ):
+            if isinstance(after, State) and includes(sent, after, goal):
                 return step
         return None
 

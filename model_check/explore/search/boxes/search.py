@@ -85,9 +85,7 @@ class BoxSearch:
     def _decide(self, relaxed: Sequence[str]) -> None:
         program, exact = self.engine.program, self.exact
         if (relaxation := relaxation_of(program, relaxed)) != EXACT:
-            self.outcome.loose = tuple(
-                name for name in relaxation_choices(program) if name in relaxed
-            )
+            self.outcome.loose = tuple(x for x in relaxation_choices(program) if x in relaxed)
             self._finish(Sweep(self.worker_pool, relaxation))
             if not self.sweep.is_stuck:
                 self._confirm_flags(exact)
@@ -112,15 +110,13 @@ class BoxSearch:
 
     def _confirm_flags(self, exact: Sweep) -> None:
         """Confirm or refute each witness and action that an over-approximate sweep reached."""
-        program, sweep = self.engine.program, self.sweep
+        program, boxes = self.engine.program, self.sweep.flagged_boxes
         flags = [*program.witness_flags.values(), *program.action_flags.values()]
         # The deepest first, because the others may be on its path.
-        seen = sorted(
-            sweep.flagged_boxes.keys() & flags, key=lambda f: (sweep.flagged_boxes[f][0], f)
-        )
+        seen = sorted(boxes.keys() & flags, key=lambda flag: (boxes[flag][0], flag))
         for effort in _EFFORTS[:2]:
             for flag in reversed(seen):
-                for flagged in sweep.flagged_boxes[flag]:
+                for flagged in boxes[flag]:
                     if flag not in self.real:
                         search = partial(self._search_path, flagged, flag, effort)
                         self.worker_pool.own.with_room(search)

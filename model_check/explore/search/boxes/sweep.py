@@ -124,9 +124,7 @@ class Sweep:
             known = self.flagged_boxes[1 << bit]
             if len(known) < _FLAGGED_BOXES:
                 firsts = ((done, int(done.first_box[bit])) for done in results if done.counts[bit])
-                new = (
-                    FlaggedBox(int(d.kept[box, BoxRow.DEPTH]), d.number, box) for d, box in firsts
-                )
+                new = [FlaggedBox(d.kept.item(at, BoxRow.DEPTH), d.number, at) for d, at in firsts]
                 known += sorted(new)[:_FLAGGED_BOXES]
 
 

@@ -190,15 +190,10 @@ class BoxWorker:
     def _result(self, task: Task) -> Done:
         heap, self._has_begun = self.heap, False
         ended = heap.memory.task
-        sent, links = heap.rows(ended.sent), heap.vector(ended.links).reshape(-1, Link.SIZE)
-        return Done(
-            task.number,
-            task.relaxation,
-            int(ended.offers),
-            int(ended.states),
-            as_array(ended.counts, 64).copy(),
-            as_array(ended.first_box, 64).copy(),
-            heap.rows(ended.kept),
-            sent[np.argsort(sent[:, BoxRow.SHARED], kind="stable")],
-            links.astype(np.int32) if self.engine.options.certify else None,
-        )
+        kept, sent = heap.rows(ended.kept), heap.rows(ended.sent)
+        sent = sent[np.argsort(sent[:, BoxRow.SHARED], kind="stable")]
+        links = heap.vector(ended.links).reshape(-1, Link.SIZE)
+        recorded = links.astype(np.int32) if self.engine.options.certify else None
+        counts, first_box = as_array(ended.counts, 64).copy(), as_array(ended.first_box, 64).copy()
+        figures = int(ended.offers), int(ended.states), counts, first_box
+        return Done(task.number, task.relaxation, *figures, kept, sent, recorded)

@@ -47,10 +47,8 @@ def certificate_of_covering(search: CoveringSearch) -> Certificate:
     sorts = symmetric_sorts(layout) if search.options.symmetry else []
     messages = _with_renamings(layout, sorts, set(_sent(search)))
     messages.sort(key=lambda m: word_of(layout, m.variable, m.code))
-    codes = np.array(
-        [names.index(m.variable) + 1 << TAG_SHIFT | m.code for m in messages], np.int64
-    )
-
+    tagged = (names.index(m.variable) + 1 << TAG_SHIFT | m.code for m in messages)
+    codes = np.fromiter(tagged, np.int64)
     tables = (worker.table.view(np.int64) & HALF for worker in search.workers)
     offsets = np.sort(np.concatenate([table[table != 0] for table in tables]))
     lengths = np.full_like(offsets, len(messages) // 64 + 1 + layout.fixed_words)
@@ -58,13 +56,12 @@ def certificate_of_covering(search: CoveringSearch) -> Certificate:
         lengths += search.kept.shapes(offsets) >> 33
     entries = np.cumsum(lengths + 1) - lengths
     data = np.zeros(len(lengths) + lengths.sum(), np.int64)
+    kept = search.kept.words
     notes = search.arena.view(search.workers[0].notes.array, len(search.first_notes))
 
     def export(start: int) -> None:
         part = slice(start, start + _STATES_PER_CALL)
-        search.code.export_states(
-            search.kept.words, offsets[part], codes, notes, data, entries[part]
-        )
+        search.code.export_states(kept, offsets[part], codes, notes, data, entries[part])
 
     with ThreadPoolExecutor(len(search.workers)) as pool:
         list(pool.map(export, range(0, len(offsets), _STATES_PER_CALL)))

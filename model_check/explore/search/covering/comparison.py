@@ -76,9 +76,8 @@ class Comparison(Orbit):
         """Write the test that each message of C is in S, or is dead there."""
         define(self.writer, f"within({_PAIR}, notes)")
         masks = sorted(self.layout.cover(set(self.cover_masks.exact)).items())
-        missing = [
-            f"C[c + {word}] & ~{self.cover_masks.cover_mask(word)} & {mask}" for word, mask in masks
-        ]
+        cover_mask = self.cover_masks.cover_mask
+        missing = [f"C[c + {word}] & ~{cover_mask(word)} & {mask}" for word, mask in masks]
         self.writer.when(f"{' | '.join(missing) or 0} != 0", "return False")
         for slot in self.messages:
             if slot.variable.name not in self.cover_masks.exact:

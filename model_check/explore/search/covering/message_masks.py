@@ -76,9 +76,8 @@ class CoverMasks:
         """Source of a message's bit in the cover mask of S."""
         if slot.form == "fields":
             return f"({self.cover_mask(slot.word)} >> ({slot.shift} + {rank}) & 1)"
-        return (
-            f"({self.cover_mask(slot.word, f'{rank} // {WORD_BITS}')} >> {rank} % {WORD_BITS} & 1)"
-        )
+        word = self.cover_mask(slot.word, f"{rank} // {WORD_BITS}")
+        return f"({word} >> {rank} % {WORD_BITS} & 1)"
 
     def write(self, offset: int) -> None:
         """Write `fill_cover_mask`: it builds the masks, and removes the dead messages in them.
@@ -151,9 +150,8 @@ class CoverMasks:
 
     def _masks(self, slot: Slot, receipt: Receipt) -> _Masks:
         shape = self._size(*receipt.parameters), self._size(*receipt.fields), -1
-        statuses = np.array(receipt.table).reshape(shape)[
-            :, self._combinations(slot, receipt.fields)
-        ]
+        table = np.array(receipt.table).reshape(shape)
+        statuses = table[:, self._combinations(slot, receipt.fields)]
         keys = self._combinations(slot, _keys(receipt))
         ranks = np.arange(len(keys), dtype=np.int64)
         bits = np.zeros((self._size(*_keys(receipt)), len(ranks), slot.words), np.int64)

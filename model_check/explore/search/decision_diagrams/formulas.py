@@ -179,17 +179,16 @@ class Formulas(ActionTranslator):
 
         Each disjunct gets its own query. One diagram for all could be far larger.
         """
+        both, some = ("and", "any") if truth else ("or", "all")
         match e if self.varies(e) else None:
             case ir.Not(operand=operand):
                 self.ask_where(operand, not truth, topic)
             case ir.Call(arguments=()) as call:
                 self._inside(call).ask_where(call.helper.body, truth, topic)
-            case ir.Quantifier() as over if (over.operator == "any") == truth:
+            case ir.Quantifier() as over if over.operator == some:
                 with self.bound(over.binders):
                     self.ask_where(over.body, truth, topic)
-            case ir.Junction(operator=joint, operands=(_, _, *_) as parts) if (
-                joint == "and"
-            ) == truth:
+            case ir.Junction(operands=(_, _, *_) as parts) as whole if whole.operator == both:
                 with self.within(self._all(parts[:-1], truth)):
                     self.ask_where(parts[-1], truth, topic)
             case ir.Junction(operands=parts) if not ir.may_lack_value(*parts[1:]):
@@ -223,9 +222,8 @@ class Formulas(ActionTranslator):
     def row(self, e: ir.Read) -> Row:
         """The row of a shared variable. Ordinary code must never read another one."""
         if e.variable in self.local:
-            raise Unsuited(
-                f"{short_path(str(e.place))}: they do not support this use of `{e.variable}`"
-            )
+            place = short_path(str(e.place))
+            raise Unsuited(f"{place}: they do not support this use of `{e.variable}`")
         return super().row(e)
 
     def _Read(self, e: ir.Read) -> str:

@@ -52,20 +52,19 @@ class Handover:
         states = max(LARGE, so_far.distinct_states)
         try:
             with ending_in_order(so_far):
-                found = DiagramSearch(protocol, options, WORK_PER_STATE * states // 2).run()
+                ended = DiagramSearch(protocol, options, WORK_PER_STATE * states // 2).run()
         except split.Unsuited as reason:
             is_worth_a_turn = str(reason) == SLOWER and self._turns < MAX_TURNS
             self._explorer.next_pause = _AGAIN_AT * states if is_worth_a_turn else math.inf
             return Unsuited(Cause.METHOD, str(reason))
         if so_far.stopped:
             return LimitReached(so_far)
-        if found.stopped and found.distinct_states < so_far.distinct_states and not found.warnings:
-            return LimitReached(
-                replace(so_far, stopped=found.stopped, seconds=self._explorer.seconds())
-            )
-        found.seconds += so_far.seconds
-        found.compile_seconds += so_far.compile_seconds
-        return ending_of(protocol, options, found)
+        if ended.stopped and ended.distinct_states < so_far.distinct_states and not ended.warnings:
+            seconds = self._explorer.seconds()
+            return LimitReached(replace(so_far, stopped=ended.stopped, seconds=seconds))
+        ended.seconds += so_far.seconds
+        ended.compile_seconds += so_far.compile_seconds
+        return ending_of(protocol, options, ended)
 
 
 class _PausingExplorer(Explorer):

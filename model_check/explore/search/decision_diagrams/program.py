@@ -24,6 +24,7 @@ from ionian.spec.language.scope_bounds.steps import explicit
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""
+_POSSIBLY_UNDEFINED = "an expression may be undefined, or history may exceed the scope"
 _POSSIBLE_DEADLOCK = "only CPython can tell whether some states at the scope's bounds are deadlocks"
 
 
@@ -57,9 +58,7 @@ class DiagramProgram:
         self.protocol, self.split = protocol, Split(protocol)
         self.layout, spec = self.split.layout, protocol.ir
         self.writer = Writer(self.layout)
-        self.topics = [
-            Topic(Kind.UNDECIDED, "an expression may be undefined, or history may exceed the scope")
-        ]
+        self.topics = [Topic(Kind.UNDECIDED, _POSSIBLY_UNDEFINED)]
         checked = [p for k in ("invariant", "action_property", "witness") for p in spec.of_kind(k)]
         check_ranges(self.layout, [*checked, *spec.of_kind("may_end")])
         write_type_invariant(self.writer)
@@ -104,9 +103,8 @@ class DiagramProgram:
     def _property(self, prop: ir.Property) -> int:
         is_witness, formulas = prop.kind == "witness", Formulas(self.writer, self.split)
         topic = self._topic(Kind.WITNESS if is_witness else Kind.VIOLATION, prop.name, prop.on_step)
-        self._define(
-            f"step_{topic}(S, notes, C, c, guard)" if prop.on_step else f"test_{topic}(S, notes)"
-        )
+        of_step = f"step_{topic}(S, notes, C, c, guard)"
+        self._define(of_step if prop.on_step else f"test_{topic}(S, notes)")
         with formulas.assuming(*["guard"] * prop.on_step):
             formulas.ask_where(prop.body, is_witness, topic)
         if prop.on_step:

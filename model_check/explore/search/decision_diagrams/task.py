@@ -101,9 +101,8 @@ class Heap:
         for level, row in enumerate(self.split.owned):
             as_array(memory.by_level[level].owned, len(row))[:] = row
         self._kernel = with_arrays(engine.obey, words)
-        self._program = with_arrays(
-            engine.code.evaluate, words, as_array(self.notes.array, self.notes.size)
-        )
+        notes = as_array(self.notes.array, self.notes.size)
+        self._program = with_arrays(engine.code.evaluate, words, notes)
 
     def stop(self) -> None:
         """Let compiled code return, from another thread. The heap is then of no more use."""
