@@ -88,6 +88,8 @@ class AttributeHash(StateHash):
         if is_code(value):
             self._code.add(value)
             return name, getattr(value, "__name__", None)
+        if value is NotImplemented:  # comparison methods return it
+            return (name,)
         if isinstance(value, Enum):
             return name, value.name or value.value
         if _is_record(type(value)):  # an old pickle lacks a new field, so the class supplies it

@@ -19,6 +19,7 @@ _WRAPPERS: dict[type, str] = {staticmethod: "__func__", classmethod: "__func__",
 _INERT = {
     *("__init__", "__post_init__", "__new__", "__del__", "__setattr__", "__delattr__"),
     *("__repr__", "__eq__", "__hash__"),
+    *("__annotate__", "__annotate_func__"),  # from Python 3.14 on; they refer to the whole class
 }
 """Any other special method counts as used, since code calls it without naming it."""
 

@@ -80,6 +80,14 @@ def test_order_counts_only_where_it_counts_for_python(kind):
     assert (hashed(Pickled(one)) == hashed(Pickled(other))) == (one == other)
 
 
+def test_a_class_may_have_comparison_methods():
+    @dataclass(order=True)
+    class Job:
+        due: int
+
+    assert hashed(Pickled(Job(1))) == hashed(Pickled(Job(1))) != hashed(Pickled(Job(2)))
+
+
 def test_an_attribute_counts_if_snapshot_may_read_it():
     class Resetting(Listed):
         def snapshot(self):
