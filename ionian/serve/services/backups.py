@@ -62,7 +62,12 @@ class Backups:
 
     async def tidy(self) -> None:
         """Delete the folder. A member that was killed may have left it."""
-        await asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
+        delete = asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
+        deleting = asyncio.create_task(delete)
+        try:
+            await asyncio.shield(deleting)
+        finally:  # the thread keeps deleting if the client leaves, so the next backup must wait
+            await deleting
 
 
 def _responses(file: BinaryIO) -> Iterator[bytes]:

@@ -2,6 +2,7 @@
 
 import asyncio
 import hashlib
+import threading
 import time
 from types import SimpleNamespace
 from urllib.error import HTTPError
@@ -86,6 +87,23 @@ def test_a_saved_file_is_checked_and_leaves_nothing_behind(node, client, tmp_pat
         (tmp_path / "saved").write_bytes(wrong)
         with pytest.raises(ValueError, match=words):
             backups.unpack(tmp_path / "saved", tmp_path / "backup")
+
+
+def test_a_client_that_leaves_waits_until_the_folder_is_deleted(tmp_path, monkeypatch):
+    """Otherwise the deletion could remove the next client's backup."""
+    may_end = threading.Event()
+    monkeypatch.setattr(backups.shutil, "rmtree", lambda *_, **__: may_end.wait(60))
+
+    async def leave():
+        tidying = asyncio.create_task(backups.Backups(None, tmp_path).tidy())
+        await asyncio.sleep(0)
+        tidying.cancel()
+        done, _ = await asyncio.wait([tidying], timeout=0.05)
+        may_end.set()
+        await asyncio.wait([tidying])
+        return done
+
+    assert not asyncio.run(leave())
 
 
 @pytest.mark.slow
