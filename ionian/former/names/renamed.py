@@ -195,7 +195,7 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.explore.certify.checker.kernel.records": (
             "At=Memory MOST_STEPS=MAX_STEPS Question"
         ),
-        "model_check.explore.certify.checker.kernel.rows": "list_at",
+        "model_check.explore.certify.checker.kernel.rows": "list_at=read_list",
     },
     "model_check.explore.certify.checker.kernel.rows": {"": "successor=successors"},
     "model_check.explore.common.contract": {

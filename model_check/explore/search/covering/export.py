@@ -13,6 +13,7 @@ import numpy as np
 from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, home, mix
 from ionian.model_check.explore.native.kernel_types import Array, Word, generated
+from ionian.model_check.explore.native.records import Heap, List
 from ionian.model_check.explore.search.covering.loops import tail_of
 
 MAX_MESSAGES = 8192
@@ -44,19 +45,18 @@ def export_states(
     entries: Array[Word],
 ) -> None:
     """Write kept states as entries of a certificate. Each gets the messages that are dead in it."""
+    heap, width = Heap(data), messages.size // 64 + 1
     for i in range(offsets.size):
-        at, entry = offsets[i], entries[i]
+        at, entry = offsets[i], List[Word](heap, entries[i])
         tail = tail_of(kept, at)
         for k in range(1, messages.size + 1):
             number, code = messages[k - 1] >> TAG_SHIFT, messages[k - 1] & (1 << TAG_SHIFT) - 1
             if is_sent_or_dead(number, code, kept, at, tail, notes):
-                data[entry + (k >> 6)] |= Word(1) << (k & 63)
-        stop = entry + messages.size // 64 + 1
+                entry[k >> 6] |= Word(1) << (k & 63)
         for j in range(FIXED_WORDS):
-            data[stop + j] = kept[at + j] & CORE_MASK[j]
-        stop += FIXED_WORDS
+            entry[width + j] = kept[at + j] & CORE_MASK[j]
+        entry.count = width + FIXED_WORDS
         for j in range(at + FIXED_WORDS, at + FIXED_WORDS + tail):
             if MESSAGE_TAGS >> (kept[j] >> TAG_SHIFT) & 1 == 0:
-                data[stop] = kept[j]
-                stop += 1
-        data[entry - 1] = stop - entry
+                entry[entry.count] = kept[j]
+                entry.count += 1

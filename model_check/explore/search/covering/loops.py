@@ -306,9 +306,9 @@ def find_cover(
 
 def cover_bit_count(kept: Array[Word], at: Word) -> Word:
     """The number of bits in a state's cover masks. If these are exact, its cover has as many."""
-    count = 0
-    for j in range(HEADER - KeptRow.HEADER):
-        count += count_bits(kept[at - HEADER + j])
+    masks, count = Items[Word](Heap(kept), at - HEADER), 0
+    for word in masks[: HEADER - KeptRow.HEADER]:
+        count += count_bits(word)
     return count
 
 

@@ -19,7 +19,7 @@ from ionian.model_check.explore.search.audit.sample import SEED
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import FULL, Local, Vertex
 from ionian.model_check.explore.search.decision_diagrams.kernel.set_operations import child_at
 from ionian.model_check.explore.search.decision_diagrams.program import Kind
-from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.decision_diagrams.state_set import States, shared_key
 from ionian.model_check.explore.search.decision_diagrams.sweep import Sweep
 from ionian.model_check.explore.search.decision_diagrams.task import Heap
 from ionian.model_check.explore.search.storing.heap import as_array
@@ -71,7 +71,7 @@ class DiagramProbe:
             raise AuditError.at(state, f"the diagrams take `{action}` differently from CPython")
 
     def _holder(self, state: State, row: list[int]) -> States:
-        states = self.sweep.reached.get(States.single(self.split, row).key)
+        states = self.sweep.reached.get(shared_key(self.split, row))
         if states is None or row not in states:
             raise AuditError.at(state, "the diagrams lack a state that CPython reaches")
         return states

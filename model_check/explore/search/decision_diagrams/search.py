@@ -27,7 +27,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import C
 from ionian.model_check.explore.search.decision_diagrams.probe import DiagramProbe
 from ionian.model_check.explore.search.decision_diagrams.program import Kind, Topic
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
-from ionian.model_check.explore.search.decision_diagrams.state_set import States
+from ionian.model_check.explore.search.decision_diagrams.state_set import States, shared_key
 from ionian.model_check.explore.search.decision_diagrams.sweep import Source, Sweep, WorkerPool
 from ionian.model_check.explore.search.decision_diagrams.task import (
     UNLIMITED,
@@ -165,7 +165,7 @@ def shortest_violation(sweep: Sweep, first: list[State]) -> Violation:
 
 
 def _row_before(layer: list[Source], row: list[int], heap: Heap) -> list[int]:
-    key = States.single(heap.split, row).key
+    key = shared_key(heap.split, row)
     for source in layer:
         if key in source.targets:
             heap.open(None, [source.states], Orders(saturates=False, wanted={}))

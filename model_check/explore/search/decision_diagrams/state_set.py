@@ -14,6 +14,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     FULL,
     UNUSED,
     Branch,
+    Diagram,
     PackedSet,
 )
 from ionian.model_check.explore.search.decision_diagrams.kernel.serialization import heights_in
@@ -21,7 +22,10 @@ from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.heap import as_array
 from ionian.model_check.explore.search.storing.table import Words
 
-_, _SIZE, _ROOT, _, _LEVELS, _SHARED = (each.offset for each in PackedSet.LAYOUT.values())
+
+def shared_key(split: Split, row: Sequence[int]) -> bytes:
+    """The `States.key` of the sets that may contain a row."""
+    return (np.array(split.owned[-1], np.int64) & row).tobytes()
 
 
 @dataclass(frozen=True, eq=False, slots=True)
@@ -36,16 +40,25 @@ class States:
     def single(cls, split: Split, row: Sequence[int]) -> States:
         """One state, at height 0."""
         *parts, shared = (np.array(split.owned, np.int64) & row).tolist()
-        words, child = [0] * _SHARED + shared, int(FULL)
-        for level, part in enumerate(parts):
-            words[_LEVELS + level] = len(words)
-            words += [2, UNUSED, 0, *part, *part]
-        partition = len(words)
-        words += [0, 1]
-        for level in reversed(range(split.levels)):
-            words, child = [*words, level, partition, EMPTY, child], len(words)
-        words[_SIZE], words[_ROOT] = len(words), child
-        return cls(split, np.array(words, np.int64))
+        width, root = len(shared), FULL
+        size = PackedSet.SIZE + width + 2 + split.levels * (3 + 2 * width + Branch.SIZE + 2)
+        states = cls(split, np.zeros(size, np.int64))
+        packed = states._packed
+        packed.size, states.shared[:] = size, shared
+        # Local state 0 is unused, and local state 1 is ours. Each is a class of its own.
+        partition = PackedSet.SIZE + width
+        as_array(packed.words[partition:], 2)[:] = 0, 1
+        end = partition + 2
+        for level, part in reversed(list(enumerate(parts))):
+            branch = Branch(packed, end)
+            branch.level, branch.partition, branch.children[1] = level, partition, root
+            root, packed.levels[level] = Diagram(end), end + Branch.SIZE + 2
+            heights = heights_in(packed, level)
+            heights.count = 2
+            as_array(heights, 2 + 2 * width)[:] = UNUSED, 0, *part, *part
+            end = heights.address + 2 + 2 * width
+        packed.root = root
+        return states
 
     @property
     def _packed(self) -> PackedSet:
@@ -54,7 +67,7 @@ class States:
     @property
     def shared(self) -> Words:
         """The row of the shared value."""
-        return self.words[_SHARED : _SHARED + self.split.layout.fixed_words]
+        return as_array(self._packed.shared, self.split.layout.fixed_words)
 
     @property
     def key(self) -> bytes:

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import NULL, PackedList
 
@@ -34,11 +33,11 @@ def check_boxes(
             H.fail(Failure.NOT_CONTAINED)
     for i in range(positions.size):
         H.boxes.count = 0
-        load_box(H, data, positions[i], 0)
+        stored = load_box(H, data, positions[i], 0)
         if H.failure:
             return
         H.box = H.boxes[0]
-        load_links(H, data, entries, data[positions[i] + BoxEntry.LINKS])
+        load_links(H, data, entries, stored.links)
         find_absent(H, H.absent, H.box.sets, H.box.messages)
         for obligation in H.obligations:
             if not H.failure and not is_repeated(H, obligation):

@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.native.records import NULL, List, PackedList
+from ionian.model_check.explore.native.records import NULL, Items, List, Packed, PackedList
 
 from .memory import ADDRESS_BITS, MAX_WORDS, Bits, Failure, Scratch, add_bit, pair
-from .records import Box, Local, LocalSet, Memory, Part, Row
-from .rows import add_renamed, list_at, message_images, read_row, rename
+from .records import Box, Link, Local, LocalSet, Memory, Part, Row, StoredBox, StoredLocal
+from .rows import add_renamed, message_images, read_list, rename
 
 
 def masked(H: Memory, row: List[Word], mask: Row) -> Scratch[Word]:
@@ -78,13 +77,13 @@ def grouped(H: Memory, pairs: Scratch[Word]) -> PackedList[Part]:
 def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -> Bits:
     """A renamed matrix of effects."""
     rows, width = H.effect_rows, H.width
-    if not list_at(H, data, position, rows * width):
+    if not read_list(H, data, position, rows * width, H.stored):
         return Bits(H, 0)
     effects = H.bits.zeros(rows * width)
     for reply in range(rows):
         image = message_images(H, renaming)[reply]
         if image < rows:
-            add_renamed(H, effects[image * width :], data, position + reply * width, renaming)
+            add_renamed(H, effects[image * width :], H.stored[reply * width :], renaming)
         else:
             H.fail(Failure.MALFORMED)
     add_bit(effects, 0)  # a step that needs no message may change the node
@@ -94,19 +93,19 @@ def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -
     return H.bit_sets.intern(effects)
 
 
-def load_row(H: Memory, data: Array[Word], start: Word, renaming: Word) -> Row:
+def load_row(H: Memory, words: Items[Word], renaming: Word) -> Row:
     """Some renamed fixed words, as a scratch list."""
-    return rename(H, read_row(H.original, data, start, H.fixed), renaming)
+    return rename(H, H.original.assign(words, H.fixed), renaming)
 
 
 def load_local(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> Local:
     """A local state that belongs to `node` after a renaming."""
     key = pair(position, renaming * H.nodes + node)
-    local = H.load_local.get(key)
-    if local or not list_at(H, data, position, 1 + H.fixed):
+    local, stored = H.load_local.get(key), StoredLocal(H, H.stored_local.address)
+    if local or not read_list(H, data, position, StoredLocal.SIZE + H.fixed, H.stored_local):
         return local
-    effects = load_effects(H, data, data[position], renaming)
-    local = local_in(H, load_row(H, data, position + 1, renaming), node)
+    effects = load_effects(H, data, stored.effects, renaming)
+    local = local_in(H, load_row(H, stored.row, renaming), node)
     # A local state has the same effects in every box, also in a renamed one.
     if local.effects and local.effects != effects:
         H.fail(Failure.EFFECTS)
@@ -118,11 +117,11 @@ def load_set(H: Memory, data: Array[Word], position: Word, renaming: Word, node:
     """A set of local states that belongs to `node` after a renaming."""
     key = pair(position, renaming * H.nodes + node)
     members = H.load_set.get(key)
-    if members or not list_at(H, data, position, 1):
+    if members or not read_list(H, data, position, 1, H.stored_set):
         return members
     H.members.count = 0
-    for i in range(position, position + data[position - 1]):
-        H.members.append(load_local(H, data, data[i], renaming, node))
+    for member in H.stored_set:
+        H.members.append(load_local(H, data, member, renaming, node))
     H.members.sort_unique()
     return NULL if H.failure else H.load_set.put(key, set_of(H, H.members))
 
@@ -135,30 +134,33 @@ def new_box(H: Memory) -> Box:
     return box
 
 
-def load_box(H: Memory, data: Array[Word], entry: Word, renaming: Word) -> None:
-    """Append a renamed box of the certificate to `H.boxes`."""
-    if not list_at(H, data, entry, BoxEntry.SETS + H.nodes):
-        return
+def load_box(H: Memory, data: Array[Word], position: Word, renaming: Word) -> StoredBox:
+    """Append a renamed box of the certificate to `H.boxes`. The result lasts until the next."""
+    stored = StoredBox(H, H.stored_box.address)
+    if not read_list(H, data, position, StoredBox.SIZE + H.nodes, H.stored_box):
+        return stored
     spare = H.boxes[H.boxes.count]  # from a time when the list was longer
     box = spare if spare else new_box(H)
     H.boxes.append(box)
-    if list_at(H, data, data[entry + BoxEntry.SHARED], H.fixed):
-        box.shared = shared_in(H, load_row(H, data, data[entry + BoxEntry.SHARED], renaming))
+    if read_list(H, data, stored.shared, H.fixed, H.stored):
+        box.shared = shared_in(H, load_row(H, H.stored, renaming))
     for old in range(H.nodes):
         node = H.renamings[renaming][old]
-        box.sets[node] = load_set(H, data, data[entry + BoxEntry.SETS + old], renaming, node)
+        box.sets[node] = load_set(H, data, stored.sets[old], renaming, node)
     add_bit(box.messages.zeros(H.width), 0)  # it enables the steps that need no message
-    if list_at(H, data, data[entry + BoxEntry.MESSAGES], H.width):
-        add_renamed(H, box.messages, data, data[entry + BoxEntry.MESSAGES], renaming)
+    if read_list(H, data, stored.messages, H.width, H.stored):
+        add_renamed(H, box.messages, H.stored, renaming)
+    return stored
 
 
-def load_links(H: Memory, data: Array[Word], entries: Array[Word], links: Word) -> None:
+def load_links(H: Memory, data: Array[Word], entries: Array[Word], position: Word) -> None:
     """Append the boxes that a list of links names. Each is checked in its own turn."""
-    if not list_at(H, data, links, 0):
+    if not read_list(H, data, position, 0, H.stored_links):
         return
-    for link in range(links, links + data[links - 1] - 1, 2):
-        number, renaming = data[link], data[link + 1]
-        if min(number, renaming) >= 0 and number < entries.size and renaming < H.renamings.count:
-            load_box(H, data, entries[number], renaming)
+    links = Packed[Link](H, H.stored_links.address)
+    for link in links[: H.stored_links.count // Link.SIZE]:
+        is_listed = link.box >= 0 and link.box < entries.size
+        if is_listed and link.renaming >= 0 and link.renaming < H.renamings.count:
+            load_box(H, data, entries[link.box], link.renaming)
         else:
             H.fail(Failure.MALFORMED)

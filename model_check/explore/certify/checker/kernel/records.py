@@ -138,6 +138,29 @@ class Recent(Record):
     state: Scratch[Word] = inline(39)
 
 
+class StoredBox(Record):
+    """The copy of a `BoxEntry` of the certificate. Its fields are the positions of lists."""
+
+    shared: Word
+    messages: Word
+    links: Word
+    sets: Items[Word] = inline()
+
+
+class StoredLocal(Record):
+    """The copy of a local state of the certificate, which begins with the position of a list."""
+
+    effects: Word
+    row: Items[Word] = inline()
+
+
+class Link(Record):
+    """The numbers of a box and a renaming. The renamed box should contain some successors."""
+
+    box: Word
+    renaming: Word
+
+
 class Memory(Allocator):
     """The heap of one worker. `../worker.py` fills in the description of the claim."""
 
@@ -201,6 +224,12 @@ class Memory(Allocator):
     key: Bits = inline(_GAP)
     bits: Bits = inline(_GAP)
     received: Bits = inline(_GAP)
+    # Copies of lists of the certificate. `stored` is for those that refer to no other list.
+    stored: List[Word] = inline(_GAP)
+    stored_local: List[Word] = inline(_GAP)
+    stored_set: List[Word] = inline(_GAP)
+    stored_box: List[Word] = inline(_GAP)
+    stored_links: List[Word] = inline(_GAP)
     # For listed states.
     queue: Scratch[Wanted] = inline(_GAP)
     waiting: List[Word] = inline(_GAP)

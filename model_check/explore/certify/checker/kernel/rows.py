@@ -18,19 +18,19 @@ from .memory import ROOM, Failure, Scratch, add_bit
 from .records import Memory, Question, Row
 
 
-def list_at(H: Memory, data: Array[Word], position: Word, least: Word) -> bool:
-    """Whether the certificate has a list of at least this many words at a position."""
+def read_list(H: Memory, data: Array[Word], position: Word, least: Word, copy: List[Word]) -> bool:
+    """Copy a list of the certificate. Fails unless it has at least some number of words.
+
+    No other function reads the certificate, so a wrong position cannot lead outside of it.
+    """
     count = data[position - 1] if position > 0 and position <= data.size else -1
     if count < least or count > ROOM or position + count > data.size:
         H.fail(Failure.MALFORMED)
-    return H.failure == 0
-
-
-def read_row(row: Row, data: Array[Word], start: Word, count: Word) -> Row:
-    """Fill a scratch row with some words of the certificate."""
-    row.count = count
-    copy_words(array_of(row, count), 0, data, start, count)
-    return row
+    if H.failure:
+        return False
+    copy.count = count
+    copy_words(array_of(copy, count), 0, data, position, count)
+    return True
 
 
 def ask(H: Memory, question: Word, row: Row, first: Word, second: Word) -> Word:
@@ -133,11 +133,9 @@ def message_images(H: Memory, renaming: Word) -> Items[Word]:
     return images
 
 
-def add_renamed(
-    H: Memory, target: Items[Word], source: Array[Word], start: Word, renaming: Word
-) -> None:
-    """Add the renaming of the set of messages at `start` of an array to another set."""
+def add_renamed(H: Memory, target: Items[Word], source: Items[Word], renaming: Word) -> None:
+    """Add the renaming of a set of messages to another set."""
     images = message_images(H, renaming)
     for j in range(H.width):
-        for message in numbers_in(source[start + j], j):
+        for message in numbers_in(source[j], j):
             add_bit(target, images[message])

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.orders import NO_ORDER, matching, next_order
-from ionian.model_check.explore.native.compiling.runtime import copy_words, part_of, prefetch
+from ionian.model_check.explore.native.compiling.runtime import prefetch
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import List, array_of
 
@@ -22,10 +22,9 @@ from .rows import (
     check_state,
     check_step,
     is_message,
-    list_at,
     list_messages,
     list_new_messages,
-    read_row,
+    read_list,
     rename,
     successors,
 )
@@ -41,8 +40,8 @@ def index_states(
     """Add the listed states at some positions to the index."""
     H = Memory(words)
     for i in range(positions.size):
-        if list_at(H, data, positions[i], H.width + H.fixed):
-            signature = signature_of(H, core_of(H, H.core, data, positions[i]))
+        if read_state(H, data, positions[i]):
+            signature = signature_of(H, core_of(H, H.core, H.stored))
             slot = first_slot(index, signature)
             while index[slot] != 0:
                 slot += 2
@@ -58,9 +57,10 @@ def check_states(
     if positions.size == 0:
         want(H, index, H.row, list_messages(H, H.row))
     for i in range(positions.size):
-        core_of(H, H.row, data, positions[i])
-        copy_words(array_of(H.bits, H.width), 0, data, positions[i], H.width)
-        for message in H.bits.members():
+        if not read_state(H, data, positions[i]):
+            return
+        core_of(H, H.row, H.stored)
+        for message in H.bits.assign(H.stored, H.width).members():
             add_message(H, H.row, message)
         check_state(H, 0)
         check_successors(H, index)
@@ -69,9 +69,14 @@ def check_states(
     look_up_wanted(H, data, index)
 
 
-def core_of(H: Memory, core: Row, data: Array[Word], position: Word) -> Row:
-    """Copy the core of a listed state to a scratch row."""
-    return read_row(core, data, position + H.width, data[position - 1] - H.width)
+def read_state(H: Memory, data: Array[Word], position: Word) -> bool:
+    """Copy a listed state to `H.stored`: a set of messages, and then a core."""
+    return read_list(H, data, position, H.width + H.fixed, H.stored)
+
+
+def core_of(H: Memory, core: Row, state: List[Word]) -> Row:
+    """Copy the core of a state in the format of the certificate to a scratch row."""
+    return core.assign(state[H.width :], state.count - H.width)
 
 
 def check_successors(H: Memory, index: Array[Word]) -> None:
@@ -113,7 +118,7 @@ def want(H: Memory, index: Array[Word], row: Row, sent: List[Word]) -> None:
         if equals(recent, array_of(state, state.count)):
             return
         recent.assign(state, state.count)
-    wanted.signature = signature_of(H, H.core.assign(state[width:], state.count - width))
+    wanted.signature = signature_of(H, core_of(H, H.core, state))
     wanted.ties = H.ties
     prefetch(index, first_slot(index, wanted.signature))
     H.waiting.count += Wanted.SIZE + state.count
@@ -135,26 +140,28 @@ def look_up_wanted(H: Memory, data: Array[Word], index: Array[Word]) -> None:
 def is_listed(H: Memory, data: Array[Word], index: Array[Word], wanted: Wanted) -> bool:
     """Whether one of the index's suggestions is right."""
     for slot in suggestions(index, wanted.signature):
+        if not read_state(H, data, index[slot + 1]):
+            return False
         order = wanted.signature & _ORDER
         while order != NO_ORDER:
             for renaming in renamings_between(H, order, index[slot] & _ORDER):
-                if contains(H, data, index[slot + 1], wanted.state, renaming):
+                if contains(H, H.stored, wanted.state, renaming):
                     return True
             order = next_order(order, wanted.ties)
     return False
 
 
-def contains(H: Memory, data: Array[Word], listed: Word, state: List[Word], renaming: Word) -> bool:
+def contains(H: Memory, listed: List[Word], state: List[Word], renaming: Word) -> bool:
     """Whether a listed state contains a renaming of another state."""
     width, messages = H.width, state
     if renaming != 0:
         messages = H.received.zeros(width)
-        add_renamed(H, messages, array_of(state, width), 0, renaming)
+        add_renamed(H, messages, state, renaming)
     for j in range(width):
-        if messages[j] & ~data[listed + j] != 0:
+        if messages[j] & ~listed[j] != 0:
             return False
-    core = rename(H, H.core.assign(state[width:], state.count - width), renaming)
-    return equals(core, part_of(data, listed + width, data[listed - 1] - width))
+    core = rename(H, core_of(H, H.core, state), renaming)
+    return equals(core, array_of(listed[width:], listed.count - width))
 
 
 # --- The index suggests which listed state may contain a given one, and under which renaming. A

@@ -126,16 +126,15 @@ def write_message_set(H: Memory, message_set: Item[Word]) -> Word:
 
 def write_row(H: Memory, rows: Vector[Words], box: Box) -> None:
     """Append the row of a box to a vector. Of a covered box, only its origin still matters."""
-    row = Words(H, rows.extend(BoxRow.SETS + H.nodes, 1))
-    row[BoxRow.SOURCE], row[BoxRow.PARENT], row[BoxRow.ORDER] = box.source, box.parent, box.order
-    row[BoxRow.DEPTH], row[BoxRow.IS_COVERED] = box.depth, box.is_covered
-    row[BoxRow.CATALOG_ID] = H.catalog_id
-    row[BoxRow.SHARED] = write_plain(H, box.shared)
-    row[BoxRow.LABEL] = write_label(H, box.label)
+    row = BoxRow(H, rows.extend(BoxRow.SIZE + H.nodes, 1))
+    row.source, row.parent, row.order = box.source, box.parent, box.order
+    row.depth, row.is_covered, row.catalog_id = box.depth, box.is_covered, H.catalog_id
+    row.shared = write_plain(H, box.shared)
+    row.label = write_label(H, box.label)
     if not box.is_covered:
-        row[BoxRow.MESSAGE_SET] = write_message_set(H, message_set_of(H, box.messages))
+        row.message_set = write_message_set(H, message_set_of(H, box.messages))
         for node in range(H.nodes):
-            row[BoxRow.SETS + node] = write_set(H, box.sets[node])
+            row.sets[node] = write_set(H, box.sets[node])
 
 
 def read_shared(H: Memory, catalog: Words, place: Word) -> Shared:
@@ -184,20 +183,21 @@ def read_message_set(H: Memory, catalog: Words, place: Word) -> Item[Word]:
 
 
 def read_row(H: Memory, rows: Array[Int32], number: Word) -> None:
-    """Make `H.offer` the box of a row."""
-    box, row = H.offer, number * (BoxRow.SETS + H.nodes)
-    catalog = H.catalogs[rows[row + BoxRow.CATALOG_ID]].start
+    """Copy a row of a table to `H.given_row`, and make `H.offer` its box."""
+    row, box, size = H.given_row, H.offer, BoxRow.SIZE + H.nodes
+    for column in range(size):
+        row.words[column] = rows[number * size + column]
+    catalog = H.catalogs[row.catalog_id].start
     clear(box.words, H.box_size)
-    box.source, box.parent = rows[row + BoxRow.SOURCE], rows[row + BoxRow.PARENT]
-    box.order, box.depth = rows[row + BoxRow.ORDER], rows[row + BoxRow.DEPTH]
-    box.is_covered = rows[row + BoxRow.IS_COVERED] != 0
-    box.shared = read_shared(H, catalog, rows[row + BoxRow.SHARED])
-    box.label = read_label(H, catalog, rows[row + BoxRow.LABEL])
+    box.source, box.parent, box.order = row.source, row.parent, row.order
+    box.depth, box.is_covered = row.depth, row.is_covered
+    box.shared = read_shared(H, catalog, row.shared)
+    box.label = read_label(H, catalog, row.label)
     if not box.is_covered:
-        message_set = read_message_set(H, catalog, rows[row + BoxRow.MESSAGE_SET])
+        message_set = read_message_set(H, catalog, row.message_set)
         copy_items(box.messages, message_set, message_set.count)
         for node in range(H.nodes):
-            box.sets[node] = read_set(H, catalog, rows[row + BoxRow.SETS + node])
+            box.sets[node] = read_set(H, catalog, row.sets[node])
 
 
 # --- The lists of a certificate (`common/certificate.py`). They need a heap of their own, whose
@@ -206,14 +206,15 @@ def read_row(H: Memory, rows: Array[Int32], number: Word) -> None:
 
 def export_rows(H: Memory, rows: Array[Int32], effect_rows: Word) -> None:
     """Replace the shared value, the messages and the sets of each row by positions of lists."""
-    size = BoxRow.SETS + H.nodes
+    row, box, size = H.given_row, H.offer, BoxRow.SIZE + H.nodes
     for number in range(rows.size // size):
         read_row(H, rows, number)
-        row, box = number * size, H.offer
-        rows[row + BoxRow.SHARED] = export_words(H, box.shared, H.fixed)
-        rows[row + BoxRow.MESSAGE_SET] = export_words(H, message_set_of(H, box.messages), H.width)
+        row.shared = export_words(H, box.shared, H.fixed)
+        row.message_set = export_words(H, message_set_of(H, box.messages), H.width)
         for node in range(H.nodes):
-            rows[row + BoxRow.SETS + node] = export_set(H, box.sets[node], effect_rows)
+            row.sets[node] = export_set(H, box.sets[node], effect_rows)
+        for column in range(size):
+            rows[number * size + column] = row.words[column]
 
 
 def begin_export(H: Memory, value: Item[Any], count: Word) -> List[Word]:

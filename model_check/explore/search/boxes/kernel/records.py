@@ -58,22 +58,41 @@ class Question:
     STEPS, TEST, STATUS, RENAME, KIND, TEST_WITH_MESSAGES = range(6)
 
 
-class BoxRow:
-    """The columns of a *row*, the form of a `Box` between heaps. Values are places in a catalog."""
+class BoxRow(Record):
+    """A *row*, the form of a `Box` between heaps. Values are places in a catalog."""
 
+    words: Words = inline()
+    source: Word
+    parent: Word
+    order: Word
+    depth: Word
+    is_covered: bool
+    shared: Word
+    label: Word
+    catalog_id: Word
+    message_set: Word
+    sets: Words = inline()
+
+    # Python keeps rows in tables of NumPy. These are the columns.
     SOURCE, PARENT, ORDER, DEPTH, IS_COVERED = range(5)
     SHARED, LABEL, CATALOG_ID, MESSAGE_SET, SETS = range(5, 10)
 
 
-class Link:
-    """The columns of a link, for a certificate: where an exit of box PARENT of task SOURCE ends.
+class Link(Record):
+    """For a certificate: where an exit of box `parent` of task `source` ends.
 
-    Renamed by ORDER and then by COVER_ORDER, it is covered by box COVER of the current task.
-    Two values of ORDER are special. RETIRED: the parent itself is covered in this way.
-    REPEATED: box COVER has sent an equal row to another task.
+    Renamed by `order` and then by `cover_order`, it is covered by box `cover` of the current task.
+    Two values of `order` are special. RETIRED: the parent itself is covered in this way.
+    REPEATED: box `cover` has sent an equal row to another task.
     """
 
-    SOURCE, PARENT, ORDER, COVER, COVER_ORDER, SIZE = range(6)
+    source: Word
+    parent: Word
+    order: Word
+    cover: Word
+    cover_order: Word
+
+    SOURCE, PARENT, ORDER, COVER, COVER_ORDER = range(5)
     RETIRED, REPEATED = -1, -2
 
 
@@ -385,6 +404,7 @@ class Memory(Store):
     counted: Bits = inline(_SHORT)
     given: Bits = inline(_SHORT)
     """Those of the counted messages that `row` has now."""
+    given_row: BoxRow = inline(MAX_NODES)
     offer: Box = inline(_SHORT)
     turned: Box = inline(_SHORT)
     part: Box = inline(_SHORT)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.native.records import NULL, copy_items
-from ionian.model_check.explore.search.storing.heap import Words, clear
+from ionian.model_check.explore.search.storing.heap import clear
 
 from .catalog import message_set_of, read_row, write_row
 from .closure import saturate
@@ -36,7 +36,7 @@ def begin(H: Memory, number: Word, earlier: Word, wanted: Word) -> None:
 
 def work(H: Memory, rows: Array[Int32], limit: Word) -> bool:
     """Continue the task for a limited number of boxes. Returns whether it has finished."""
-    given, earlier = rows.size // (BoxRow.SETS + H.nodes), H.task.earlier
+    given, earlier = rows.size // (BoxRow.SIZE + H.nodes), H.task.earlier
     enough = H.questions + _MAX_QUESTIONS
     for _ in range(limit):
         if H.questions > enough:
@@ -92,9 +92,9 @@ def offer(H: Memory) -> None:
 
 def link(H: Memory, source: Word, parent: Word, order: Word) -> None:
     """Record a `Link` to `H.cover`."""
-    new = Words(H, H.task.links.extend(Link.SIZE, 1))
-    new[Link.SOURCE], new[Link.PARENT], new[Link.ORDER] = source, parent, order
-    new[Link.COVER], new[Link.COVER_ORDER] = H.cover, H.cover_order
+    new = Link(H, H.task.links.extend(Link.SIZE, 1))
+    new.source, new.parent, new.order = source, parent, order
+    new.cover, new.cover_order = H.cover, H.cover_order
 
 
 def note(H: Memory, number: Word, flags: Word) -> None:
