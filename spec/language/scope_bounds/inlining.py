@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import operator
 from collections.abc import Callable, Mapping
 from dataclasses import fields, replace
@@ -24,15 +25,20 @@ def with_parts(node: N, change: Callable[[Any], Any]) -> N:
         items = tuple(change(item) if isinstance(item, _PARTS) else item for item in whole)
         return node if all(map(operator.is_, items, whole)) else cast(N, items)
     changed: dict[str, Any] = {}
-    for field in sorted(fields(whole), key=lambda field: field.name != "binders"):
-        new = old = getattr(node, field.name)
+    for name in _names_of_parts(type(whole)):
+        new = old = getattr(node, name)
         if isinstance(old, tuple):
             new = with_parts(old, change)
         elif isinstance(old, _PARTS):
             new = change(old)
         if new is not old:
-            changed[field.name] = new
+            changed[name] = new
     return replace(whole, **changed) if changed else node
+
+
+@functools.cache
+def _names_of_parts(kind: Any) -> list[str]:
+    return sorted((field.name for field in fields(kind)), key=lambda name: name != "binders")
 
 
 class Inliner:

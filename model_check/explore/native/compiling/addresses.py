@@ -32,6 +32,8 @@ class Addresses(Instructions):
 
     def expect(self, kind: Any, value: Value) -> Value:
         """A value as the kind that a place, a parameter or a result declares."""
+        if kind is value.kind:
+            return value
         is_unknown = T in (kind, value.kind) or (value.code == "0" and value.kind is None)
         fits = is_kind(value.kind, kind.GENERIC) if is_kind(kind, Record) else not value.kind
         if fits and is_kind(kind, Items) and kind.IS_PACKED != value.kind.IS_PACKED:
@@ -53,12 +55,12 @@ class Addresses(Instructions):
         """The word of the heap at an address, or the record that begins there."""
         if is_inline:
             return Value(address.code, INLINE, kind=kind)
-        return self.address(Value(self.heap), address)._replace(kind=kind)
+        return Value(self.address(Value(self.heap), address).code, kind=kind)
 
     def read(self, place: Value) -> Value:
         """What a place holds."""
         if place.type == INLINE:
-            return place._replace(type="int64")
+            return Value(place.code, kind=place.kind)
         return place if place.size else self.load(place)
 
     def write(self, place: Value, value: Value) -> None:

@@ -51,7 +51,7 @@ class Expressions(Addresses):
 
     def __init__(self, module: Definitions, function: Callable[..., Any]) -> None:
         super().__init__(function)
-        self.module, self.globals = module, vars(builtins) | function.__globals__
+        self.module, self.globals = module, function.__globals__
         self._variables = frozenset(function.__code__.co_varnames)
         self.locals: dict[str, Value] = {}
         """Arrays, and the addresses of numbers."""
@@ -60,8 +60,10 @@ class Expressions(Addresses):
 
     def known(self, e: ast.expr) -> Any:
         """The value of an expression that has only constants of the module."""
-        if isinstance(e, ast.Name) and e.id in self.globals and e.id not in self._variables:
-            return self.globals[e.id]
+        if isinstance(e, ast.Name) and e.id not in self._variables:
+            for names in (self.globals, vars(builtins)):
+                if e.id in names:
+                    return names[e.id]
         if isinstance(e, ast.Attribute):
             return getattr(self.known(e.value), e.attr)
         if not self._has_variables(e):
@@ -75,13 +77,17 @@ class Expressions(Addresses):
     def value(self, e: ast.expr) -> Value:
         """A number, a record or an array."""
         match e:
-            case ast.Constant(value=constant):
-                return self._constant(constant)
-            case ast.Name(id=name):
-                local = self.locals.get(name)
+            case ast.Name():
+                local = self.locals.get(e.id)
                 return self._constant(self.known(e)) if local is None else self.read(local)
-            case ast.BinOp(left=left, op=operator, right=right):
-                return self.operate(operator, self.value(left), self.value(right))
+            case ast.Constant():
+                return self._constant(e.value)
+            case ast.Attribute():
+                if isinstance(e.value, ast.Name) and e.value.id not in self.locals:
+                    return self._constant(self.known(e))
+                return self._attribute(self.value(e.value), e.attr)
+            case ast.BinOp():
+                return self.operate(e.op, self.value(e.left), self.value(e.right))
             case ast.Subscript():
                 return self.read(self.element(e))
             case ast.Compare() | ast.UnaryOp(op=ast.Not()):
@@ -94,10 +100,6 @@ class Expressions(Addresses):
                 return self._junction(e)
             case ast.IfExp():
                 return self._conditional(e)
-            case ast.Attribute(value=ast.Name(id=name)) if name not in self.locals:
-                return self._constant(self.known(e))
-            case ast.Attribute(value=holder, attr=name):
-                return self._attribute(self.value(holder), name)
             case ast.Call() if len(results := self.values(e)) == 1:
                 return results[0]
         self.refuse(f"`{ast.unparse(e)}` is not a number or an array")
@@ -298,7 +300,7 @@ class Expressions(Addresses):
             if isinstance(given[i].kind, type):
                 heap = self.heap or self.refuse("this function has no heap")
         kinds = annotations.kinds(function, "return", **variables)
-        kinds += [None] * len(types)  # a generated function has no annotations
+        kinds += (None,) * len(types)  # a generated function has no annotations
         call = f"call {result_type(len(types))} {name}({operands_of(passed(given), heap)})"
         if not types:
             self.lines.append(call)

@@ -23,62 +23,72 @@ from ionian.model_check.explore.native.compiling import (
     signatures,
 )
 
+_CONSTANTS = (int, np.integer, np.ndarray)
+
 
 def identity(function: Callable[..., object]) -> str:
     """A digest of a function, of all that it names, and of the translator."""
-    parts = [*_translator(), *_described(function, (), {}, signatures.Annotations())]
-    return hashlib.sha256("\n".join(parts).encode()).hexdigest()
+    description = _Description()
+    description.add(function)
+    return hashlib.sha256("\n".join([*_translator(), *description.parts]).encode()).hexdigest()
 
 
-def _described(
-    value: object, names: tuple[str, ...], seen: dict[int, int], declared: signatures.Annotations
-) -> Iterator[str]:
-    """A value of the module, for a function that uses these names of globals and attributes."""
-    if isinstance(value, np.ndarray):
-        yield f"{value.dtype} {value.shape} {hashlib.sha256(value.tobytes()).hexdigest()}"
-    elif id(value) in seen:
-        yield f"number {seen[id(value)]}"
-    elif isinstance(value, type) and issubclass(value, records.Record):
-        seen[id(value)] = len(seen)
-        yield from _layout(value, seen, declared)
-    elif isinstance(value, FunctionType):
-        seen[id(value)] = len(seen)
-        yield _text_of(value)
-        for name in value.__annotations__:
-            for kind in declared.kinds(value, name):
-                yield from _described(kind, (), seen, declared)
-        used = value.__code__.co_names
-        for name in filter(value.__globals__.__contains__, used):
-            yield name
-            yield from _described(value.__globals__[name], used, seen, declared)
-    elif isinstance(value, ModuleType) or callable(value):
-        # Not its `repr`: that may contain an address, which differs in each process.
-        yield getattr(value, "__name__", type(value).__name__)
-        for name in () if value is np else names:
-            if hasattr(value, name):
-                others = tuple(other for other in names if other != name)
-                yield name
-                yield from _described(getattr(value, name), others, seen, declared)
-    else:
-        yield f"{type(value).__name__} {value!r}"
+class _Description:
+    """The lines that describe some values. A function or a class is described only once."""
 
+    def __init__(self) -> None:
+        self.parts: list[str] = []
+        self._seen: dict[int, int] = {}
+        self._annotations = signatures.Annotations()
 
-def _layout(
-    kind: type[records.Record], seen: dict[int, int], declared: signatures.Annotations
-) -> Iterator[str]:
-    """The bases, constants, methods and fields of a class of records."""
-    for base in kind.__mro__[:-1]:
-        yield base.__name__
-        for name, member in vars(base).items():
+    def add(self, value: object, names: tuple[str, ...] = ()) -> None:
+        """Describe a value, for a function that uses these names of globals and attributes."""
+        if id(value) in self._seen:
+            self.parts.append(f"number {self._seen[id(value)]}")
+        elif isinstance(value, np.ndarray):
+            contents = hashlib.sha256(value.tobytes()).hexdigest()
+            self.parts.append(f"{value.dtype} {value.shape} {contents}")
+        elif isinstance(value, type) and issubclass(value, records.Record):
+            self._add_class(value)
+        elif isinstance(value, FunctionType):
+            self._add_function(value)
+        elif isinstance(value, ModuleType) or callable(value):
+            # Not its `repr`: that may contain an address, which differs in each process.
+            self.parts.append(getattr(value, "__name__", type(value).__name__))
+            for name in () if value is np else names:
+                if hasattr(value, name):
+                    self.parts.append(name)
+                    self.add(getattr(value, name), tuple(n for n in names if n != name))
+        else:
+            self.parts.append(f"{type(value).__name__} {value!r}")
+
+    def _add_function(self, function: FunctionType) -> None:
+        self._seen[id(function)] = len(self._seen)
+        self.parts.append(_text_of(function))
+        for name in function.__annotations__:
+            for kind in self._annotations.kinds(function, name):
+                self.add(kind)
+        used = function.__code__.co_names
+        for name in filter(function.__globals__.__contains__, used):
+            self.parts.append(name)
+            self.add(function.__globals__[name], used)
+
+    def _add_class(self, kind: type[records.Record]) -> None:
+        """The bases, constants, methods and fields of a class of records."""
+        self._seen[id(kind)] = len(self._seen)
+        self.parts.append(kind.__name__)
+        for base in kind.__bases__:
+            self.add(base)
+        for name, member in vars(kind).items():
             value = member.__func__ if isinstance(member, staticmethod) else member
-            is_method = isinstance(value, FunctionType) and base.__module__ != records.__name__
-            if is_method or isinstance(value, int | np.integer | np.ndarray):
-                yield name
-                yield from _described(value, (), seen, declared)
-    yield from _described(kind.ELEMENT, (), seen, declared)
-    for name, field in kind.LAYOUT.items():
-        yield f"{name} {field.offset} {field.is_inline}"
-        yield from _described(field.kind, (), seen, declared)
+            is_method = isinstance(value, FunctionType) and kind.__module__ != records.__name__
+            if is_method or isinstance(value, _CONSTANTS):
+                self.parts.append(name)
+                self.add(value)
+        self.add(kind.ELEMENT)
+        for name, field in kind.LAYOUT.items():
+            self.parts.append(f"{name} {field.offset} {field.is_inline}")
+            self.add(field.kind)
 
 
 def _translator() -> Iterator[str]:

@@ -33,17 +33,16 @@ class Annotations:
 
     def declared(self, function: _Function, name: str, **variables: object) -> object:
         """The annotation of a parameter or of `return`, or None. Type variables may be given."""
-        written = annotations_of(function).get(name)
+        written = function.__annotations__.get(name) or annotations_of(function).get(name)
         key = function.__code__.co_filename, written, *variables.values()
         if isinstance(written, str) and key not in self._values:
             self._values[key] = eval(written, function.__globals__, variables)
         return self._values.get(key, written)
 
-    def kinds(self, function: _Function, name: str, **variables: object) -> list[Any]:
+    def kinds(self, function: _Function, name: str, **variables: object) -> tuple[Any, ...]:
         """The `kind_of` a parameter, or of each result."""
         declared = self.declared(function, name, **variables)
-        is_tuple = typing.get_origin(declared) is tuple
-        return [kind_of(part) for part in (typing.get_args(declared) if is_tuple else [declared])]
+        return _kinds_in(declared)
 
     def check_arguments(self, function: _Function, given: Signature) -> None:
         """Raise TypeError unless the function declares that it takes such arguments."""
@@ -73,6 +72,12 @@ def annotations_of(function: _Function) -> dict[str, object]:
     """The annotations as they are written. The `self` of a method has that of its class."""
     owner = function.__qualname__.rpartition(".")[0]
     return {"self": owner} | function.__annotations__ if owner else function.__annotations__
+
+
+@functools.lru_cache(maxsize=256)
+def _kinds_in(annotation: object) -> tuple[Any, ...]:
+    is_tuple = typing.get_origin(annotation) is tuple
+    return tuple(map(kind_of, typing.get_args(annotation) if is_tuple else [annotation]))
 
 
 @functools.lru_cache(maxsize=256)

@@ -44,8 +44,9 @@ def evaluated(spec: ir.ProtocolIR, options: Options) -> list[ir.Property]:
 
 def obstacles(spec: ir.ProtocolIR, options: Options) -> Iterator[Obstacle]:
     """All that keeps a variable from being a set of messages."""
+    sets = {v.name for v in spec.variables if isinstance(v.type, SetType)}
     for action in spec.actions:
-        yield from _in_action(action, options)
+        yield from _in_action(action, sets, options)
     # A set that no step receives is a record of the past. It stays a part of the state.
     watchable = frozenset[str]() if options.as_written else received_sets(spec)
     claims = evaluated(spec, options)
@@ -61,7 +62,7 @@ def obstacles(spec: ir.ProtocolIR, options: Options) -> Iterator[Obstacle]:
             yield Obstacle(name, mapping.place, f"`{mapping.name}` reads it", instead)
 
 
-def _in_action(action: ir.Action, options: Options) -> Iterator[Obstacle]:
+def _in_action(action: ir.Action, sets: set[str], options: Options) -> Iterator[Obstacle]:
     for item in ir.walk(action):
         if isinstance(item, ir.Store | ir.Remove):
             found = f"`{action.name}` may remove messages from it"
@@ -71,6 +72,7 @@ def _in_action(action: ir.Action, options: Options) -> Iterator[Obstacle]:
         names = (
             other_reads((statement,), options.with_counts) if options.cover else ir.reads(statement)
         )
+        names &= sets  # only a set can hold messages, and a reason takes long to find
         for read in (x for x in _reads_in(statement) if x.variable in names):
             why = reason_in_action(action, statement, read, options.cover)
             yield Obstacle(read.variable, why.place, why.found, why.instead)
