@@ -28,6 +28,7 @@ import functools
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from types import CodeType
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, overload
 
 import numpy as np
@@ -48,6 +49,12 @@ NULL: Any = _Null()
 def inline(words: int = 0) -> Any:
     """Declare that a field holds a record in place, with room for this many words of elements."""
     return words
+
+
+@functools.cache
+def expression_of(annotation: str) -> CodeType:
+    """An annotation as code for `eval`. Most are repeated many times."""
+    return compile(annotation, "<annotation>", "eval")
 
 
 def kind_of(annotation: object) -> Any:
@@ -90,8 +97,8 @@ class Field:
     @functools.cached_property
     def kind(self) -> Any:
         """The `kind_of` the field. It is found late, because classes refer to each other."""
-        value = eval(self.annotation, vars(sys.modules[self.module]), {"T": self.owner.ELEMENT})
-        return _stored_kind(value)
+        names = vars(sys.modules[self.module])
+        return _stored_kind(eval(expression_of(self.annotation), names, {"T": self.owner.ELEMENT}))
 
     def __get__(self, record: Record, _: object) -> Any:
         return record._read(record.address + self.offset, self.kind, self.is_inline)

@@ -17,7 +17,7 @@ from typing import Any, NoReturn, Union
 import numpy as np
 
 from ionian.model_check.explore.native.kernel_types import Array
-from ionian.model_check.explore.native.records import kind_of
+from ionian.model_check.explore.native.records import expression_of, kind_of
 
 Signature = tuple[tuple[str, bool], ...]
 """For each parameter or result: the name of its NumPy type, and whether it is an array."""
@@ -34,10 +34,12 @@ class Annotations:
     def declared(self, function: _Function, name: str, **variables: object) -> object:
         """The annotation of a parameter or of `return`, or None. Type variables may be given."""
         written = function.__annotations__.get(name) or annotations_of(function).get(name)
+        if not isinstance(written, str):
+            return written
         key = function.__code__.co_filename, written, *variables.values()
-        if isinstance(written, str) and key not in self._values:
-            self._values[key] = eval(written, function.__globals__, variables)
-        return self._values.get(key, written)
+        if key not in self._values:
+            self._values[key] = eval(expression_of(written), function.__globals__, variables)
+        return self._values[key]
 
     def kinds(self, function: _Function, name: str, **variables: object) -> tuple[Any, ...]:
         """The `kind_of` a parameter, or of each result."""

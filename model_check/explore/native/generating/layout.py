@@ -121,6 +121,8 @@ class Layout:
         part = replace(self.protocol.ir, actions=tuple(actions))
         self.coded = sizes_with_room(part, self.protocol.context) | given
         self.slots, self.fixed_words = {}, 0
+        # By `id`, since hashing a type is as slow as measuring it. An entry keeps its type alive.
+        self._known_parts: dict[int, tuple[Type, list[tuple[int, Type]]]] = {}
         self._place()
 
     def _too_large(self, reason: str) -> ScopeError:
@@ -148,6 +150,11 @@ class Layout:
 
         The first one occupies the highest bits.
         """
+        if id(type_) not in self._known_parts:
+            self._known_parts[id(type_)] = type_, self._parts(type_)
+        return self._known_parts[id(type_)][1]
+
+    def _parts(self, type_: RecordType | MapType) -> list[tuple[int, Type]]:
         if isinstance(type_, RecordType):
             types = [t for _, t in type_.fields]
         else:

@@ -125,6 +125,18 @@ def test_ranks_are_dense_and_ascending(chance):
         assert len({layout.decode(of, code) for code in codes}) == count
 
 
+@settings(MANY, max_examples=15)
+@given(CHANCES)
+def test_known_parts_change_no_row(chance):
+    class Plain(Layout):
+        parts = Layout._parts
+
+    layout = _some_layout(chance)
+    plain, state = Plain(layout.protocol), random_state(layout.protocol, chance)
+    assert plain.slots == layout.slots
+    assert plain.pack(state) == layout.pack(state)
+
+
 def test_every_form_is_met():
     """Masks, bits over several words, tails: the shipped protocols use them all."""
     forms = {
