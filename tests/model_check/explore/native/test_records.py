@@ -14,6 +14,7 @@ from ionian.model_check.explore.native import kernel_types, records
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import lower
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
 from tests.model_check.explore.native.test_compiler import either  # noqa: F401
 
 DECLARATIONS = """
@@ -310,3 +311,9 @@ def test_the_cache_key_has_each_layout_and_no_address(load, monkeypatch):
     keys = [identity(load(_source([], DECLARATIONS.replace(*change)))) for change in changes]
     assert len(set(keys)) == len(changes)
     assert identity(load(_source([]))) == keys[0]
+
+
+@pytest.mark.parametrize("kind", [BoxRow, Link])
+def test_the_columns_of_a_table_are_the_fields_of_its_record(kind):
+    fields = {name: field.offset for name, field in kind.LAYOUT.items() if name != "words"}
+    assert {name: getattr(kind, name.upper()) for name in fields} == fields
