@@ -19,7 +19,7 @@ from collections.abc import Callable
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from random import Random
-from types import FunctionType
+from types import FunctionType, ModuleType
 from typing import Any, Generic, Protocol
 
 from ionian.impl.runtime.machine.code_reader import Reach, is_code, is_library
@@ -33,6 +33,10 @@ _PURE = {
 }
 _INDIRECT = {"__dict__", "__getattribute__", "__getstate__", "vars", "getattr"}
 """With one of these words, code may use attributes that it does not name."""
+_BY_NAME = {"getattr", "vars"}
+"""These functions also read the variables of classes and modules."""
+_UNLIMITED = {"globals", "eval", "exec", "__import__"}
+"""With one of these functions, code may use anything."""
 _EMPTY_BASES = (object, ABC, Generic, Protocol)
 """Any other base class from a library may hold data, or read attributes."""
 _HOOKS = ("__reduce_ex__", "__reduce__", "__getstate__", "__getnewargs__", "__getnewargs_ex__")
@@ -58,12 +62,17 @@ class AttributeHash(StateHash):
         reach = self._reach()
         if impure := {name for name in reach.libraries if name.lstrip("_") not in _PURE}:
             raise ValueError(f"it uses {min(impure)}")
+        if unlimited := reach.builtins & _UNLIMITED:
+            raise ValueError(f"it uses {min(unlimited)}")
         if not reach.is_complete or reach.data.keys() != {*data, *more}:
             raise ValueError("its code is too hard to follow")
         return lambda: rest() + of_data() + of_more()
 
     def _reach(self) -> Reach:
-        return Reach(self._code, ["snapshot"], self._pace)
+        reach = Reach(self._code, ["snapshot"], self._pace)
+        while reach.builtins & _BY_NAME and (names := _variables_of(reach.owners) - reach.words):
+            reach = Reach(self._code, reach.words | names, self._pace)
+        return reach
 
     def _of_kind(self, kind: type, values: list[Any], room: int) -> Forms:
         if kind in SCALARS:
@@ -112,6 +121,13 @@ def _part_of(machine: object, words: set[str]) -> object:
     if any(map(is_library, bases)) or words & _INDIRECT:
         return attributes
     return {name: value for name, value in attributes.items() if name in words}
+
+
+def _variables_of(owners: list[type | ModuleType]) -> set[str]:
+    """The names of the data in some classes and modules, without Python's own."""
+    members = [member for owner in owners for member in vars(owner).items()]
+    names = {name for name, value in members if not (is_code(value) or hasattr(value, "__get__"))}
+    return {name for name in names if not name.endswith("_") and name != "_abc_impl"}
 
 
 def _is_compiled(kind: type) -> bool:

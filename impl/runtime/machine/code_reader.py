@@ -51,14 +51,17 @@ class Reach:
         """The modules that were not entered: the standard library, and compiled code."""
         self.is_complete = True
         """False if the code is too large, or two values in `data` have one name."""
+        self.owners: list[type | ModuleType] = []
+        """The user's classes and modules that the code names."""
+        self.builtins: set[str] = set()
+        """The built-in names that it uses."""
         self._pace = pace
-        self._owners: list[type | ModuleType] = []
         seen: dict[int, object] = {}
         new = {id(value): value for value in roots}
         while new and len(seen) < _MAX_VALUES:
             seen |= new
             found = [inner for value in new.values() for inner in self._enter(value)]
-            for owner in self._owners:
+            for owner in self.owners:
                 found += self._look_up(owner.__name__, vars(owner), self.words)
             new = {id(value): value for value in found if id(value) not in seen}
         self.is_complete &= not new
@@ -78,7 +81,7 @@ class Reach:
             elif kind is FunctionType:
                 yield from self._enter_function(value)
             else:
-                self._owners.append(value)
+                self.owners.append(value)
                 yield from () if kind is ModuleType else (*value.__bases__, *_special_in(value))
 
     def _enter_function(self, function: FunctionType) -> _Values:
@@ -99,6 +102,7 @@ class Reach:
             elif operation == "LOAD_GLOBAL":
                 is_own = word in function.__globals__
                 scope = function.__globals__ if is_own else vars(builtins)
+                self.builtins.update(() if is_own else [word])
                 yield from self._look_up(owner, scope, [word])
 
     def _look_up(self, owner: str, scope: Mapping[str, object], names: Iterable[str]) -> _Values:

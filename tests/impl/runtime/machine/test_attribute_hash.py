@@ -5,12 +5,13 @@ import json
 import pickle
 import random
 import sqlite3
+from abc import ABC
 from collections import Counter, OrderedDict, UserDict, defaultdict, deque, namedtuple
 from dataclasses import asdict, dataclass
 from datetime import date
 from functools import partial
 from pathlib import Path
-from types import SimpleNamespace
+from types import ModuleType, SimpleNamespace
 
 import msgspec
 import pytest
@@ -116,6 +117,24 @@ def test_a_state_outside_the_object_counts():
     before = [hashed(kind({1})) for kind in (Global, OfClass)]
     SHARED.append(1)
     assert {hashed(kind({1})) for kind in (Global, OfClass)}.isdisjoint(before)
+
+
+@pytest.mark.parametrize("owner", [type("Limits", (ABC,), {}), ModuleType("limits")])
+@pytest.mark.parametrize("is_by_vars", [False, True])
+def test_a_variable_with_a_computed_name_counts(owner, is_by_vars):
+    class ByGetattr(Listed):
+        def snapshot(self):
+            return getattr(owner, self.state + "_rows")
+
+    class ByVars(Listed):
+        def snapshot(self):
+            return vars(owner)[self.state + "_rows"]
+
+    kind, hashes = ByVars if is_by_vars else ByGetattr, []
+    for limit in (1, 1, 2):
+        owner.max_rows = limit
+        hashes.append(hashed(kind("max")))
+    assert hashes[0] == hashes[1] != hashes[2]
 
 
 class Dict(dict):
@@ -235,6 +254,16 @@ class Delegating(Pickled):
         return self.state.dump()
 
 
+class AnyGlobal(Pickled):
+    def snapshot(self):
+        return globals()[self.state]
+
+
+class Evaluating(Pickled):
+    def snapshot(self):
+        return eval(self.state)
+
+
 def doubled(depth):
     return 2 * [doubled(depth - 1)] if depth else []
 
@@ -249,6 +278,8 @@ def doubled(depth):
         (Pickled(sqlite3.Connection.__new__(sqlite3.Connection)), "Connection"),
         (Listed(Lines()), "uses _?io"),
         (Seeded(), "uses random"),
+        (AnyGlobal("SHARED"), "uses globals"),
+        (Evaluating("SHARED"), "uses eval"),
         (Listed([Closing()]), "Closing has its own way"),
         (Listed(Expiring()), "Expiring has its own way"),
         (Listed([closure(1), closure(2)]), "too hard to follow"),
