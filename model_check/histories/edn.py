@@ -12,10 +12,10 @@ from typing import Final, TypeAlias
 
 Edn: TypeAlias = "bool | int | str | Keyword | Other | list[Edn] | dict[str, Edn] | None"
 
-_SPACE = re.compile(r"(?:[\s,\ufeff]+|;[^\n]*)*+")
+_SPACE = re.compile(r"(?>(?:[\s,\ufeff]+|;[^\n]*)*)")
 _TOKEN = re.compile(
     _SPACE.pattern
-    + r"""(?:(?P<string>\#?"(?:[^"\\]+|\\.)*+")"""
+    + r"""(?:(?P<string>\#?"(?>(?:[^"\\]+|\\.)*)")"""
     + r"""|(?P<open>\#?\{|[\[(])|(?P<close>[}\])])|(?P<discard>\#_)"""
     + r"""|(?P<word>(?:\\.|[^\s,;"{}\[\]()])[^\s,;"{}\[\]()]*))""",
     re.DOTALL,

@@ -34,7 +34,7 @@ _LOGGED_REMAINS = re.compile(
 )
 _BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s(?=\d+\s+:))\d+(?:\s+:[\w-]*){{0,2}}$")
 _MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
-_COLLECTION = re.compile(r"[\[(](?:\s|;.*)*+[{#\])]")
+_COLLECTION = re.compile(r"[\[(](?>(?:\s|;.*)*)[{#\])]")
 _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")
 _REQUIRED = frozenset(("process", "type", "f"))
 _KEYS = _REQUIRED | {"key", "value"}

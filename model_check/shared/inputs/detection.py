@@ -76,7 +76,7 @@ def detect(file: InputFile, among: Collection[Format] = tuple(Format)) -> Format
     head = file.head(_HEAD)  # a document may be one very long line
     if re.match(r'\s*\{\s*"(#meta|vars|states)"', head):
         return Format.ITF
-    if re.match(r"(\s|;.*\n)*+[\[(]?(\s|;.*\n)*+(#[\w./]+\s*)?\{\s*:", head):
+    if re.match(r"(?>(\s|;.*\n)*)[\[(]?(?>(\s|;.*\n)*)(#[\w./]+\s*)?\{\s*:", head):
         return Format.EDN
     signs = {
         form: re.compile(sign, re.IGNORECASE) for form, sign in _SIGNS.items() if form in among

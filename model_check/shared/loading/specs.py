@@ -154,7 +154,7 @@ def _load(path: Path) -> Any:
                 for frame in reversed(traceback.extract_tb(error.__traceback__))
                 if frame.filename == str(path.resolve())
             ),
-            0,
+            1,
         )
         raise SpecError(
             f"this file cannot be imported: {type(error).__name__}: {error}{_taken_name(error)}",

@@ -18,7 +18,7 @@ from ionian.model_check.traces.etcd.lines import (
 
 _NUMBER = "0|[1-9][0-9]{0,17}"
 _NODE = "[1-9][0-9]{0,19}"
-_NODES = rf'\[(?:"{_NODE}"(?:,"{_NODE}")*+)?\]'
+_NODES = rf'\[(?:"{_NODE}"(?:,"{_NODE}")*)?\]'
 _PREFIX = r"[\t !#-z]*+\{"
 _VALUE = r'(?:"[ !#-\[\]-~]*+"|(?:0|[1-9][0-9]{0,19})(?:\.[0-9]++)?),'
 """The value of a logger's field: a plain string or a number."""

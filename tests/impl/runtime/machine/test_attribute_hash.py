@@ -5,7 +5,7 @@ import json
 import pickle
 import random
 import sqlite3
-from abc import ABC
+from abc import ABC, abstractmethod
 from collections import Counter, OrderedDict, UserDict, defaultdict, deque, namedtuple
 from dataclasses import asdict, dataclass
 from datetime import date
@@ -119,7 +119,12 @@ def test_a_state_outside_the_object_counts():
     assert {hashed(kind({1})) for kind in (Global, OfClass)}.isdisjoint(before)
 
 
-@pytest.mark.parametrize("owner", [type("Limits", (ABC,), {}), ModuleType("limits")])
+class Limits(ABC):
+    @abstractmethod
+    def describe(self): ...
+
+
+@pytest.mark.parametrize("owner", [Limits, ModuleType("limits")])
 @pytest.mark.parametrize("is_by_vars", [False, True])
 def test_a_variable_with_a_computed_name_counts(owner, is_by_vars):
     class ByGetattr(Listed):
