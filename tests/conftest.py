@@ -14,6 +14,7 @@ import pytest
 from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
+from ionian.model_check.shared.loading import spec_modules
 from tests.spec_files import load
 from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
 
@@ -77,6 +78,18 @@ def _survivors_frozen():
     """Nor need it visit what earlier tests have cached, which would take seconds each time."""
     gc.collect()
     gc.freeze()
+
+
+@pytest.fixture(scope="module", autouse=True)
+def _temporary_modules_forgotten(tmp_path_factory):
+    """Each spec that is loaded searches the path for all that earlier ones have imported."""
+    yield
+    folder, imported = str(tmp_path_factory.getbasetemp()), spec_modules._imported
+    for name, module in list(imported.items()):
+        if str(vars(module).get("__file__")).startswith(folder):
+            del imported[name]
+            if sys.modules.get(name) is module:
+                del sys.modules[name]
 
 
 @pytest.fixture

@@ -279,6 +279,7 @@ def test_each_counterexample_shows_where_its_rule_was_needed(protocol: type[Prot
         assert rule_notes(protocol(experiment.scope), result.trace) == {}
 
 
+@pytest.mark.slow
 # Breadth-first, the writes of durable-raft take too long. Its own tests write its captions.
 @pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
 def test_every_caption_of_the_shipped_specs_can_be_written(name: str) -> None:

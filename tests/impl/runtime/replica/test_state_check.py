@@ -374,6 +374,7 @@ def slow(monkeypatch):
     return Slow, periods
 
 
+@pytest.mark.slow
 @in_virtual_time
 async def test_slow_states_are_compared_in_turns_and_less_often(virtual, slow):
     machine, periods = slow

@@ -25,6 +25,7 @@ def logged(virtual):
     return "\n".join(virtual.world.story)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("canaries", [(3,), (1, 3)])
 @pytest.mark.parametrize("ending", ["rolled back", "replaced first", "replaced last"])
 @in_virtual_time

@@ -61,6 +61,7 @@ def test_right_objects_pass():
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("make", "finding"),
     [

@@ -27,6 +27,7 @@ print(outcome.history, outcome.story)
 """
 
 
+@pytest.mark.slow
 def test_a_seed_repeats_its_run_exactly(tmp_path):
     first, second = (run(Plan(1, traces=tmp_path / name)) for name in "ab")
     assert first == second != run(Plan(2))

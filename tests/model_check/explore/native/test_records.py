@@ -170,6 +170,7 @@ def load(tmp_path, monkeypatch):
         sys.modules.pop(name, None)
 
 
+@pytest.mark.slow
 @pytest.mark.usefixtures("either")
 @pytest.mark.parametrize("seed", range(3))
 def test_generated_programs_agree_with_cpython(seed, load):

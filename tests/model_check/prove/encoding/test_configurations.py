@@ -86,6 +86,7 @@ def refuted(spec):
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "false"),
     [

@@ -408,6 +408,7 @@ def test_the_advice(load_spec, name):
     assert str(caught.value).count("error: ") == advice.count("error: ")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", WORKING)
 def test_the_circuits_take_the_same_steps(load_spec, name):
     protocol = load_spec(WORKING[name].text()).P()

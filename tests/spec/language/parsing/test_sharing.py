@@ -129,6 +129,7 @@ def warnings_within_step(module):
     return [found for found in reading_of(module.P).warnings if "separate" not in found.found]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", REFUSED, ids=[case[0] for case in REFUSED])
 def test_a_shared_change_is_refused_with_advice_that_works(case, load_spec, monkeypatch):
     wrong, right = wrong_and_right(spec_with(*case))
@@ -144,6 +145,7 @@ def test_a_shared_change_is_refused_with_advice_that_works(case, load_spec, monk
         assert not agrees_with_python(load_spec(DECLARATIONS + wrong), wrong)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("case", ACCEPTED, ids=[case[0] for case in ACCEPTED])
 def test_what_means_the_same_is_accepted(case, load_spec):
     classes = spec_with(*case)

@@ -70,6 +70,7 @@ def test_a_verdict_names_a_skipped_update_that_may_be_undefined(update, is_named
     assert any(caveat.startswith("not evaluated") for caveat in caveats) == is_named
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("update", WITHOUT_HISTORY + WITH_HISTORY)
 @pytest.mark.parametrize("engine", ["interpreter", "native"])
 def test_a_false_assertion_is_an_error(update, engine, load_spec, monkeypatch):

@@ -170,6 +170,7 @@ def test_which_guards_keep_the_premise(guard, monotone, load_spec):
     assert not message_sets(protocol, Options(eager=True))
 
 
+@pytest.mark.slow
 def test_thousands_of_states_with_one_core(load_spec):
     """No set of letters includes another, so covering keeps every state."""
     protocol = load_spec(letters("Letter(self.now, n, True) in self.letters")).Letters(

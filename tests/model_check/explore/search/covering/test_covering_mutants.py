@@ -64,6 +64,7 @@ def test_without_a_bug(protocol):
     assert not objection(protocol, of_states(protocol))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", IN_THE_PROGRAM)
 def test_in_the_program(name, protocol, monkeypatch):
     inject(monkeypatch, *IN_THE_PROGRAM[name])
