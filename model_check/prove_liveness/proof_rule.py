@@ -208,7 +208,7 @@ class _StageClaims:
         # If there is only one kind of helpful step, it is helpful until the stage is reached.
         for helpful in helps:
             if stage.unless is None and (helps[1:] or helpful.named.each):
-                yield from self._patience(helpful)
+                yield from self._keeps_helping(helpful)
 
     def _arguments(self, helpful: Help, each: Sequence[str] = ()) -> dict[str, ir.Binder]:
         """The parameters in `each`, under these names or new ones; then the others of `when`."""
@@ -280,7 +280,7 @@ class _StageClaims:
         risen, fix = any_of(*cases), "put a part that this step lowers earlier in `rank`"
         yield from self.still.assuming(risen).no_change(risen, f"raises the rank of {name}", fix)
 
-    def _patience(self, helpful: Help) -> Claims:
+    def _keeps_helping(self, helpful: Help) -> Claims:
         each = self._each(helpful)
         before, after = (self._helpful(helpful, after=after) for after in (False, True))
         lost = self.stalled.for_any(each).assuming(before, no(after))

@@ -78,11 +78,11 @@ def _check_certificate(
     from ionian.model_check.explore.certify.compiled_steps import CompiledSteps  # noqa: PLC0415  # so does this
 
     outcome, options = closed.outcome, entry.options
-    began, most_memory = time.perf_counter(), memory.limit_of(options.max_memory)
+    began, limit = time.perf_counter(), memory.limit_of(options.max_memory)
 
     def poll() -> None:
         outcome.memory = max(outcome.memory, memory.held())
-        memory.end_above(most_memory, memory.held())
+        memory.end_above(limit, memory.held())
         end_after(options.max_time, outcome.seconds)
 
     try:

@@ -175,8 +175,8 @@ def collected(
 
 def grown(into: object, how: str, source: object) -> PerNodeContainer | None:
     """`+=`, `|=`, `extend` or `update` of a plain container with a per-node one. Else None."""
-    ways = {List: ("Add", "Extend"), Set: ("BitOr", "Update"), Dict: ("BitOr", "Update")}
-    if not isinstance(into, List | Set | Dict) or how not in ways.get(type(into), ()):
+    additions = {List: ("Add", "Extend"), Set: ("BitOr", "Update"), Dict: ("BitOr", "Update")}
+    if not isinstance(into, List | Set | Dict) or how not in additions.get(type(into), ()):
         return None
     more: Any = resolve(source)
     if not is_per_node(more) or (how == "BitOr" and type_of(more) is not type_of(into)):

@@ -119,13 +119,13 @@ def of_either(is_a: bool, a: Knowledge, b: Knowledge) -> Knowledge:
     return found
 
 
-def _kinds_of_tallies(way: Knowledge) -> list[tuple[str, bool, bool]]:
-    return [(tally.role, tally.among is None, tally.has_reached) for tally in way.tallies]
+def _kinds_of_tallies(learnt: Knowledge) -> list[tuple[str, bool, bool]]:
+    return [(tally.role, tally.among is None, tally.has_reached) for tally in learnt.tallies]
 
 
-def _by_block(way: Knowledge) -> dict[tuple[str, int], bool]:
+def _by_block(learnt: Knowledge) -> dict[tuple[str, int], bool]:
     found: dict[tuple[str, int], bool] = {}
-    for block, when in way.marks:
+    for block, when in learnt.marks:
         found[block] = any_of(found.get(block, False), when)
     return found
 

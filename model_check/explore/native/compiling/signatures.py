@@ -43,8 +43,7 @@ class Annotations:
 
     def kinds(self, function: _Function, name: str, **variables: object) -> tuple[Any, ...]:
         """The `kind_of` a parameter, or of each result."""
-        declared = self.declared(function, name, **variables)
-        return _kinds_in(declared)
+        return _kinds_in(self.declared(function, name, **variables))
 
     def check_arguments(self, function: _Function, given: Signature) -> None:
         """Raise TypeError unless the function declares that it takes such arguments."""

@@ -135,7 +135,7 @@ class _Ranges:
                 return Range(0, self.layout.greatest(e.of.type))
             case ir.Size():
                 self.visit(e.of, names)
-                return Range(0, self._most_members(e.of.type))
+                return Range(0, self._max_members(e.of.type))
             case ir.Arithmetic():
                 left = self.range_of(e.left, names)
                 return left.combined(e.operator, self.range_of(e.right, names))
@@ -151,7 +151,7 @@ class _Ranges:
                 return self.range_of(e.body, names).combined("*", Range(0, terms))
         raise _refusal(e, "the native engine does not know the range of this number")
 
-    def _most_members(self, type_: Type) -> int:
+    def _max_members(self, type_: Type) -> int:
         if isinstance(type_, SeqType | WindowType):
             return self.layout.capacity(type_)
         assert isinstance(type_, SetType)
