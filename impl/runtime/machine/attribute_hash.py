@@ -13,13 +13,14 @@ program whose snapshot does not call them may not expect their effects.
 
 from __future__ import annotations
 
+import re
 from abc import ABC
 from collections import OrderedDict
 from collections.abc import Callable
 from dataclasses import fields, is_dataclass
 from enum import Enum
 from random import Random
-from types import FunctionType, ModuleType
+from types import FunctionType
 from typing import Any, Generic, Protocol
 
 from ionian.impl.runtime.machine.code_reader import Reach, is_code, is_library
@@ -33,10 +34,9 @@ _PURE = {
 }
 _INDIRECT = {"__dict__", "__getattribute__", "__getstate__", "vars", "getattr"}
 """With one of these words, code may use attributes that it does not name."""
-_BY_NAME = {"getattr", "vars"}
-"""These functions also read the variables of classes and modules."""
 _UNLIMITED = {"globals", "eval", "exec", "__import__"}
 """With one of these functions, code may use anything."""
+_PLACEHOLDER = re.compile(r"%s|\{\w*\}")
 _EMPTY_BASES = (object, ABC, Generic, Protocol)
 """Any other base class from a library may hold data, or read attributes."""
 _HOOKS = ("__reduce_ex__", "__reduce__", "__getstate__", "__getnewargs__", "__getnewargs_ex__")
@@ -70,7 +70,7 @@ class AttributeHash(StateHash):
 
     def _reach(self) -> Reach:
         reach = Reach(self._code, ["snapshot"], self._pace)
-        while reach.builtins & _BY_NAME and (names := _variables_of(reach.owners) - reach.words):
+        while names := _composed_names(reach) - reach.words:
             reach = Reach(self._code, reach.words | names, self._pace)
         return reach
 
@@ -123,11 +123,13 @@ def _part_of(machine: object, words: set[str]) -> object:
     return {name: value for name, value in attributes.items() if name in words}
 
 
-def _variables_of(owners: list[type | ModuleType]) -> set[str]:
-    """The names of the data in some classes and modules, without Python's own."""
-    members = [member for owner in owners for member in vars(owner).items()]
-    names = {name for name, value in members if not (is_code(value) or hasattr(value, "__get__"))}
-    return {name for name in names if not name.endswith("_") and name != "_abc_impl"}
+def _composed_names(reach: Reach) -> set[str]:
+    """The members of classes and modules that the code may name as `"dump_" + kind` does."""
+    parts = {part for text in reach.strings for part in _PLACEHOLDER.split(text) if part.strip("_")}
+    prefixes = tuple(part for part in parts if part.endswith("_"))
+    suffixes = tuple(part for part in parts if part.startswith("_"))
+    names = {name for owner in reach.owners for name in vars(owner)}
+    return {name for name in names if name.startswith(prefixes) or name.endswith(suffixes)}
 
 
 def _is_compiled(kind: type) -> bool:

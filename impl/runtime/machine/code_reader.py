@@ -55,6 +55,8 @@ class Reach:
         """The user's classes and modules that the code names."""
         self.builtins: set[str] = set()
         """The built-in names that it uses."""
+        self.strings: set[str] = set()
+        """Its string literals."""
         self._pace = pace
         seen: dict[int, object] = {}
         new = {id(value): value for value in roots}
@@ -97,7 +99,9 @@ class Reach:
         for operation, word in _words_in(code, _self_in(code)):
             self.words.add(word)
             self.uses.append(f"{owner}.{word}")
-            if operation == "IMPORT_NAME":
+            if not operation:
+                self.strings.add(word)
+            elif operation == "IMPORT_NAME":
                 yield sys.modules.get(word, sys)  # an unknown module might do anything
             elif operation == "LOAD_GLOBAL":
                 is_own = word in function.__globals__

@@ -2,6 +2,7 @@
 
 import enum
 import json
+import logging
 import pickle
 import random
 import sqlite3
@@ -140,6 +141,31 @@ def test_a_variable_with_a_computed_name_counts(owner, is_by_vars):
         owner.max_rows = limit
         hashes.append(hashed(kind("max")))
     assert hashes[0] == hashes[1] != hashes[2]
+
+
+def test_a_method_with_a_computed_name_counts():
+    class Dispatching(Listed):
+        def snapshot(self):
+            return getattr(self, "dump_{}".format(self.state))()  # noqa: UP032
+
+        def dump_shared(self):
+            return SHARED
+
+    before = hashed(Dispatching("shared"))
+    SHARED.append(1)
+    assert hashed(Dispatching("shared")) != before
+
+
+def test_getattr_makes_no_other_class_variable_count():
+    class Counting(Listed):
+        calls, log = 0, logging.getLogger()
+
+        def snapshot(self):
+            return [getattr(self, name) for name in ("state",)]
+
+    before = hashed(Counting(1))
+    Counting.calls += 1
+    assert hashed(Counting(1)) == before
 
 
 class Dict(dict):
