@@ -10,6 +10,8 @@ import sys
 import numpy as np
 import pytest
 
+from ionian.model_check.explore.certify.checker.kernel.records import StoredBox
+from ionian.model_check.explore.common.certificate import BoxEntry
 from ionian.model_check.explore.native import kernel_types, records
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.identity import identity
@@ -314,7 +316,9 @@ def test_the_cache_key_has_each_layout_and_no_address(load, monkeypatch):
     assert identity(load(_source([]))) == keys[0]
 
 
-@pytest.mark.parametrize("kind", [BoxRow, Link])
-def test_the_columns_of_a_table_are_the_fields_of_its_record(kind):
+@pytest.mark.parametrize(
+    ("kind", "columns"), [(BoxRow, BoxRow), (Link, Link), (StoredBox, BoxEntry)]
+)
+def test_the_columns_of_a_table_are_the_fields_of_its_record(kind, columns):
     fields = {name: field.offset for name, field in kind.LAYOUT.items() if name != "words"}
-    assert {name: getattr(kind, name.upper()) for name in fields} == fields
+    assert {name: getattr(columns, name.upper()) for name in fields} == fields

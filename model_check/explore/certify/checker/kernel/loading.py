@@ -101,12 +101,13 @@ def load_row(H: Memory, words: Items[Word], renaming: Word) -> Row:
 def load_local(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> Local:
     """A local state that belongs to `node` after a renaming."""
     key = pair(position, renaming * H.nodes + node)
-    local, stored = H.load_local.get(key), StoredLocal(H, H.stored_local.address)
+    local = H.load_local.get(key)
     if local or not read_list(H, data, position, StoredLocal.SIZE + H.fixed, H.stored_local):
         return local
+    stored = StoredLocal(H, H.stored_local.address)
     effects = load_effects(H, data, stored.effects, renaming)
     local = local_in(H, load_row(H, stored.row, renaming), node)
-    # A local state has the same effects in every box, also in a renamed one.
+    # A local state has the same effects in every box that this worker loads, renamed or not.
     if local.effects and local.effects != effects:
         H.fail(Failure.EFFECTS)
     local.effects = effects
@@ -135,7 +136,7 @@ def new_box(H: Memory) -> Box:
 
 
 def load_box(H: Memory, data: Array[Word], position: Word, renaming: Word) -> StoredBox:
-    """Append a renamed box of the certificate to `H.boxes`. The result lasts until the next."""
+    """Append a renamed box to `H.boxes`. Returns its entry, which is valid until the next call."""
     stored = StoredBox(H, H.stored_box.address)
     if not read_list(H, data, position, StoredBox.SIZE + H.nodes, H.stored_box):
         return stored

@@ -144,8 +144,8 @@ class Tally(Record):
 class PackedSet(Record):
     """A serialized diagram of states. It refers to its parts by their offsets from its start.
 
-    After the shared row, each level has a count, then the heights, then the rows. Then come the
-    classes of partitions, and a `Branch` for each vertex.
+    These parts follow the shared row, in any order: a count, the heights and the rows for each
+    level, the classes of each partition, and a `Branch` for each vertex.
     """
 
     words: Words = inline()
