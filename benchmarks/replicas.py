@@ -10,7 +10,6 @@ import math
 import multiprocessing
 import pickle
 import sys
-import tarfile
 import time
 from contextlib import ExitStack, suppress
 from dataclasses import dataclass
@@ -21,6 +20,7 @@ from typing import Any, Self
 
 import psutil
 
+from benchmarks.archives import unpack
 from benchmarks.page import ROOT, BenchmarkError
 from impl.runtime.replica.replica import Replica  # only this name leads to a release's code
 from impl.runtime.replica.status import Status
@@ -165,8 +165,7 @@ class Cluster(ExitStack):
     def __enter__(self) -> Self:
         self.root = Path(self.enter_context(TemporaryDirectory(prefix="ionian-benchmark-")))
         if self._of_release:
-            with tarfile.open(_ARCHIVE) as archive:
-                archive.extractall(self.root / RELEASE, filter="data")
+            unpack(_ARCHIVE, self.root / RELEASE)
         self._pipes: dict[int, Connection] = {}
         self._processes: dict[int, multiprocessing.Process] = {}
         for node in self.members:

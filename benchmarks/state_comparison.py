@@ -11,7 +11,6 @@ import json
 import os
 import subprocess
 import sys
-import tarfile
 from collections.abc import Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass, field
@@ -19,6 +18,7 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
+from benchmarks.archives import unpack
 from benchmarks.page import ROOT, BenchmarkError, Row, print_targets, target
 from benchmarks.state_node import VALUE_BYTES
 from ionian.impl.runtime.testing.ports import reserve_address
@@ -33,8 +33,7 @@ class _Cluster:
     def __init__(self, stack: ExitStack, size: int, is_release: bool) -> None:
         root = Path(stack.enter_context(TemporaryDirectory(prefix="ionian-benchmark-")))
         if is_release:
-            with tarfile.open(ROOT / "tests/data/stored" / RELEASE / "impl.tar.xz") as archive:
-                archive.extractall(root, filter="data")
+            unpack(ROOT / "tests/data/stored" / RELEASE / "impl.tar.xz", root)
         environment = os.environ | {"PYTHONPATH": str(root if is_release else ROOT)}
         addresses = [reserve_address(stack) for _ in range(size)]
         program = [sys.executable, "-P", str(ROOT / "benchmarks" / "state_node.py")]
@@ -48,7 +47,8 @@ class _Cluster:
 
     def ask(self, node: int, *call: object) -> Any:
         process = self._processes[node]
-        assert process.stdin and process.stdout, "it has pipes"  # noqa: PT018
+        assert process.stdin
+        assert process.stdout
         process.stdin.write(json.dumps(call).encode() + b"\n")
         process.stdin.flush()
         if not (line := process.stdout.readline()):

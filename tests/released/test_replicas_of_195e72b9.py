@@ -7,13 +7,13 @@ import asyncio
 import os
 import subprocess
 import sys
-import tarfile
 from contextlib import ExitStack
 from itertools import count
 from pathlib import Path
 
 import pytest
 
+from benchmarks.archives import unpack
 from impl.runtime.replica.opening import read_folder
 from impl.runtime.testing import processes
 from impl.runtime.testing.member import Call, Store
@@ -34,8 +34,7 @@ salvage(Store(), *sys.argv[1:])
 @pytest.fixture(scope="module")
 def release(tmp_path_factory):
     folder = tmp_path_factory.mktemp("195e72b9")
-    with tarfile.open(ARCHIVE) as archive:
-        archive.extractall(folder, filter="data")
+    unpack(ARCHIVE, folder)
     return folder
 
 

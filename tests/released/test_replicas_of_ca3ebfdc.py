@@ -7,13 +7,13 @@ import asyncio
 import os
 import shutil
 import sys
-import tarfile
 from asyncio.subprocess import PIPE
 from dataclasses import make_dataclass
 from pathlib import Path
 
 import pytest
 
+from benchmarks.archives import unpack
 from ionian import BlockingReplica, Outdated, salvage
 from ionian.impl.runtime.disk import records
 from tests.impl.runtime.clusters import items, with_cluster
@@ -88,8 +88,7 @@ class Released(dict):
 
     def __init__(self, cluster):
         self.cluster = cluster
-        with tarfile.open(STORED / "impl.tar.xz") as archive:
-            archive.extractall(cluster.folder("release"), filter="data")
+        unpack(STORED / "impl.tar.xz", cluster.folder("release"))
 
     async def start(self, n):
         cluster = self.cluster

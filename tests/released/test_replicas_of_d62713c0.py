@@ -8,7 +8,6 @@ import json
 import os
 import subprocess
 import sys
-import tarfile
 from collections import Counter
 from dataclasses import make_dataclass
 from itertools import pairwise
@@ -16,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from benchmarks.archives import unpack
 from impl.runtime.machine import parts
 from impl.runtime.machine.values import Codec
 from impl.runtime.testing.ports import reserve_address
@@ -40,8 +40,7 @@ class NotedBank(Bank):
 @pytest.fixture(scope="module")
 def release(tmp_path_factory):
     folder = tmp_path_factory.mktemp("d62713c0")
-    with tarfile.open(ARCHIVE) as archive:
-        archive.extractall(folder, filter="data")
+    unpack(ARCHIVE, folder)
     return folder
 
 

@@ -6,11 +6,11 @@ The stored archive has that commit's runtime, as `git archive` wrote it. Never w
 import asyncio
 import os
 import sys
-import tarfile
 from pathlib import Path
 
 import pytest
 
+from benchmarks.archives import unpack
 from tests.impl.runtime.clusters import PATIENCE, items, until, with_cluster
 from tests.impl.runtime.machine.test_defaults import Hundred, Thousand
 from tests.impl.runtime.replica.test_changing_classes import journal_of
@@ -46,8 +46,7 @@ with ExitStack() as opened:
 @pytest.fixture(scope="module")
 def release(tmp_path_factory):
     folder = tmp_path_factory.mktemp("e79ec7dc")
-    with tarfile.open(ARCHIVE) as archive:
-        archive.extractall(folder, filter="data")
+    unpack(ARCHIVE, folder)
     return folder
 
 
