@@ -27,4 +27,5 @@ Also in this folder:
 - `inference/`: specs for `prove --suggest`.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`, `machines.py`: tables, targets and `--write`.
+- `archives.py`: unpacks an earlier release.
 """

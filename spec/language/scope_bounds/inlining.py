@@ -25,7 +25,7 @@ def with_parts(node: N, change: Callable[[Any], Any]) -> N:
         items = tuple(change(item) if isinstance(item, _PARTS) else item for item in whole)
         return node if all(map(operator.is_, items, whole)) else cast(N, items)
     changed: dict[str, Any] = {}
-    for name in _names_of_parts(type(whole)):
+    for name in _names_of_parts(whole.__class__):
         new = old = getattr(node, name)
         if isinstance(old, tuple):
             new = with_parts(old, change)
