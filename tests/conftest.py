@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ctypes
 import gc
 import math
+import platform
 import signal
 import sys
 from collections.abc import Callable, Iterator
@@ -21,6 +23,13 @@ from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
 gc.set_threshold(100_000)
+
+# Each Z3 query has its own context, and each search its own tables. By default, glibc returns their
+# memory to the system, and faults it in again for the next one.
+if platform.libc_ver()[0] == "glibc":
+    M_TRIM_THRESHOLD, M_MMAP_THRESHOLD = -1, -3
+    ctypes.CDLL(None).mallopt(M_TRIM_THRESHOLD, 64 << 20)
+    ctypes.CDLL(None).mallopt(M_MMAP_THRESHOLD, 32 << 20)
 
 # A script's background job ignores Ctrl-C, and so would the servers that tests stop with it.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:

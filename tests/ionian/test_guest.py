@@ -94,6 +94,7 @@ DATA = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("python", [None, sys.executable], ids=["clone", "installed"])
 def test_a_folder_without_python_wins_and_former_imports_still_work(tmp_path, python):
     write(tmp_path, DATA)

@@ -96,6 +96,7 @@ def shipped(chance: random.Random, cls: type[Protocol], scope: Scope) -> Protoco
     return cls(scope, without=tuple(r for r, _ in cls.ir.rules if chance.random() < 0.2))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("cls", "scope"), [(c, s) for c, s, _ in SMALL], ids=lambda x: getattr(x, "__name__", "")
 )

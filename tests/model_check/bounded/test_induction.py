@@ -206,6 +206,7 @@ def test_an_interrupted_search_for_the_first_state_is_said(monkeypatch: pytest.M
     assert (found.verdict, found.stopped) == ("inconclusive", "interrupted")
 
 
+@pytest.mark.slow
 def test_more_steps_are_harder_to_falsify() -> None:
     """With k = 2 the base case covers one step, and two different states in a row satisfy
     everything.
@@ -350,6 +351,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert "INCONCLUSIVE" in capsys.readouterr().out
 
 
+@pytest.mark.slow
 def test_a_step_that_is_not_inductive_can_be_seen_as_a_page(tmp_path: Path) -> None:
     page = tmp_path / "step.html"
     assert run(["induct", "paxos", "--ballots", "2", "--html", str(page)]) == 3

@@ -63,6 +63,7 @@ def test_a_violation_in_a_further_scope_is_the_result(text, ionian_check, tmp_pa
     assert run(["replay", str(tmp_path / "run.json")]) == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("options", "status"),
     [

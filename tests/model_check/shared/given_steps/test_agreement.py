@@ -58,6 +58,7 @@ def agree_in_places() -> None:
         agree_along(places.Sharing(), random.Random(seed), 12, limit=12)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("cls", "scope", "_depth"), SMALL)
 def test_shipped_protocols(cls, scope, _depth):
     """With all rules, and with some removed."""

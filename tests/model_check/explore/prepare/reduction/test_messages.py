@@ -112,6 +112,7 @@ def test_a_constraint_that_reads_messages_takes_them_out() -> None:
     assert message_sets(Raft(SMALL), options) == MESSAGES - {"vote_requests"}
 
 
+@pytest.mark.slow
 def test_no_state_of_the_servers_is_lost() -> None:
     """Messages aside, the same states are reached, by fewer steps and states; and each state
     reached is one of the whole search, dead messages aside.
