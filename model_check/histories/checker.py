@@ -12,7 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any, Literal
 
-from ionian.model_check.histories.causes import Causes, causes_of
+from ionian.model_check.histories.causes import Causes, causes_of, may_be_a_timeout
 from ionian.model_check.histories.client_order import doubts_about_order
 from ionian.model_check.histories.explain import NonLinearizable, explain, gets_as_far
 from ionian.model_check.histories.first_value import (
@@ -98,8 +98,10 @@ class Result(BaseResult, Shown):
     @cached_property
     def causes(self) -> Causes:
         """What could explain the violation. Ctrl-C skips this, and keeps the verdict."""
+        if self.violation is None:
+            return Causes()
         try:
-            return causes_of(self.violation, self.history) if self.violation else Causes()
+            return causes_of(self.violation, self.history, self.seconds)
         except KeyboardInterrupt:
             return Causes()
 
@@ -248,7 +250,9 @@ class _Keys:
                 continue
             confirm(found, operations, start)
             first = assumed_first_value(found, operations, start, model.initial, [*stuck])
-            self.first_values += [first] if first else []
+            if first is not None:
+                is_confirmed = may_be_a_timeout(first, operations, model, self._deadline)
+                self.first_values.append(replace(first, may_be_a_timeout=is_confirmed))
             if not any(doubt.effect == "not_green" for doubt in self.doubts):
                 doubts = doubts_about_order(found, operations, start, self._deadline)
                 self.doubts = doubts or self.doubts

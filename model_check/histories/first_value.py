@@ -33,6 +33,8 @@ class FirstValue:
         creator: An update in the history that creates this value, too. Then the assumption may hide
             a fault: the update took effect twice, too early, or although it failed.
         is_known: False if the history only shows that the key had some value.
+        may_be_a_timeout: Whether `creator` is logged as failed, and a search has confirmed that
+            `operation` fits without an initial value if the outcome of `creator` is unknown.
     """
 
     key: str | None
@@ -40,6 +42,7 @@ class FirstValue:
     operation: Operation
     creator: Operation | None = None
     is_known: bool = True
+    may_be_a_timeout: bool = False
 
     def __str__(self) -> str:
         name = "the register" if self.key is None else f"key {shown(self.key)}"
@@ -121,7 +124,7 @@ def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) 
     A doubtful value prevents a passing verdict, unless data is declared.
     """
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
-    failed = [value for value in found if value.creator and value.creator.outcome == "fail"]
+    failed = [value for value in found if value.may_be_a_timeout]
     if failed:
         fix = f"{TIMEOUT_IS_NO_FAILURE}; --initial-values empty shows the violation"
         effect: Effect = "note" if are_declared else "not_green"
@@ -137,4 +140,5 @@ def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) 
 
 def _doubt(value: FirstValue) -> str:
     assert value.creator is not None, "only such a value is doubtful"
-    return f"{value}, but {value.creator} (line {value.creator.line}) explains that value, too"
+    but = "but" if value.may_be_a_timeout else "but perhaps"
+    return f"{value}, {but} {value.creator} (line {value.creator.line}) explains that value, too"

@@ -8,7 +8,9 @@ from random import Random
 import pytest
 
 from ionian.model_check.histories import MODELS, History, Operation, causes, check_history
+from tests.model_check.histories.brute_force import is_linearizable, until
 from tests.model_check.histories.commands import linearize, op
+from tests.model_check.histories.constructed import record, register_call, with_stale_read
 
 ADVICE = "--initial-values unknown"
 
@@ -53,6 +55,22 @@ FAILED = {
         ],
         [2],
     ),
+    "a cas with a value of its own": ("register", [failed("cas", [None, 7], 0), read(7)], [1]),
+    "a cas that made another fail": (
+        "register",
+        [failed("cas", [None, 7], 0), op(1, "cas", [None, 8], 2, result=False), read(7)],
+        [1],
+    ),
+    "two appends together": (
+        "kv",
+        [
+            failed("append", ["a"], 0),
+            failed("append", ["x"], 2),
+            failed("append", ["b"], 4),
+            get("ab"),
+        ],
+        [1, 3],
+    ),
     "a put, then an append": (
         "kv",
         [failed("put", ["a"], 0), op(1, "append", ["b"], 2), get("ab")],
@@ -79,6 +97,55 @@ def test_the_failed_updates_are_named_and_logging_them_as_unknown_helps(case, tm
         line | {"outcome": "unknown"} if n in named else line for n, line in enumerate(lines, 1)
     ]
     assert linearize(tmp_path, advised, model, first_values="empty").status == 0
+
+
+INNOCENT = {
+    "a cas that cannot match": [failed("cas", [3, 7], 0), read(7)],
+    "a cas that changes nothing": [failed("cas", [7, 7], 0), read(7)],
+    "a cas of a value that was written before": [
+        op(1, "write", [1], 0),
+        op(1, "write", [2], 2),
+        failed("cas", [2, 1], 4),
+        read(1),
+    ],
+    "a refused release of a lock": [
+        op(1, "write", [1], 0),
+        failed("cas", [1, None], 2),
+        read(None),
+    ],
+    "a write after the response": [read(7, 0), failed("write", [7], 2)],
+}
+
+
+@pytest.mark.parametrize("case", INNOCENT)
+def test_a_routine_or_irrelevant_failure_is_not_named(case, tmp_path):
+    answer = linearize(tmp_path, INNOCENT[case], first_values="empty")
+    assert answer.status == 1
+    assert "-> fail" not in answer.said
+    assert "timeout" not in answer.said
+    assert "timeout" not in linearize(tmp_path, INNOCENT[case]).said
+
+
+@pytest.mark.parametrize("mismatch", [{}, {"outcome": "fail", "result": None}], ids=["ok", "fail"])
+def test_a_correct_harness_with_few_values_is_never_blamed(mismatch):
+    model, violations = MODELS["register"], 0
+    for seed in range(40):
+        recorded = record(model, register_call, clients=3, operations=40, crashes=0.01, seed=seed)
+        stale = with_stale_read(recorded, model, 1.0)
+        logged = [replace(o, **mismatch) if o.result is False else o for o in stale.operations]
+        result = check_history(History("logged", logged), model)
+        violations += result.violation is not None
+        assert result.causes == causes.Causes(), seed
+    assert violations > 15
+
+
+def test_a_cause_that_is_not_confirmed_in_time_is_not_named(monkeypatch, tmp_path):
+    def time_out(*_):
+        raise causes.Timeout
+
+    monkeypatch.setattr(causes, "decide", time_out)
+    answer = linearize(tmp_path, FAILED["a later write"][1], first_values="empty")
+    assert (answer.status, "-> fail" in answer.said) == (1, False)
 
 
 def test_a_failed_write_of_another_key_is_not_blamed(tmp_path):
@@ -148,11 +215,24 @@ def test_the_causes_agree_with_checking_again(model, monkeypatch):
         if result.violation is None:
             continue
         timed_out = [
-            replace(o, outcome="unknown") if o.outcome == "fail" else o for o in history.operations
+            replace(o, outcome="unknown") if o.outcome == "fail" and o.function != "cas" else o
+            for o in history.operations
         ]
+        response, refused = result.violation.operation, result.causes.refused
         if check_history(replace(history, operations=timed_out), model).violation is None:
             blamed += 1
-            assert any(o.outcome == "fail" for o in result.causes.refused), history
+            assert refused, history
+        if refused:
+            corrected = [
+                replace(o, outcome="unknown", returned=None, result=None) if o in refused else o
+                for o in history.operations
+            ]
+            assert is_linearizable(until(corrected, response, included=True), model), history
+        if later := result.causes.later:
+            earlier = replace(later, invoked=0, outcome="unknown", returned=None, result=None)
+            corrected = [*history.operations, earlier]
+            assert later.outcome != "fail"
+            assert is_linearizable(until(corrected, response, included=True), model), history
         if result.causes.needs_initial_value:
             advised += 1
             followed = check_history(history, model, existing_data=True)
