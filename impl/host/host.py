@@ -9,7 +9,8 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable
-from typing import Any, ClassVar, Protocol
+from functools import partial
+from typing import Any, ClassVar, Protocol, TypeVar
 
 from ionian.impl.host import events
 from ionian.impl.host.clock import EventClock
@@ -23,6 +24,8 @@ from ionian.impl.host.events import (
     Observer,
     Tick,
 )
+
+T = TypeVar("T")
 
 
 class HostDown(RuntimeError):
@@ -71,8 +74,9 @@ class Host(ABC):
     Every event enters by `handle`, which calls the method for its kind and tells the observer.
     While the host is down, `node` is None, and every event except Restart raises HostDown.
 
-    An error of the disk or the state machine takes the host down, as a crash does. So does any
-    error of the node in a tick, a delivery or a write, unless it is a documented refusal.
+    A host never continues after half a call. Any error in any call takes it down, as a crash does,
+    unless the host or the node refuses the call before changing anything. So the storage, which
+    the node reads in the middle of a call, must not raise the errors with which a node refuses.
 
     Args:
         config: The node's configuration.
@@ -92,7 +96,7 @@ class Host(ABC):
     clock: EventClock | None
     """None unless the node needs the time of each event."""
     _refusals: ClassVar[tuple[type[Exception], ...]] = (Exception,)
-    """The errors after which the node is known to be unchanged."""
+    """The errors that the node raises only before it changes anything."""
 
     def __init__(
         self,
@@ -110,6 +114,8 @@ class Host(ABC):
         self.id: int = config.id
         self.config, self.disk = config, disk
         self._random, self._machine = random, machine
+        self._is_half_crashed = False
+        """Whether the disk's `crash` has raised an error."""
         self._begin()
 
     def handle(self, event: Event) -> list[Any]:
@@ -177,6 +183,10 @@ class Host(ABC):
     def _make_node(self) -> Any:
         """Create the node from the disk."""
 
+    def _for_node(self, callback: Callable[..., T]) -> Callable[..., T]:
+        """Wrap a function that the node calls, so that its errors never look like refusals."""
+        return partial(_call_back, callback, self._refusals)
+
     def has_work(self) -> bool:
         """Whether `begin_write` would have anything to do."""
         return self.node is not None and self.node.has_ready()
@@ -184,6 +194,7 @@ class Host(ABC):
     def tick(self) -> None:
         """One unit of the host's own time passes."""
         node = self._up()
+        self._require_time()
         try:
             node.tick()
         except BaseException as error:
@@ -193,6 +204,8 @@ class Host(ABC):
     def receive(self, message: Any) -> None:
         """A message arrives. Raises the node's own MessageError if no correct node sends it."""
         node = self.node or self._up()
+        if self.clock is not None:  # this is the most frequent call, so avoid another one
+            self._require_time()
         try:
             node.step(message)
         except BaseException as error:
@@ -201,14 +214,16 @@ class Host(ABC):
 
     def propose(self, command: bytes) -> None:
         """A client's command arrives. Raises the node's own error if the node rejects it."""
-        self._up().propose(command)
+        self._call_node(self._up().propose, command)
 
     def read(self, context: bytes) -> None:
         """A client's read arrives.
 
         Its context appears in `answered` when the state machine may answer it.
         """
-        self._up().read(context)
+        node = self._up()
+        self._require_time()
+        self._call_node(node.read, context)
 
     @abstractmethod
     def begin_write(self) -> list[Any]:
@@ -232,11 +247,13 @@ class Host(ABC):
         """
         self._up()
         self.node = self.writing = None
+        self._is_half_crashed = True
         self.disk.crash(surviving)
+        self._is_half_crashed = False
 
     def restart(self) -> None:
         """Start again from the disk. Raises ValueError if the host is running."""
-        self._require_down()
+        self._prepare_start()
         self._begin()
 
     def _fail(self) -> None:
@@ -248,9 +265,28 @@ class Host(ABC):
         if not isinstance(error, self._refusals):
             self._fail()
 
-    def _require_down(self) -> None:
+    def _call_node(self, method: Callable[..., T], *arguments: object) -> T:
+        try:
+            return method(*arguments)
+        except BaseException as error:
+            self._fail_unless_refused(error)
+            raise
+
+    def _require_time(self) -> None:
+        """Refuse a call without a time, before the node finds that out in the middle of it.
+
+        This is for the calls that need the time at every node with leases. The others work without
+        it unless the node reads its clock, and then the host goes down.
+        """
+        if self.clock is not None:
+            self.clock()
+
+    def _prepare_start(self) -> None:
         if self.node is not None:
             raise ValueError(f"n{self.id} is up; crash it first")
+        if self._is_half_crashed:  # the next sync would write what the last node had queued
+            self.disk.crash(0)
+            self._is_half_crashed = False
 
     def _up(self) -> Any:
         """The node. Raises HostDown if the host is down."""
@@ -298,36 +334,41 @@ class LogHost(Host):
 
     def propose(self, command: bytes) -> None:
         """A client's command arrives. Raises the node's own error if the node rejects it."""
-        self.proposed_index = self._up().propose(command)
+        self.proposed_index = self._call_node(self._up().propose, command)
 
     def propose_batch(self, commands: list[bytes]) -> None:
         """Several commands arrive. The node accepts all or none."""
-        self.proposed_index = self._up().propose_batch(commands)
+        self.proposed_index = self._call_node(self._up().propose_batch, commands)
 
     def _end(self, ready: Any) -> list[Any]:
-        """Apply a written Ready's commands, answer the reads that waited, and confirm it."""
+        """Apply a written Ready's commands, answer the reads that waited, and confirm it.
+
+        After any error, the caller must take the host down. Otherwise a snapshot of a half applied
+        Ready would repeat its first commands after a restart.
+        """
         if ready.committed is not None:
             machine, completed = self.machine, self.completed
-            try:
-                for command in ready.committed.commands:
-                    if command:  # empty commands belong to the protocol
-                        completed.append((command, machine.apply(command)))
-            except BaseException:
-                # A snapshot of this state would repeat the first commands after a restart.
-                self._is_half_applied = True
-                self._fail()
-                raise
+            self._is_half_applied = True
+            for command in ready.committed.commands:
+                if command:  # empty commands belong to the protocol
+                    completed.append((command, machine.apply(command)))
             self.applied_index += len(ready.committed.commands)
+            self._is_half_applied = False
         if self._reads or ready.read_states:
             # A follower may learn a read's index before it has the entries up to that index.
             reads = self._reads + ready.read_states
             applied = self.applied_index
             self.answered += [read.context for read in reads if read.read_index <= applied]
             self._reads = [read for read in reads if read.read_index > applied]
-        try:
-            self.node.advance()
-        except BaseException as error:
-            self._fail_unless_refused(error)
-            raise
+        self.node.advance()
         messages: list[Any] = ready.messages_after_write
         return messages
+
+
+def _call_back(
+    callback: Callable[..., T], refusals: tuple[type[Exception], ...], *arguments: object
+) -> T:
+    try:
+        return callback(*arguments)
+    except refusals as error:
+        raise RuntimeError(f"a callback raised {error!r} in the middle of a call") from error

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator
 from math import inf
 
 from ionian.impl.host import events
-from ionian.impl.host.clock import EventClock, TimeIsMissing
+from ionian.impl.host.clock import EventClock
 from ionian.impl.host.disk import Disk, MemoryDisk
 from ionian.impl.host.host import CommandLog, LogHost, StateMachine
 from ionian.impl.multi_paxos import (
@@ -19,10 +19,12 @@ from ionian.impl.multi_paxos import (
     Message,
     MessageError,
     Node,
+    ProposalRefused,
     Ready,
     Run,
     UsageError,
 )
+from ionian.impl.multi_paxos.lease import read_clock
 
 
 class MultiPaxosHost(LogHost):
@@ -38,7 +40,7 @@ class MultiPaxosHost(LogHost):
     node: Node | None
     disk: Disk[MemoryStorage, Ready]
     writing: Ready | None
-    _refusals = (MessageError, TimeIsMissing, UsageError)
+    _refusals = (MessageError, ProposalRefused, UsageError)
 
     def __init__(
         self,
@@ -61,15 +63,21 @@ class MultiPaxosHost(LogHost):
             disk = MemoryDisk(MemoryStorage(), MemoryStorage.write, _split)
         super().__init__(config, random, machine, disk, observer, on_failure, clock)
 
-    def _make_node(self) -> Node:
-        """Requirement 8: create the node from its storage, with an empty state machine."""
-        return Node(self.config, self._random, self.disk.storage, clock=self._interval)
+    def _make_node(self, applied: int = 0) -> Node:
+        """Requirement 8: create the node from its storage, after the applied slots."""
+        random = self._for_node(self._random)
+        return Node(self.config, random, self.disk.storage, applied, self._interval)
 
     def _interval(self) -> Interval:
         """Requirement 10: the bounds of the true time of the current event."""
         assert self.clock is not None, "only a node with leases reads a clock"
         now = self.clock()
-        return Interval(now - self.max_clock_error, now + self.max_clock_error)
+        interval = Interval(now - self.max_clock_error, now + self.max_clock_error)
+        try:
+            return read_clock(lambda: interval)
+        except UsageError:  # the node is in the middle of a call, so this is no refusal
+            self._fail()
+            raise
 
     def _handle_other(self, event: events.Event) -> None:
         if type(event) is events.Resume:
@@ -82,19 +90,17 @@ class MultiPaxosHost(LogHost):
 
         One that has raised an error has not survived. An empty one then applies the whole log.
         """
-        self._require_down()
+        self._prepare_start()
         if self._is_half_applied:
             self._begin()
             return
-        self.node = Node(
-            self.config, self._random, self.disk.storage, self.applied_index, self._interval
-        )
+        self.node = self._make_node(self.applied_index)
 
     def begin_write(self) -> list[Message]:
         """Requirements 1 to 3, first half."""
         node = self.node or self._up()
+        ready: Ready = self._call_node(node.ready)
         try:
-            ready: Ready = node.ready()
             self.writing = ready
             if (
                 ready.votes
@@ -103,9 +109,9 @@ class MultiPaxosHost(LogHost):
                 or ready.lease_vote
             ):
                 self.disk.write(ready)
-        except BaseException as error:
+        except BaseException:
             # The node has handed these writes out, and would never ask for them again.
-            self._fail_unless_refused(error)
+            self._fail()
             raise
         return ready.messages
 
@@ -121,7 +127,12 @@ class MultiPaxosHost(LogHost):
 
     def finish_write(self) -> list[Message]:
         """Requirements 1 to 4 and 9, second half."""
-        return self._end(self._written())
+        ready: Ready = self._written()
+        try:
+            return self._end(ready)
+        except BaseException:
+            self._fail()
+            raise
 
 
 def _split(ready: Ready) -> Iterator[Ready]:

@@ -106,7 +106,7 @@ class PaxosHost(Host):
         storage = self.disk.storage
         return PaxosNode(
             Acceptor(self.config, storage.acceptor),
-            Proposer(self.config, self._random, storage.proposer),
+            Proposer(self.config, self._for_node(self._random), storage.proposer),
             Learner(self.config),
         )
 
@@ -132,12 +132,13 @@ class PaxosHost(Host):
         """
         node: PaxosNode = self._up()
         if node.chosen is None and node.proposer.phase is Phase.IDLE:
-            node.proposer.propose(command)
+            self._call_node(node.proposer.propose, command)
         self._proposed.append(command)  # only now, because a refused command must not be applied
         self._answer()
 
     def read(self, context: bytes) -> None:
         """A client's read arrives. It is answered once the node knows the chosen command."""
+        self._up()
         self._reads.append(context)
         self._answer()
 
@@ -155,9 +156,9 @@ class PaxosHost(Host):
                     if ready.state is not None:
                         self.disk.write(ready.state)
                     self.writing.append((machine, ready.messages))
-        except BaseException as error:
+        except BaseException:
             # The node has handed these writes out, and would never ask for them again.
-            self._fail_unless_refused(error)
+            self._fail()
             raise
         return []
 
@@ -167,8 +168,12 @@ class PaxosHost(Host):
         Returns the messages that waited.
         """
         done: list[tuple[Acceptor | Proposer, list[Message]]] = self._written()
-        for machine, _ in done:
-            machine.advance()
+        try:
+            for machine, _ in done:
+                machine.advance()
+        except BaseException:
+            self._fail()
+            raise
         return [message for _, messages in done for message in messages]
 
     def _answer(self) -> None:
