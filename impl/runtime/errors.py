@@ -26,7 +26,7 @@ class CommandFailed(ReplicaError):
 
 
 class ResultLost(ReplicaError):
-    """The command was applied. This node learned so from a snapshot, which lacks the result."""
+    """The command was applied, but its result was not kept, or cannot be sent or decoded."""
 
 
 class ClaimLost(ReplicaError):

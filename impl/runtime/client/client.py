@@ -23,6 +23,7 @@ from ionian.impl.runtime.errors import (
     ResultLost,
     Stopped,
     Unreadable,
+    described,
 )
 from ionian.impl.runtime.machine import clients, entries
 from ionian.impl.runtime.machine.values import Codec
@@ -286,6 +287,11 @@ class Client:
             except Unreadable as error:
                 kind: type[Exception] = ResultLost if call.is_in_doubt else NotApplied
                 raise kind(f"the result holds {error}; name its class in types=") from None
+            except Exception as error:  # as a ValueError, it would mean that the member refused
+                if not call.is_decided:
+                    raise
+                why = f"its result cannot be decoded: {described(error)}"
+                raise ResultLost(f"the command was applied, but {why}") from error
         text = answer.data.decode(errors="replace")
         if answer.outcome in _ERRORS:
             raise _ERRORS[answer.outcome](text)

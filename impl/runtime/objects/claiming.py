@@ -52,6 +52,8 @@ class Claim:
         self.item = b""
         self.is_owned = True
         """False if it was taken while a member ran release 0.3.0. Only its token names it then."""
+        self.failure: Ending = "failed"
+        """How an exception ends it. An unused item keeps its place at the front of the queue."""
         self._access = access
         self._place = (kind, name)
         self._seconds = check_period(seconds)
@@ -239,7 +241,7 @@ class Claim:
                 await self._end("failed", 0)
             raise
         except BaseException:
-            await self._end("failed", 0 if guard.is_lost else self._seconds)
+            await self._end(self.failure, 0 if guard.is_lost else self._seconds)
             raise
         is_overdue = guard.is_overdue
         was_held = await self._end("done", self._seconds)

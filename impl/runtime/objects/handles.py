@@ -12,7 +12,7 @@ from collections.abc import AsyncIterator, Collection, Hashable
 from contextlib import asynccontextmanager
 from typing import Any, Generic, TypeVar, cast
 
-from ionian.impl.runtime.errors import Unreadable
+from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown, Unreadable
 from ionian.impl.runtime.machine.values import codec_for
 from ionian.impl.runtime.objects.access import Access, Home, Owner
 from ionian.impl.runtime.objects.claim_guard import OWN_SHARE
@@ -119,7 +119,12 @@ class Queue(_Values[T]):
         claim = Claim(self._access, QUEUE, self.name, seconds)
         await claim.take(timeout)
         async with claim.kept():
-            yield await self._value(claim.item)
+            try:
+                item = await self._value(claim.item)
+            except (NotApplied, asyncio.CancelledError):
+                claim.failure = "unused"
+                raise
+            yield item
 
 
 class Lock:
@@ -156,11 +161,16 @@ class Lock:
         sent_at = system().uptime()
         if not await self._access.do("renew", LOCK, self.name, owner.name if owner else token):
             return False
-        if owner is not None:
+        if owner is None:
+            return True
+        try:
             if await self._may_have_successor(owner):
                 await self.release(token)
                 return False
-            owner.renewed_at = sent_at
+        except NotApplied as error:  # that is true of the later step, but not of the renewal
+            unsure = "the lock was renewed, but may have had another holder meanwhile"
+            raise OutcomeUnknown(f"{unsure}; {error}") from error
+        owner.renewed_at = sent_at
         return True
 
     async def _may_have_successor(self, owner: Owner) -> bool:

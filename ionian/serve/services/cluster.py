@@ -72,7 +72,7 @@ class ClusterService:
             await self._replica.move_member(request.ID, url.address)
         except ValueError as error:
             raise invalid(str(error).partition(";")[0]) from None
-        return await self.list_members(pb.MemberListRequest())
+        return await self._members_after_change()
 
     def _peer_url(self, urls: list[str]) -> Url:
         try:
@@ -101,7 +101,7 @@ class ClusterService:
             await self._replica.remove_member(request.ID)
         except ValueError:  # another call has removed the other voters
             raise EtcdError(Error.NOT_ENOUGH_STARTED) from None
-        return await self.list_members(pb.MemberListRequest())
+        return await self._members_after_change()
 
     async def promote(self, request: pb.MemberId) -> bytes:
         """MemberPromote. A learner gets its name when it has caught up."""
@@ -114,7 +114,12 @@ class ClusterService:
             await self._replica.promote_member(learner.ID)
         except ValueError:
             raise EtcdError(Error.MEMBER_NOT_FOUND) from None
-        return await self.list_members(pb.MemberListRequest())
+        return await self._members_after_change()
+
+    async def _members_after_change(self) -> bytes:
+        """The change is made, so a refused read must not make the call look refused."""
+        members = await self._member.look(self._members)
+        return pb.MembersResponse(header=_NO_REVISION, members=members).SerializeToString()
 
     async def _find(self, node: int) -> pb.Member:
         for member in await self._replica.read(self._members):

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 from contextlib import ExitStack, closing
 from pathlib import Path
 
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.errors import OutcomeUnknown
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.operations.membership import until
@@ -65,10 +67,18 @@ async def _attempt(driver: Driver, path: Path, seconds: float, stale: bool) -> b
         driver.wake()
         return is_replaced() or comparison.confirms(needed)
 
-    async with closed_in_thread() as opened:
-        await driver.applier.lend(lambda: drafts.append(Draft(sessions, path, opened)), vital=False)
-        await until(driver, is_settled, driver.now() + seconds)
-        if is_replaced():
-            return False
-        await in_thread(drafts[0].finish)
+    may_be_written = False
+    try:
+        async with closed_in_thread() as opened:
+            lend = driver.applier.lend
+            await lend(lambda: drafts.append(Draft(sessions, path, opened)), vital=False)
+            await until(driver, is_settled, driver.now() + seconds)
+            if is_replaced():
+                return False
+            may_be_written = True
+            await in_thread(drafts[0].finish)
+    except asyncio.CancelledError:
+        if may_be_written:  # the node stops, but its thread has run to the end
+            raise OutcomeUnknown(f"node {driver.id} has stopped; {path} may be written") from None
+        raise
     return True

@@ -37,7 +37,7 @@ _MAX_QUEUE = 256 << 20
 MAX_ANSWER = MAX_FRAME - 100
 _IDLE = 30.0
 """Seconds after which a client that has sent not even a ping counts as gone."""
-_OUTCOMES: dict[type[Exception], Outcome] = {
+_OUTCOMES: dict[type[BaseException], Outcome] = {
     clients.Expired: "expired",
     Overloaded: "unavailable",
     Stopped: "unavailable",
@@ -46,6 +46,7 @@ _OUTCOMES: dict[type[Exception], Outcome] = {
     CommandFailed: "failed",
     ResultLost: "lost",
 }
+"""The errors that state their outcome. That of any other error depends on the call's stage."""
 
 
 class ClientPort:
@@ -141,10 +142,11 @@ class _ClientConnection:
             self._check_backlog()
             result = self._submit(frame) if isinstance(frame, Submit) else self._query(frame)
         except Exception as error:  # from bytes of any kind
-            self._fail(frame.call, error)
+            self._fail(frame.call, error, "invalid")
         else:
             self._calls[frame.call] = result
-            result.add_done_callback(partial(self._end, frame.call, isinstance(frame, Query)))
+            end = self._end_command if isinstance(frame, Submit) else self._end_query
+            result.add_done_callback(partial(end, frame.call))
 
     def _check_backlog(self) -> None:
         if self._connection.queued + self._computed > MAX_BACKLOG:
@@ -188,32 +190,45 @@ class _ClientConnection:
         self._driver.wake()
         return result
 
-    def _end(self, call: int, is_encoded: bool, result: asyncio.Future[Any]) -> None:
+    def _end_command(self, call: int, result: asyncio.Future[Any]) -> None:
+        """Answer a command that was accepted, so only `Commands` can say that it is not applied."""
+        del self._calls[call]
+        if result.cancelled():
+            return
+        if (failure := result.exception()) is not None:
+            self._fail(call, failure, "unknown")
+            return
+        try:
+            data = _within_limit(self._codec.encode(result.result(), values.MAX_STATE_DEPTH))
+        except Exception as error:  # the user's classes take part, and may raise anything
+            lost = f"the command was applied, but its result cannot be sent: {described(error)}"
+            self._fail(call, ResultLost(lost), "lost")
+        else:
+            self._send(Answer(call, "ok", data))
+
+    def _end_query(self, call: int, result: asyncio.Future[bytes]) -> None:
         del self._calls[call]
         self._computed -= self._sizes.pop(call, 0)
         if result.cancelled():
             return
         try:
-            data = result.result() if is_encoded else self._encoded_result(result.result())
-            if len(data) > MAX_ANSWER:
-                large = f"the result has {len(data)} bytes, and the limit is {MAX_ANSWER}"
-                raise ValueError(large) if is_encoded else ResultLost(large)
+            data = _within_limit(result.result())
         except Exception as error:
-            self._fail(call, error)
+            self._fail(call, error, "invalid")
         else:
             self._send(Answer(call, "ok", data))
 
-    def _encoded_result(self, result: object) -> bytes:
-        try:
-            return self._codec.encode(result, values.MAX_STATE_DEPTH)
-        except (TypeError, ValueError) as error:
-            raise ResultLost(str(error)) from None
-
-    def _fail(self, call: int, error: Exception) -> None:
-        outcome = _OUTCOMES.get(type(error), "invalid")
+    def _fail(self, call: int, error: BaseException, by_stage: Outcome) -> None:
+        outcome = _OUTCOMES.get(type(error), by_stage)
         self._send(Answer(call, outcome, described(error)[:2000].encode(errors="replace")))
 
     def _send(self, answer: Answer) -> None:
         if self._connection.is_full:  # the client does not read
             self._connection.close()
         self._connection.send(answer)
+
+
+def _within_limit(data: bytes) -> bytes:
+    if len(data) > MAX_ANSWER:
+        raise ValueError(f"the result has {len(data)} bytes, and the limit is {MAX_ANSWER}")
+    return data
