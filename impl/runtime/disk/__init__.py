@@ -1,6 +1,7 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
-A node that has diverged from the majority also has the file `diverged`, until it is repaired.
+A node that has diverged from the majority also has the file `diverged` or `quarantined`, until it
+is repaired.
 
 The rules:
 

@@ -48,6 +48,8 @@ class Applier:
         self.queued_bytes = 0
         self.watch: Callable[[int, bool], None] | None = None
         """If set, it is called after each change, with the arguments of `announce`."""
+        self.hides_changes = False
+        """Whether `on_apply` must not see the object."""
         self.after: dict[bytes, Callable[[], Steps]] = {}
         """Work that follows once, on the next entry with these bytes."""
         self.at_hash_entry: Callable[[int, int, int], Steps] | None = None
@@ -84,7 +86,7 @@ class Applier:
         """Show the changed object to the user's `on_apply`, and to the calls that wait for it."""
         if self.watch is not None:
             self.watch(index, is_restored)
-        if self._on_apply is not None:
+        if self._on_apply is not None and not self.hides_changes:
             try:
                 self._on_apply(self.sessions.machine)
             except Exception as error:

@@ -114,7 +114,11 @@ class Hashed(_Frame, tag=31):
     index: _Number
     state: bytes = b""
     problem: str = ""
-    """Why there is no hash; empty if there is one."""
+    """Why there is no hash; empty if there is one.
+
+    A quarantined node sends its hash together with a problem. Release 0.6.0 then ignores the hash,
+    which it would otherwise count as a vote.
+    """
     seconds: Annotated[float, Meta(ge=0, le=1e9)] = 0.0
     """What the attempt has cost."""
     used: frozenset[str] = frozenset()

@@ -29,7 +29,7 @@ from ionian.impl.runtime.machine.state_layout import Release
 from ionian.impl.runtime.network.peers import Visitors
 from ionian.impl.runtime.replica import settings
 from ionian.impl.runtime.replica.client_requests.reads import Kind
-from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
+from ionian.impl.runtime.replica.divergence.marker_file import Markers
 from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
 from ionian.impl.runtime.replica.divergence.state_hasher import Layout
 from ionian.impl.runtime.replica.node.driver import Driver
@@ -118,8 +118,8 @@ class Replica(Generic[M]):
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
-            verdict = await in_thread(partial(pending_verdict, log))
-            driver = Driver(self._machine, self._settings, log, verdict, opened, layout, visitors)
+            markers = await in_thread(partial(Markers.of, log))
+            driver = Driver(self._machine, self._settings, log, markers, opened, layout, visitors)
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)
@@ -248,7 +248,7 @@ class Replica(Generic[M]):
         """Write the state that a `read` would see to a file, for `from_backup`."""
         driver = self._running()
         path = backup_path(file, driver.log.folder.path)
-        if stale and driver.reads.early is not None:
+        if stale and driver.reads.early is not None and not driver.quarantine.is_active:
             fix = "wait for a leader, or stop the node and call ionian.salvage"
             raise NotApplied(f"node {driver.id} has not applied its log since its start; {fix}")
         await self.read(lambda _: None, timeout=timeout, stale=stale)
@@ -311,7 +311,10 @@ class Replica(Generic[M]):
         Raises:
             NotApplied: No leader was reached, or this node did not finish its hash in time.
         """
-        driver, deadline = await self._catch_up(timeout)
+        driver = self._running()
+        deadline = driver.now() + self._seconds(timeout)
+        if not driver.quarantine.is_active:  # else it serves no read
+            await self._catch_up(timeout)
         return await compare_states(driver, deadline, may_pause)
 
     async def wait_for_leader(self, *, timeout: float | None = None) -> int:

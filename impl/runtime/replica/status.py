@@ -36,7 +36,8 @@ class Status:
     """The commands and reads that wait here."""
     error: str | None
     """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
-    results on which no majority agrees, or a state that differs from the majority's."""
+    results on which no majority agrees, a state that differs from the majority's, or a
+    quarantine."""
     answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
     """The seconds since each other member last answered; None if it has not since this start."""
     sync_age: float = field(default=0, compare=False)
@@ -99,7 +100,7 @@ def _error(driver: Driver) -> str:
     # Local data makes all nodes differ. It must not fail all their health checks.
     if driver.state_check.difference and driver.state_check.is_outvoted:
         problems.append(str(driver.state_check.difference))
-    if trouble := driver.trouble():
+    if trouble := driver.trouble() or driver.quarantine.problem():
         problems.append(f"node {driver.id}: {trouble}")
     if (failure := driver.snapshot_machine.failure) is not None:
         problems.append(f"node {driver.id}: the last snapshot failed: {described(failure)}")

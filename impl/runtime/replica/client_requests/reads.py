@@ -287,7 +287,7 @@ class Reads:
     def _remark(self, read: _Read) -> str:
         if read in self.watching and read.is_confirmed:
             return "; the query has not become true"
-        if read.kind is Kind.STALE and self.early is not None:
+        if read.kind is Kind.STALE and self.early is not None and not self._applier.hides_changes:
             fix = "wait for a leader, or stop the node and call ionian.salvage"
             return f"; the node has not applied its log since its start, so {fix}"
         return ""

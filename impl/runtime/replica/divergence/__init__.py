@@ -6,4 +6,5 @@
 - `state_check.py`: compares the whole states of all members, now and then.
 - `state_hasher.py`: this node's hashes for that. `state_comparison.py`: the result.
 - `marker_file.py`: stores the *verdict*, the majority's digest from which this node has diverged.
+- `quarantine.py`: keeps a node out of service that was stopped for its state.
 """

@@ -10,6 +10,7 @@ The file is deleted when the node's state at that index is confirmed.
 from __future__ import annotations
 
 from contextlib import closing
+from dataclasses import dataclass
 
 from msgspec import msgpack
 
@@ -18,10 +19,24 @@ from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.errors import Diverged
 from ionian.impl.runtime.machine.digests import Mark
+from ionian.impl.runtime.replica.divergence.quarantine import read_quarantine
 
 NAME = "diverged"
 UNDECIDED = -1
 """In place of an origin: the node has stopped, but no majority had one digest."""
+
+
+@dataclass(frozen=True)
+class Markers:
+    """What a folder remembers of its node's divergence."""
+
+    verdict: Mark | None
+    quarantined_at: int | None
+
+    @classmethod
+    def of(cls, log: Log) -> Markers:
+        """Read the files."""
+        return cls(pending_verdict(log), read_quarantine(log.folder))
 
 
 def pending_verdict(log: Log) -> Mark | None:

@@ -14,6 +14,8 @@ from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from itertools import combinations
 
+from msgspec import structs
+
 from ionian.impl.raft import Raft
 from ionian.impl.runtime.errors import REPLACE_IT, Diverged
 from ionian.impl.runtime.machine import entries
@@ -21,6 +23,7 @@ from ionian.impl.runtime.machine.applier import Applier, Steps
 from ionian.impl.runtime.machine.entries import Reason
 from ionian.impl.runtime.network.frames import Hashed
 from ionian.impl.runtime.network.peers import Peers
+from ionian.impl.runtime.replica.divergence.quarantine import QUARANTINED, Quarantine
 from ionian.impl.runtime.replica.divergence.state_comparison import (
     ADVICE,
     UNDECIDED,
@@ -63,6 +66,8 @@ class Round:
     changes: object = None
     """`Hasher.changes` at the entry."""
     has_news: bool = False
+    quarantined: set[int] = field(default_factory=set)
+    """The members that were quarantined when they answered. They outvote nobody."""
 
 
 @dataclass(frozen=True)
@@ -75,6 +80,7 @@ class Hooks:
     """Why a member does not answer; empty if it does."""
     wake: Callable[[], None]
     turn: SharedTurn
+    quarantine: Quarantine
 
 
 class StateCheck:
@@ -106,6 +112,7 @@ class StateCheck:
         self._timeout = settings.election_timeout
         self._peers = peers
         self._hooks = hooks
+        self._quarantine = hooks.quarantine
         self._now = system().monotonic
         self._stored_at_start = node.log.last_index
         max_pause = max(self._timeout * HEARTBEAT_TICKS / ELECTION_TICKS, _MIN_PAUSE)
@@ -129,6 +136,9 @@ class StateCheck:
         """Handle the answer of any member."""
         self._costs[node] = answer.seconds
         each = self._round(answer.index)
+        if answer.problem == QUARANTINED:
+            each.quarantined.add(node)
+            answer = structs.replace(answer, problem="")
         each.answers[node] = answer
         each.heard_at = self._now()
         each.has_news = True
@@ -168,7 +178,7 @@ class StateCheck:
             self._forget_removed(self.difference)
         if is_caught_up:
             self._ready_at = min(self._ready_at, now)
-            is_due = self._policy != "ignore" and self._is_due(now)
+            is_due = self._compares_unasked() and self._is_due(now)
             if is_due and self.propose(0, Reason.AUTOMATIC):
                 self._began_at = now
 
@@ -176,8 +186,10 @@ class StateCheck:
         """Report what a round has found so far. Raises Diverged."""
         each.has_news = False
         found = self.result(each)
-        if each.index < self._concluded or self._policy == "ignore":
+        if each.index < self._concluded or not self._compares_unasked():
             return
+        if self._quarantine.is_active and self._is_cleared(each, found):
+            self._quarantine.lift(each.index)
         if self._node.id in each.answers:
             self._note_own_part(found)
         if len(found.compared) < 2:
@@ -191,15 +203,34 @@ class StateCheck:
                 logger.error("node %d: %s; %s", self._node.id, found, ADVICE)
             if self._policy == "stop" and self.is_outvoted:
                 fix = f"start it again with the right code. If it still differs, {REPLACE_IT}"
+                self._quarantine.impose(each.index)
                 raise Diverged(f"node {self._node.id} differs from the majority: {found}; {fix}")
         elif earlier is not None and set(earlier.compared) <= set(found.compared):
             self.difference = None
             logger.warning("node %d: the difference is gone: %s", self._node.id, found)
 
+    def _compares_unasked(self) -> bool:
+        return self._policy != "ignore" or self._quarantine.is_active
+
+    def _is_cleared(self, each: Round, found: StateComparison) -> bool:
+        """Whether this quarantined node has a majority's state.
+
+        It counts itself only if nobody contradicts. Otherwise it could join a second node with the
+        same bug, and the two would outvote the last correct one.
+        """
+        voters = self._node.voters
+        group = next((set(group) for group in found.groups if self._node.id in group), set())
+        witnesses = group - each.quarantined
+        if voters.is_quorum(witnesses):
+            return True
+        others = (each.answers.keys() & voters.nodes) - group - each.quarantined
+        is_undisputed = self.is_complete(each) and not others
+        return is_undisputed and bool(witnesses) and voters.is_quorum(group)
+
     def _is_outvoted(self, each: Round, found: StateComparison) -> bool:
         own = self._node.id
         return own in found.compared and any(
-            self._node.voters.is_quorum(group)
+            self._node.voters.is_quorum(set(group) - each.quarantined)
             and any(conflict(each.answers[own], each.answers[node]) for node in group)
             for group in found.groups
         )
@@ -212,9 +243,7 @@ class StateCheck:
 
     def _is_due(self, now: float) -> bool:
         members = self._node.members.nodes
-        if self._compared == self.hasher.changes() or self.hasher.is_busy:
-            return False
-        if self._node.id not in members:
+        if self.hasher.is_busy or self._node.id not in members:
             return False
         if self._began_at is None:
             due = self._ready_at + self._timeout / 2
@@ -228,6 +257,8 @@ class StateCheck:
 
     def _is_current(self) -> bool:
         """Whether the present state has been compared, as far as the members allow."""
+        if self._quarantine.is_active:  # the member that it lacked may be reachable by now
+            return False
         changes = self.hasher.changes()
         for each in self.rounds.values():
             if each.changes == changes and self.is_complete(each) and len(each.answers) > 1:
@@ -237,7 +268,7 @@ class StateCheck:
     def _obstacle(self, node: int) -> str:
         if node == self._node.id:
             return ""
-        if problem := self._hooks.problem(node):
+        if (problem := self._hooks.problem(node)) not in ("", QUARANTINED):
             return f"it is unreachable: {problem}"
         return "" if self._peers.compares_states(node) else "it runs an earlier release of Ionian"
 
@@ -254,7 +285,7 @@ class StateCheck:
         each.number, each.changes = number, self.hasher.changes()
         if self._ready_at < math.inf:  # else the entry may be from before this start
             self._began_at = self._now()
-        if not reason & Reason.REQUESTED and self._policy == "ignore":
+        if not reason & Reason.REQUESTED and not self._compares_unasked():
             self._tell(Hashed(index, problem='it has on_difference="ignore"'))
         else:
             yield from self.hasher.at_entry(index, reason)
@@ -277,6 +308,8 @@ class StateCheck:
             logger.log(level, text, own, found.index, self.not_compared)
 
     def _tell(self, answer: Hashed) -> None:
+        if self._quarantine.is_active and not answer.problem:
+            answer = structs.replace(answer, problem=QUARANTINED)
         self.receive(self._node.id, answer)
         for peer in self._node.members.nodes:
             if peer != self._node.id and self._peers.compares_states(peer):

@@ -16,7 +16,15 @@ from msgspec import DecodeError
 
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import Config, LostLog, MessageError, ProposalRefused, Role, UsageError
-from ionian.impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
+from ionian.impl.raft.messages import (
+    AppendEntries,
+    AppendReply,
+    Message,
+    Proposal,
+    ReadRequest,
+    RequestVote,
+    TimeoutNow,
+)
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.disk.writer import Writer
 from ionian.impl.runtime.errors import (
@@ -30,7 +38,6 @@ from ionian.impl.runtime.errors import (
 )
 from ionian.impl.runtime.formats import THIRD
 from ionian.impl.runtime.machine.applier import Applier
-from ionian.impl.runtime.machine.digests import Mark
 from ionian.impl.runtime.machine.entries import decode_batch
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
 from ionian.impl.runtime.network import frames
@@ -44,10 +51,11 @@ from ionian.impl.runtime.replica.divergence import state_check
 from ionian.impl.runtime.replica.divergence.audit import Audit
 from ionian.impl.runtime.replica.divergence.comparison import Comparison
 from ionian.impl.runtime.replica.divergence.marker_file import (
-    UNDECIDED,
+    Markers,
     remove_verdict,
     write_verdict,
 )
+from ionian.impl.runtime.replica.divergence.quarantine import QUARANTINED, Quarantine
 from ionian.impl.runtime.replica.divergence.state_hasher import Layout
 from ionian.impl.runtime.replica.node.inbox import Inbox
 from ionian.impl.runtime.replica.node.leader_requests import Requests
@@ -80,7 +88,7 @@ class Driver:
         machine: StateMachine,
         settings: Settings,
         log: Log,
-        verdict: Mark | None,
+        markers: Markers,
         opened: ExitStack,
         layout: Layout,
         visitors: Visitors,
@@ -103,15 +111,23 @@ class Driver:
         self._term = 0
         self._stored_at_start = log.storage.last_index()
         self.tasks = Tasks(self.stop)
-        sessions = Sessions(machine, self.id, roster.life, self._answer, verdict, settings.skip)
+        self.quarantine = Quarantine(
+            self.id, log.folder, markers.quarantined_at, self.tasks, self._serve_again
+        )
+        sessions = Sessions(
+            machine, self.id, roster.life, self._answer, markers.verdict, settings.skip
+        )
         sessions.reading.restored_at = system().uptime() - roster.seconds_since_restore
         self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
+        self.applier.hides_changes = self.quarantine.is_active
         self._defaults = sessions.reading.defaults
         self._is_opened = asyncio.Event()
         """Set once the snapshot is restored, or needs a default that only the peers can decide."""
         self._prepare_host(roster)
         self._prepare_network(roster, visitors)
-        hooks = state_check.Hooks(self._propose, self.peer_health.problem, self.wake, self._turn)
+        hooks = state_check.Hooks(
+            self._propose, self.peer_health.problem, self.wake, self._turn, self.quarantine
+        )
         self.state_check = state_check.StateCheck(
             self.node, settings, layout, self.applier, self.peers, self.tasks, hooks
         )
@@ -126,7 +142,14 @@ class Driver:
             self._recording = self._opened.enter_context(closing(recording))
         self._turn = Turn(self._ask_leader)
         self._turns = Turns(settings.election_timeout, self._send_new)
-        hooks = Hooks(self.wake, self._restored, self._happen, self._is_awaited, self._confirms)
+        hooks = Hooks(
+            self.wake,
+            self._restored,
+            self._happen,
+            self._is_awaited,
+            self._confirms,
+            lambda: self.quarantine.is_active,
+        )
         self.snapshot_machine = SnapshotMachine(
             self.log, self.applier, self.tasks, self._turn, settings.snapshot_bytes, hooks
         )
@@ -163,7 +186,9 @@ class Driver:
             deliver=self._deliver,
         )
         receive_snapshot = self._transfers.receive
-        handlers = Handlers(self._arrive, receive_snapshot, self._connected, self.trouble, visitors)
+        handlers = Handlers(
+            self._arrive, receive_snapshot, self._connected, self.announced_trouble, visitors
+        )
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
         self.peer_health = PeerHealth(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
@@ -229,7 +254,8 @@ class Driver:
             self._has_connected = True
             await self.peers.start(self.settings.listen or addresses[self.id], addresses)
         self.check_running()
-        if self.node.voters.nodes == (self.id,):  # there is no other leader to wait for
+        is_alone = self.node.voters.nodes == (self.id,)  # there is no other leader to wait for
+        if is_alone and not self.quarantine.is_active:
             while self.node.role is Role.FOLLOWER:
                 self._happen(events.Tick(self.id))
         self.tasks.spawn(self._keep_time())
@@ -255,6 +281,7 @@ class Driver:
     async def _release(self) -> None:
         try:
             self.peers.close()
+            await self.quarantine.store()  # first, since a task may take long to end
             await self.tasks.close()
             await self.writer.close(self._close_files)
         finally:
@@ -286,10 +313,15 @@ class Driver:
         is_hung = busy_for > 2 * max(self.settings.election_timeout, 1)
         return "its disk does not finish a write" if is_hung else ""
 
+    def announced_trouble(self) -> str:
+        """Why peers and clients must not count on this node; empty if they can."""
+        return self.trouble() or (QUARANTINED if self.quarantine.is_active else "")
+
     def obstacle(self) -> str:
         """Why calls may get no answer."""
+        trouble = self.trouble() or self.quarantine.problem()
         return explain_unavailability(
-            self.node, self.peer_health, self.peers, self.trouble(), self.comparison
+            self.node, self.peer_health, self.peers, trouble, self.comparison
         )
 
     # --- Events
@@ -309,13 +341,21 @@ class Driver:
                 ticks += 1
                 if ticks % HEARTBEAT_TICKS == 0:
                     self._beat()
-                self._happen(events.Tick(self.id))
+                if not self.quarantine.is_active or self._must_tick_in_quarantine():
+                    self._happen(events.Tick(self.id))
             self._lost_proposals.tick()
             self.upgrade.tick()
             self.commands.tick(self.obstacle)
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
             self._tick_comparison()
+
+    def _must_tick_in_quarantine(self) -> bool:
+        """A quarantined node needs its timer only to forget a silent leader, and vote for another.
+
+        It then asks for votes once, but `_send` drops that. A lone voter would need none.
+        """
+        return self.node.leader is not None and not self.node.voters.is_quorum([self.id])
 
     def _beat(self) -> None:
         self.peer_health.beat()
@@ -331,18 +371,19 @@ class Driver:
             return
         try:
             self.comparison.tick()
+            self.state_check.tick(self.upgrade.is_confirmed)
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
-            return
-        try:
-            self.state_check.tick(self.upgrade.is_confirmed)
-        except Diverged as error:
-            self.stop_as_diverged(error)
 
-    def stop_as_diverged(self, error: Diverged) -> None:
-        """Stop because the state differs, and note that in the folder."""
-        self.comparison.verdict = Mark(UNDECIDED, self.applier.applied_index, 0)
-        self.stop(error)
+    def _serve_again(self) -> None:
+        """The quarantine has ended."""
+        self.snapshot_machine.demand(self.applier.applied_index)  # the last one may be wrong
+        self.applier.then(self._show_object)
+        self.wake()
+
+    def _show_object(self) -> None:
+        self.applier.hides_changes = False
+        self.applier.announce(self.applier.applied_index, is_restored=True)
 
     def _handle_at_its_time(self, event: events.Event) -> list[Message]:
         event.now = self._uptime() * _LEASE_UNITS
@@ -407,6 +448,8 @@ class Driver:
         is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED and not self._defaults.is_waiting
         has_entries = type(message) is AppendEntries and message.entries.terms
         if is_behind and (has_entries or type(message) is Proposal):
+            return
+        if type(message) is TimeoutNow and self.quarantine.is_active:
             return
         try:
             if type(message) is Proposal:
@@ -489,7 +532,7 @@ class Driver:
             if self.host.writing is None:
                 self.snapshot_machine.proceed(self.host)
                 self._write()  # first alone: results must not wait for the disk of later commands
-                if self.reads.early is not None:
+                if self.reads.early is not None and not self.quarantine.is_active:
                     self._notice_catching_up()
                 self.applier.run()
                 self._pass_calls()
@@ -560,6 +603,8 @@ class Driver:
     def _send(self, messages: list[Message]) -> None:
         if self._recording is not None:
             self._recording.flush()
+        if self.quarantine.is_active:
+            messages = [message for message in messages if type(message) is not RequestVote]
         if messages:
             self._outbox.send(messages)
 
@@ -570,6 +615,8 @@ class Driver:
             self._lost_proposals.proceed()
         has_commands = commands.waiting or commands.repeat_from is not None
         if not (has_commands or reads.waiting or reads.must_repeat) or not self.reaches_leader():
+            return
+        if self.quarantine.is_active:  # the calls stay queued, so they end as not applied
             return
         with suppress(ProposalRefused):  # the calls stay due
             reads.ask(lambda context: self._handle(events.Read(self.id, context)))

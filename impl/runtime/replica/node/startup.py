@@ -17,6 +17,7 @@ from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import REPLACE_IT, DamagedFile, NotApplied, WrongFolder
 from ionian.impl.runtime.network.frames import Handshake
 from ionian.impl.runtime.replica.divergence.marker_file import read_verdict
+from ionian.impl.runtime.replica.divergence.quarantine import read_quarantine
 from ionian.impl.runtime.replica.settings import Settings
 from ionian.impl.runtime.roster import LEVEL, Roster
 from ionian.impl.runtime.system.current import system
@@ -67,6 +68,7 @@ def check_files(log: Log) -> None:
         for _ in snapshots.parts_in(folder, name):
             pass
     read_verdict(folder)
+    read_quarantine(folder)
 
 
 def _snapshot_name(log: Log) -> str:

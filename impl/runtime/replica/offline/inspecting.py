@@ -12,6 +12,7 @@ from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.disk.log import NAME, Log
 from ionian.impl.runtime.errors import DamagedFile, DiskError
 from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict
+from ionian.impl.runtime.replica.divergence.quarantine import read_quarantine
 from ionian.impl.runtime.replica.node.startup import check_files
 
 _LOOKS = 5
@@ -68,8 +69,8 @@ def _look(folder: Folder) -> Contents:
             unfinished = f"{NAME} ends in an unfinished write at byte {log.torn_at}"
             contents.notes.append(f"{unfinished}; it was never acknowledged, and a start drops it")
         check_files(log)
-        if (verdict := pending_verdict(log)) is not None:
-            contents.diverged_at = verdict.index
+        verdict = pending_verdict(log)
+        contents.diverged_at = read_quarantine(folder) if verdict is None else verdict.index
     except DamagedFile as error:
         contents.damage.append(str(error))
     return contents

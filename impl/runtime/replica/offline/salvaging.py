@@ -9,11 +9,12 @@ from pathlib import Path
 from ionian.impl.raft.members import without_members
 from ionian.impl.runtime.disk import snapshots
 from ionian.impl.runtime.disk.log import NAME, Log
-from ionian.impl.runtime.errors import DiskError
+from ionian.impl.runtime.errors import DiskError, Diverged
 from ionian.impl.runtime.machine import single_use
 from ionian.impl.runtime.machine.entries import defaults_in
 from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.replica.divergence import quarantine
 from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict, repeated
 from ionian.impl.runtime.replica.node.startup import read_folder
 from ionian.impl.runtime.replica.operations.backups import Draft, backup_path
@@ -28,7 +29,8 @@ def salvage(
     The backup lacks commands that never reached this node, and may hold some whose outcome was
     unknown. The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
     Raises Outdated if the object's version is too low, and Diverged if the node has diverged from
-    the majority and the object diverges again. `skip` is as for a replica.
+    the majority and the object diverges again. It also raises Diverged if the node was stopped for
+    its state; the object then holds that state. `skip` is as for a replica.
     """
     check_methods(machine)
     check_skip(skip)
@@ -51,6 +53,10 @@ def salvage(
                 pass
             if verdict is not None and sessions.differs_again:
                 raise repeated(log.roster.node, verdict)
+        if (index := quarantine.read_quarantine(log.folder)) is not None:
+            found = f"node {log.roster.node} had another state than the majority at index {index}"
+            accept = f"to accept this state, first delete {source / quarantine.NAME}"
+            raise Diverged(f"{found}; salvage another node's folder, or {accept}")
         Draft(sessions, target, opened).finish()
 
 

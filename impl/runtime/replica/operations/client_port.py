@@ -69,7 +69,7 @@ class ClientPort:
         if driver.reaches_leader() and driver.upgrade.lacks_defaults():
             return f"node {driver.id} has not yet read its defaults from the log"
         is_useful = driver.reaches_leader() and driver.comparison.tally.dispute is None
-        return driver.trouble() or ("" if is_useful else driver.obstacle())
+        return driver.announced_trouble() or ("" if is_useful else driver.obstacle())
 
     async def _accept(self, accepted: Accepted) -> None:
         settings = self._driver.settings

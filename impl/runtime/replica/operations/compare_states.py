@@ -57,7 +57,7 @@ async def compare_states(driver: Driver, deadline: float, may_pause: bool) -> St
     try:
         check.conclude(best)  # so that `status` agrees with the result
     except Diverged as error:
-        driver.stop_as_diverged(error)
+        driver.stop(error)
     return check.result(best)
 
 

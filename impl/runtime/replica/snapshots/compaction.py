@@ -56,6 +56,7 @@ class Hooks:
     """Whether a follower still needs entries up to an index. They then stay for one more interval;
     otherwise each compaction would send the slowest follower a snapshot."""
     confirms: Callable[[int], bool]
+    is_quarantined: Callable[[], bool]
 
 
 class SnapshotMachine:
@@ -162,7 +163,7 @@ class SnapshotMachine:
             self._compact(host, self._taken, is_due)
         elif self._taking is not None:
             return
-        elif not is_due:
+        elif not is_due or self._hooks.is_quarantined():
             self._turn.give_back()
         elif self._turn.take():
             self._began_at = self._applier.applied_bytes

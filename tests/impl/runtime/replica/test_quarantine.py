@@ -1,0 +1,189 @@
+"""A node that was stopped for its state stays out until it has a majority's state."""
+
+import asyncio
+
+import pytest
+
+from ionian import Diverged, NotApplied, Replica, salvage
+from ionian.impl.runtime.replica.offline.inspecting import inspect_folder
+from tests.impl.runtime.clusters import Journal, items, with_cluster
+from tests.impl.runtime.replica.test_changing_classes import restart
+from tests.impl.runtime.worlds import in_virtual_time
+
+
+class Right(Journal):
+    """Its results show nothing."""
+
+    def apply(self, command):
+        self.items = [] if command == "clear" else [*self.items, command]
+
+
+class Wrong(Right):
+    def apply(self, command):
+        super().apply(200 if command == 2 else command)
+
+
+async def stop_node_3(virtual, has_snapshot=True, **options):
+    """The next start has the policy "report", so the node keeps running if it differs again."""
+    await virtual.found(machine=Right, on_difference="stop", **options)
+    await restart(virtual, Wrong, 3)
+    virtual.node(3).excuse = (Diverged,)
+    await virtual[1].submit(2)
+    if has_snapshot:
+        await virtual[3].snapshot()
+    await virtual[1].compare_states()
+    await asyncio.sleep(0.5)
+    assert virtual.node(3).replica is None
+    virtual.nodes._options["on_difference"] = "report"
+
+
+def is_quarantined(virtual):
+    return "stopped for its state" in (virtual.status(3).error or "")
+
+
+@pytest.mark.parametrize("policy", ["report", "ignore"])
+@in_virtual_time
+async def test_it_serves_nothing_after_any_number_of_restarts(virtual, policy):
+    await stop_node_3(virtual, snapshot_bytes=5000)
+    virtual.kill(2)
+    seen = []
+    virtual.nodes._options |= {"on_difference": policy, "on_apply": seen.append}
+    for _ in range(2):
+        virtual.kill(3, power=True)
+        await restart(virtual, Right, 3)
+        await virtual[1].submit(5000 * "x")
+    node, snapshot_index = virtual[3], virtual.status(3).snapshot_index
+    calls = [
+        node.read(items, timeout=3),
+        node.read(items, timeout=3, stale=True),
+        node.wait_for(items, timeout=3),
+        node.submit("refused", timeout=3),
+        node.snapshot(timeout=3),
+        node.backup("/backup", timeout=3),
+        node.backup("/backup", timeout=3, stale=True),
+        virtual.client(3).submit("refused", timeout=3),
+    ]
+    for error in await asyncio.gather(*calls, return_exceptions=True):
+        assert isinstance(error, NotApplied)
+        assert "stopped for its state" in str(error)
+    assert is_quarantined(virtual)
+    assert (seen, virtual.status(3).snapshot_index) == ([], snapshot_index)
+    assert "refused" not in await virtual[1].read(items)
+
+
+@in_virtual_time
+async def test_it_votes_but_never_leads(virtual):
+    await stop_node_3(virtual)
+    virtual.kill(2)
+    await restart(virtual, Right, 3)
+    await virtual[1].submit(1)
+    with pytest.raises(NotApplied, match="stopped for its state"):
+        await virtual[1].transfer_leadership(3, timeout=2)
+    term = virtual.status(1).term
+    leader = virtual.node(1).replica._driver  # as a leader that has not yet heard of the quarantine
+    leader.peer_health.problem = leader._requests._problem = lambda _: ""
+    virtual[1].transfer_leadership(3, timeout=2).add_done_callback(asyncio.Task.exception)
+    await asyncio.sleep(3)
+    assert (virtual.status(1).term, virtual.status(3).leader) == (term, 1)
+    await virtual[1].submit(1)
+    virtual.kill(1)
+    await restart(virtual, Right, 2)  # its log is shorter, so only node 3 could win
+    await asyncio.sleep(6)
+    assert [virtual.status(n).leader for n in (2, 3)] == [None, None]
+    virtual.kill(2)
+    await restart(virtual, Right, 1)
+    assert await virtual[1].read(items) == [2, 1, 1]
+
+
+@in_virtual_time
+async def test_it_forgets_a_silent_leader(virtual):
+    await stop_node_3(virtual)
+    await restart(virtual, Right, 3)
+    await asyncio.sleep(1)
+    virtual.kill(1)
+    assert await virtual[2].read(items) == [2]
+    assert virtual.status(3).leader == 2
+
+
+@pytest.mark.parametrize("down", [(), (2,)])
+@pytest.mark.parametrize("repair", ["code", "command"])
+@in_virtual_time
+async def test_it_serves_again_once_it_has_a_majoritys_state(virtual, repair, down):
+    await stop_node_3(virtual, has_snapshot=repair == "command")
+    virtual.kill(*down)
+    seen = []
+    virtual.nodes._options["on_apply"] = lambda machine: seen.append(items(machine))
+    await restart(virtual, Right, 3)
+    if repair == "command":
+        assert (await virtual[3].compare_states()).differs
+        await virtual[1].submit("clear")
+    wanted = await virtual[1].read(items)
+    assert [await virtual[3].read(items)] == [wanted] == seen
+    await asyncio.sleep(2)
+    assert virtual.status(3).snapshot_index >= virtual.status(3).compared_index
+    await virtual[1].transfer_leadership(3)
+    await restart(virtual, Right, 3)
+    assert virtual.status(3).error is None
+
+
+@in_virtual_time
+async def test_it_outvotes_nobody(virtual):
+    await stop_node_3(virtual)
+    await restart(virtual, Wrong, 2, 3)
+    await asyncio.sleep(15)
+    assert (await virtual[1].compare_states()).groups == ((2, 3), (1,))
+    assert (virtual.status(1).role, virtual.status(1).error) == ("leader", None)
+    assert is_quarantined(virtual)
+
+
+@in_virtual_time
+async def test_it_stops_again_and_can_be_replaced(virtual):
+    await stop_node_3(virtual)
+    virtual.nodes._options["on_difference"] = "stop"
+    await restart(virtual, Right, 3)
+    replica = virtual.node(3).replica
+    await asyncio.sleep(3)
+    assert "differs from the majority" in Replica.status(replica).error
+    virtual.nodes.members.append(virtual.nodes.new())
+    await virtual.start(4)
+    await virtual[1].replace_member(3, 4, "node-4:7000")
+    assert await virtual[4].read(items) == [2]
+
+
+@in_virtual_time
+async def test_the_quarantine_is_durable_before_the_other_work_ends(virtual):
+    await virtual.found(machine=Right, on_difference="stop")
+    virtual.node(3).excuse = (Diverged,)
+    await virtual[1].submit(2)
+    await virtual[3].read(lambda machine: machine.items.__setitem__(0, 200))
+    tasks = virtual.node(3).replica._driver.tasks
+    really, ending = tasks.close, asyncio.Event()
+
+    async def close():
+        await ending.wait()
+        await really()
+
+    tasks.close = close
+    await virtual[1].compare_states()
+    await asyncio.sleep(0.5)
+    virtual.kill(3, power=True)
+    ending.set()
+    await restart(virtual, Right, 3)
+    assert is_quarantined(virtual)
+
+
+@with_cluster
+async def test_its_folder_gives_no_backup(cluster):
+    await cluster.start(1, 2, machine=Right)
+    await cluster.start(3, machine=Wrong, on_difference="stop")
+    await cluster[1].submit(2)
+    while cluster[3].status().role != "stopped":
+        await cluster[1].compare_states()
+    await cluster.failure(3, Diverged)
+    assert inspect_folder(cluster.folder(3)).diverged_at
+    machine, backup = Wrong(), cluster.root / "backup"
+    with pytest.raises(Diverged, match=r"salvage another node's folder, or .*quarantined"):
+        salvage(machine, cluster.folder(3), backup)
+    assert (machine.items, backup.exists()) == ([200], False)
+    (cluster.folder(3) / "quarantined").unlink()
+    salvage(Right(), cluster.folder(3), backup)
