@@ -161,7 +161,7 @@ class Raft(Protocol):
     next_index: Volatile[Map[tuple[Node, Node], Index]]
     """On leaders: the next position to send to each other node (0 where the node does not lead)."""
     match_index: Volatile[Map[tuple[Node, Node], Index]]
-    """On leaders: the highest position known to be replicated on each other node."""
+    """On leaders: the highest position that each other node has acknowledged in this term."""
     vote_requests: Set[RequestVote]
     """All RequestVote requests ever sent."""
     vote_replies: Set[VoteReply]
@@ -315,7 +315,7 @@ class Raft(Protocol):
             # and learns the later term from the reply.
             self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0))}
         else:
-            # A term has one leader, so a leader never hears from another one of its own term.
+            # This guard never fails: by Election Safety, no other leader has the same term.
             require(self.role[n] != Role.LEADER)
             # A candidate of the leader's term has lost (section 5.2).
             if self.role[n] == Role.CANDIDATE:
@@ -331,7 +331,7 @@ class Raft(Protocol):
         "{'has entries up to ' + str(m.match_index) if m.success else 'refuses AppendEntries'}"
     )
     def handle_append_reply(self, n: Node, m: AppendReply) -> None:
-        """Leader n learns which entries a follower holds (section 5.3; Figure 2, Leaders).
+        """Leader n learns which entries a follower has stored (section 5.3; Figure 2, Leaders).
 
         After a refusal, it tries an earlier entry next.
         """
@@ -354,7 +354,7 @@ class Raft(Protocol):
                     self.next_index[n, m.follower], m.match_index + 1
                 )
             else:
-                # Retry one entry earlier, but never resend what the follower is known to hold.
+                # Retry one entry earlier, but never resend what the follower has acknowledged.
                 self.next_index[n, m.follower] = max(
                     self.next_index[n, m.follower] - 1, self.match_index[n, m.follower] + 1
                 )
@@ -453,7 +453,7 @@ class Raft(Protocol):
 
         The node has already brought its term up to date.
         """
-        # A request of an earlier term is for an election that is over.
+        # A node votes only in its current term, because voted_for remembers no earlier one.
         timely = m.term == self.current_term[n] or not in_force("ignore stale-term messages")
         # A second vote in a term could elect a second leader.
         free = (
@@ -461,7 +461,7 @@ class Raft(Protocol):
             or self.voted_for[n] == m.candidate
             or not in_force("vote once per term")
         )
-        # A log that lacks a committed entry loses to any log that has it (section 5.4.1).
+        # If a majority stored an entry in the entry's term, any log without it loses to theirs.
         complete = self.up_to_date(n, m) or not in_force("candidate's log must be up to date")
         return timely and free and complete
 
@@ -685,7 +685,7 @@ class Raft(Protocol):
 
     @constraint
     def one_vote_for_a_candidate(self) -> bool:
-        """A candidate gets one vote besides its own, which is enough in a cluster of three."""
+        """In each term only one node grants votes, which is enough in a cluster of three."""
         return all(
             x.voter == y.voter
             for x in self.vote_replies
@@ -695,7 +695,7 @@ class Raft(Protocol):
 
     @constraint
     def no_restarts(self) -> bool:
-        """No candidate or leader crashes.
+        """No candidate or leader crashes, and no candidate yields to the leader of its term.
 
         A follower that voted for itself has been a candidate or a leader in this term.
         """

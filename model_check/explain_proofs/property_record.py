@@ -19,9 +19,11 @@ class Claim:
     rules: tuple[str, ...] = ()
     """Without each of these rules, a step breaks one of `lemmas` or `helped_by`."""
     detail: str = ""
-    """A longer explanation, for reports that have room for it."""
+    """Why the claim is true, for reports that have room for it."""
     helped_by: tuple[str, ...] = ()
     """The lemmas that state the detail."""
+    formulas: tuple[str, ...] = ()
+    """The properties that say what the words say. They follow from `lemmas` and `helped_by`."""
 
 
 @dataclass(frozen=True)

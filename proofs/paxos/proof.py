@@ -122,8 +122,8 @@ class PaxosProof(Paxos):
     def proposals_rest_on_a_quorum(self) -> bool:
         """For every proposal, there is a quorum that shows its value to be safe at its ballot.
 
-        The refinement needs this lemma: when `phase_2b` accepts a proposal, the action `vote_for`
-        of Voting requires such a quorum.
+        This is the invariant P2c of section 2.2. When `phase_2b` accepts a proposal, the action
+        `vote_for` of Voting requires such a quorum.
         """
         return all(
             any(self.shows_safe(q, m.ballot, m.value) for q in quorums(Acceptor))
@@ -136,8 +136,9 @@ class PaxosProof(Paxos):
     def proposals_are_safe(self) -> bool:
         """If a value is proposed, no other value is or can still be chosen in a lower ballot.
 
-        This is the invariant P2c of section 2.2. `agreement` follows: two chosen values were both
-        proposed, and the proposal in the higher ballot excludes the other value.
+        This strengthens P2b of section 2.2, which speaks only of values that are chosen already.
+        `agreement` follows: two chosen values were both proposed, and the proposal in the higher
+        ballot excludes the other value.
         """
         return all(
             any(

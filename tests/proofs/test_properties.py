@@ -51,13 +51,26 @@ def no_solver(monkeypatch):
         monkeypatch.setattr(solver, "__init__", lambda *_, **__: pytest.fail("a solver runs"))
 
 
+NOT_IN_THE_PROOF = {
+    # The guard of `handle_append_entries` stands in for these.
+    "leader_append_only": {
+        "election_safety",
+        "leader_was_elected",
+        "append_entries_come_from_leaders",
+    },
+    # P2c, which Z3 derives from the promises at each proposal.
+    "agreement": {"proposals_rest_on_a_quorum"},
+}
+"""The lemmas that an argument needs, although Z3's proof of its property does not."""
+
+
 @each_record
 def test_an_argument_names_lemmas_of_its_property_and_rules_that_they_rest_on(spec, record):
     needs, below = needs_of(spec), nx.descendants(graph_of(spec), record.name)
     for claim in record.argument:
         lemmas = {*claim.lemmas, *claim.helped_by}
-        assert lemmas <= {record.name, *below}
-        assert bool(claim.lemmas) == bool(below)
+        assert lemmas <= {record.name, *below, *NOT_IN_THE_PROOF.get(record.name, ())}
+        assert claim.lemmas or not below
         breaking = {step.question.rule for name in lemmas for step in needs.without_rules(name)}
         for rule in claim.rules:
             if rules_of(needs.protocol)[rule].is_assumption:

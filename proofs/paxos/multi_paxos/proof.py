@@ -123,7 +123,7 @@ class MultiPaxosProof(MultiPaxos):
     def proposals_are_safe(self) -> bool:
         """In a proposal's slot, no other value is or can still be chosen in a lower ballot.
 
-        This is the invariant P2c of section 2.2, for each slot. `agreement` follows: two chosen
+        This strengthens P2b of section 2.2, for each slot. `agreement` follows: two chosen
         values were both proposed, and the proposal in the higher ballot excludes the other value.
         """
         return all(

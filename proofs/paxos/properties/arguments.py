@@ -64,23 +64,26 @@ AGREEMENT = Property(
             lemmas=("one_proposal_per_ballot", "validity"),
             rules=(rules.ONE_VALUE.name,),
             detail="So one ballot cannot choose two values.",
+            formulas=("a_ballot_votes_for_one_value",),
         ),
         Claim(
             "An acceptor that has promised a ballot never votes in a lower one.",
             paper="P1a",
             lemmas=("promises_bind", "votes_bind"),
             rules=(rules.KEEP_THE_PROMISE.name,),
+            formulas=("no_vote_below_a_promise",),
         ),
         Claim(
             "A promise reports the acceptor's highest vote. By claim 2, the report stays true.",
             paper="phase 1b",
             lemmas=("promises_report_votes", "promises_report_the_highest"),
             rules=(rules.REPORT_THE_VOTE.name,),
+            formulas=("promises_report_votes", "promises_report_the_highest"),
         ),
         Claim(
-            "A leader adopts the highest vote that a quorum reports. Quorums overlap, so no lower "
-            "ballot can choose another value.",
-            paper="P2c",
+            "A leader adopts the highest vote that a quorum reports, if any. By induction, no "
+            "lower ballot can choose another value.",
+            paper="P2b, P2c",
             lemmas=("proposals_are_safe",),
             rules=(
                 rules.QUORUM_OF_PROMISES.name,
@@ -88,9 +91,15 @@ AGREEMENT = Property(
                 rules.QUORUMS_INTERSECT.name,
             ),
             detail=(
-                "The quorum blocks all ballots between that vote's and the leader's. Claim 1 "
-                "excludes other values in the vote's own ballot, and induction does so below it."
+                "Say that the leader of ballot b adopts a vote for v from ballot c. A ballot "
+                "between c and b can choose nothing: no member of the quorum has voted in it, "
+                "none will, and every other quorum includes one of them. Ballot c can choose only "
+                "v, by claim 1. Ballots below c can choose only v by the induction hypothesis, "
+                "because v was proposed in c before this step. If no vote is reported, the first "
+                "case covers all ballots below b, and any value is safe."
             ),
+            helped_by=("proposals_rest_on_a_quorum",),
+            formulas=("proposals_rest_on_a_quorum", "proposals_are_safe"),
         ),
     ),
     scenarios=(IGNORED_REPORT,),
@@ -109,8 +118,14 @@ VALIDITY = Property(
         Claim(
             "Only `phase_2b` casts a vote. It takes the ballot and the value from a proposal.",
             paper="phase 2b",
+            formulas=("new_votes_copy_proposals",),
         ),
-        Claim("A chosen value has the votes of a quorum, so it was proposed.", paper="2.2"),
+        Claim(
+            "A chosen value has the votes of a quorum, so it was proposed.",
+            paper="2.2",
+            lemmas=("validity",),
+            formulas=("chosen_values_were_proposed",),
+        ),
     ),
     scenarios=(UNASKED_VOTES,),
     in_code=CodeNote(
@@ -132,7 +147,7 @@ SYNONYMS = {
     "P2": (AGREEMENT.name,),
     "P2a": ("proposals_are_safe",),
     "P2b": ("proposals_are_safe",),
-    "P2c": ("proposals_are_safe",),
+    "P2c": ("proposals_rest_on_a_quorum",),
     "phase 1": ("phase_1a", "phase_1b"),
     "phase 2": ("phase_2a", "phase_2b"),
     "prepare": ("phase_1a",),

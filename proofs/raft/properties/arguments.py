@@ -18,14 +18,19 @@ ELECTION_SAFETY = Property(
             paper="5.2",
             lemmas=("one_vote_per_term",),
             rules=(rules.VOTE_ONCE.name, rules.VOTES_SURVIVE.name),
-            detail="Its term and its vote are on its disk.",
+            detail=(
+                "The node checks `voted_for` before it votes, and clears it only when it enters a "
+                "later term. Its term and its vote are on its disk."
+            ),
             helped_by=("vote_is_remembered", "votes_within_terms"),
+            formulas=("one_vote_per_term",),
         ),
         Claim(
             "A candidate counts only votes for itself in its current term.",
             paper="5.1",
             lemmas=("counted_votes_were_cast",),
             rules=(rules.IGNORE_STALE_TERMS.name,),
+            formulas=("counted_votes_were_cast",),
         ),
         Claim(
             "A winner has the votes of a majority. So two winners of a term share a voter. "
@@ -33,6 +38,8 @@ ELECTION_SAFETY = Property(
             paper="5.2",
             lemmas=("leaders_were_elected",),
             rules=(rules.MAJORITY_OF_VOTES.name,),
+            helped_by=("one_vote_per_term",),
+            formulas=("winners_share_a_voter", "election_safety"),
         ),
     ),
     scenarios=(counterexamples.SECOND_VOTE,),
@@ -44,15 +51,32 @@ LEADER_APPEND_ONLY = Property(
     says="A leader never overwrites or deletes entries in its log; it only appends.",
     paper="Raft, Figure 3 and section 5.3",
     idea=(
-        "Only two actions change a log. Both preserve the property in any state, so it needs no "
-        "lemma and none of the removable rules."
+        "Only two actions change a log, and only `handle_append_entries` deletes entries. The "
+        "question is whether a node can accept an AppendEntries while it stays leader."
     ),
     argument=(
-        Claim("`client_request` adds one entry to the end of a leader's log.", paper="5.3"),
         Claim(
-            "`handle_append_entries` may delete entries, but only a follower's. A leader that "
-            "hears of a later term steps down first.",
+            "`client_request` adds one entry to the end of a leader's log.",
+            paper="5.3",
+            formulas=("leader_adds_its_own_entries",),
+        ),
+        Claim(
+            "A leader refuses an AppendEntries of an earlier term, and steps down before it "
+            "accepts one of a later term.",
             paper="5.1, 5.3",
+            formulas=("only_followers_lose_entries",),
+        ),
+        Claim(
+            "No other node sends an AppendEntries of the leader's own term, because a term has "
+            "one leader.",
+            paper="5.2",
+            lemmas=("election_safety",),
+            detail=(
+                "The spec has a guard that excludes this case, so Z3 needs no lemma for the "
+                "property. This claim shows that the guard never blocks a step."
+            ),
+            helped_by=("leader_was_elected", "append_entries_come_from_leaders"),
+            formulas=("leader_hears_no_rival",),
         ),
     ),
     scenarios=(counterexamples.CANCELLED_REQUEST,),
@@ -77,6 +101,8 @@ LOG_MATCHING = Property(
             paper="5.2, 5.3",
             lemmas=("winner_is_first", "leader_has_its_log"),
             rules=(rules.MAJORITY_OF_VOTES.name,),
+            helped_by=("no_leader_no_log",),
+            formulas=("log_of_a_term_only_grows",),
         ),
         Claim(
             "An AppendEntries carries a slice of that log, and the index and term of the entry "
@@ -84,6 +110,7 @@ LOG_MATCHING = Property(
             paper="5.3",
             lemmas=("append_entries_are_slices",),
             helped_by=("append_entries_show_the_entry_before",),
+            formulas=("append_entries_are_slices", "append_entries_show_the_entry_before"),
         ),
         Claim(
             "A follower accepts only if it has that previous entry. By induction, its log is a "
@@ -92,7 +119,12 @@ LOG_MATCHING = Property(
             lemmas=("logs_follow_leaders",),
             rules=(rules.CONSISTENCY_CHECK.name, rules.TRUNCATE.name),
             detail="For older entries in the slice, the leader's log is itself such a copy.",
-            helped_by=("leader_logs_follow_leaders",),
+            helped_by=(
+                "leader_logs_follow_leaders",
+                "append_entries_are_slices",
+                "append_entries_show_the_entry_before",
+            ),
+            formulas=("append_entries_follow_on", "logs_follow_leaders"),
         ),
     ),
     scenarios=(counterexamples.UNCHECKED_APPEND, counterexamples.KEPT_CONFLICT),
@@ -111,20 +143,42 @@ LEADER_COMPLETENESS = Property(
     argument=(
         Claim(
             "A leader commits when a majority has an entry of the leader's term. That entry is "
-            "choosable.",
+            "choosable forever.",
             paper="5.4.2",
             lemmas=("commit_points_are_justified",),
             rules=(rules.MAJORITY_OF_COPIES.name, rules.COMMIT_OWN_TERM.name),
-            detail="The entries before it are committed with it.",
-            helped_by=("matches_are_acknowledged",),
+            detail=(
+                "No acknowledgement is ever taken back. Any other entry can stop being "
+                "choosable, but can never start again. So claims 2 to 4 can be proved together, "
+                "by induction: assume all three before a step, and show each after it."
+            ),
+            helped_by=(
+                "matches_are_acknowledged",
+                "leader_holds_its_log",
+                "acked_within_leader_log",
+                "no_leader_no_log",
+                "winner_is_first",
+                "leader_has_its_log",
+            ),
+            formulas=(
+                "counted_entry_is_acknowledged",
+                "acknowledged_entry_is_choosable",
+                "acknowledgements_stay",
+                "nothing_becomes_choosable",
+            ),
         ),
         Claim(
-            "A node that stored the entry keeps it: every leader elected since has it.",
+            "A node that stored a choosable entry in the entry's term keeps it.",
             paper="5.4.3, no. 4",
             lemmas=("choosable_stays_in_logs",),
             rules=(rules.IGNORE_STALE_TERMS.name,),
-            detail="This is an induction over the elections. The node rejects earlier leaders.",
+            detail=(
+                "Only an AppendEntries can remove the entry. The node rejects leaders of earlier "
+                "terms. A leader of a later term was elected before this step, so by the "
+                "induction hypothesis (claim 4) it has the entry, and sends no conflicting one."
+            ),
             helped_by=("append_entries_keep_choosable",),
+            formulas=("choosable_stays_in_logs",),
         ),
         Claim(
             "That node votes only for a log as up to date as its own. Such a log has the entry, "
@@ -134,24 +188,33 @@ LEADER_COMPLETENESS = Property(
             rules=(rules.UP_TO_DATE.name,),
             detail=(
                 "If the candidate's log ends in the entry's term, it is a copy of the same log, "
-                "and at least as long. If it ends in a later term, it came from a leader that had "
-                "the entry."
+                "and at least as long. If it ends in a later term, it is a copy of the log of a "
+                "leader that was elected before this step. By the induction hypothesis (claim 4), "
+                "that leader had the entry."
             ),
             helped_by=("grants_keep_choosable", "later_entries_imply_choosable"),
+            formulas=("choosable_is_in_candidates",),
         ),
         Claim(
-            "Majorities overlap, so each later winner has such a voter.",
+            "Majorities overlap, so each later winner has such a voter, and the entry.",
             paper="5.4.3, no. 2-3",
             lemmas=("choosable_is_in_later_leaders",),
             rules=(rules.MAJORITY_OF_VOTES.name,),
-            detail="The common voter is now in a later term, so it stored the entry before voting.",
-            helped_by=("leaders_were_elected", "winner_has_choosable"),
+            detail=(
+                "Some node is both among the winner's voters and in the majority that can choose "
+                "the entry. It has left the entry's term, so it has stored the entry already. By "
+                "claim 3, the winner has the entry. This closes the induction."
+            ),
+            helped_by=("leaders_were_elected", "votes_within_terms", "winner_has_choosable"),
+            formulas=("later_leaders_have_such_a_voter", "choosable_is_in_later_leaders"),
         ),
         Claim(
             "By Log Matching, the winner also has all entries before that entry.",
             paper="5.4.3, no. 8-9",
             lemmas=("leaders_have_what_is_committed",),
-            helped_by=("winner_has_committed", "counted_entries_are_agreed"),
+            detail="So an entry of an earlier term is safe once a later entry is committed.",
+            helped_by=("later_leaders_agree", "winner_has_committed"),
+            formulas=("later_leaders_agree",),
         ),
     ),
     scenarios=(counterexamples.STALE_WINNER, counterexamples.FIGURE_8),
@@ -169,9 +232,15 @@ STATE_MACHINE_SAFETY = Property(
     ),
     argument=(
         Claim(
-            "A leader has all committed entries, so it commits no other entry at the same index.",
+            "What a leader may commit is in the logs of all later leaders. So no two leaders "
+            "commit different entries at one index.",
             paper="5.4.3",
-            lemmas=("leaders_have_what_is_committed", "counted_entries_match_committed"),
+            lemmas=("counted_entries_are_agreed", "counted_entries_match_committed"),
+            detail=(
+                "A deposed leader may lack committed entries. But whatever it can still commit "
+                "is choosable, so the leaders that replaced it have the same entries."
+            ),
+            formulas=("counted_entries_are_agreed", "counted_entries_match_committed"),
         ),
         Claim(
             "After it accepts an AppendEntries, a follower has the leader's log up to the "
@@ -179,6 +248,8 @@ STATE_MACHINE_SAFETY = Property(
             paper="5.3",
             lemmas=("logs_follow_leaders", "append_entries_follow_on"),
             rules=(rules.CONSISTENCY_CHECK.name, rules.TRUNCATE.name),
+            helped_by=("append_entries_are_slices", "leader_logs_follow_leaders"),
+            formulas=("follower_has_what_it_acknowledges",),
         ),
         Claim(
             "The follower commits only that far, and no further than the leader. It rejects "
@@ -187,7 +258,8 @@ STATE_MACHINE_SAFETY = Property(
             lemmas=("state_machine_safety", "nodes_know_commit_points"),
             rules=(rules.CLAMP_COMMIT.name, rules.IGNORE_STALE_TERMS.name),
             detail="So no AppendEntries removes an entry that the follower has applied.",
-            helped_by=("append_entries_keep_committed",),
+            helped_by=("append_entries_keep_committed", "commit_within_log"),
+            formulas=("nodes_know_commit_points", "applied_entries_stay"),
         ),
     ),
     scenarios=(counterexamples.BLIND_COMMIT,),
