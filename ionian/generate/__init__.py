@@ -7,8 +7,9 @@
 - `proof_scopes.py`: what the proofs of the code cover, in docs/explanation/evidence.md.
 - `clone.py`: the message for an installed Ionian, which has no pages.
 
-These run a solver, so each is started alone:
+These run a solver or a search, so each is started alone:
 
 - `proof_hints.py`, `liveness_hints.py`: which lemmas each obligation uses.
+- `scope_runs.py`: the runs that show which rules the listed scopes test.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
 """

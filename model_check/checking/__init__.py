@@ -7,5 +7,8 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `check.py`: safety and liveness at one scope.
 - `default_check.py`: the default scope together with the spec's further small scopes.
 - `thorough.py`: the check of all scopes that a spec declares for its rules.
+- `rule_evidence.py`: which rules a passing check tests, each shown by a run.
+- `similar_runs.py`: follows a stored run in a spec that may have changed.
+- `rule_coverage.py`: what several scopes together show about the rules.
 - `state_graph.py`: the states as a networkx graph.
 """

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.explore.common.contract import (
     Options,
     Progress,
@@ -14,9 +15,7 @@ from ionian.model_check.explore.common.contract import (
 )
 from ionian.model_check.explore.common.stages import Prover, Request
 from ionian.model_check.explore.common.temporal import temporal
-from ionian.model_check.explore.common.time_limit import (
-    one_clock,
-)
+from ionian.model_check.explore.common.time_limit import one_clock, seconds_on_clock
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.loading.scope_limits import searchable
@@ -55,6 +54,7 @@ def check(
     times_preparation: bool = True,
     prover: Prover | None = None,
     walks: bool = False,
+    rule_evidence: bool = True,
 ) -> Result:
     """Explore a protocol at its scope, and check its properties.
 
@@ -78,7 +78,8 @@ def check(
     `prover` may prove properties that would otherwise disable a reduction; `assert_holds` and the
     command pass one. With `walks`, as in the command, a long search shares its time with random
     walks. They find deep violations sooner, but their counterexample depends on timing and may not
-    be the shortest.
+    be the shortest. If a spec with `thorough_scopes` holds, a few seconds may go into finding the
+    result's `tested_rules`, unless `rule_evidence=False`.
     """
     protocol, cover = searchable(protocol), cover or boxes
     chosen = (
@@ -112,5 +113,8 @@ def check(
         start=None if start is None else (start.states[-1],),
         progress=progress,
     )
+    request = Request(protocol, options, on, start, prover, walks=walks)
     with one_clock():
-        return explore_with_liveness(Request(protocol, options, on, start, prover, walks=walks))
+        result = explore_with_liveness(request)
+        elapsed = seconds_on_clock()
+    return with_rule_evidence(request, result, elapsed) if rule_evidence else result

@@ -10,11 +10,16 @@ import shlex
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
-from ionian.model_check.checking.thorough import UNREACHED
+from ionian.model_check.checking.rule_coverage import (
+    UNREACHED,
+    distinguishing_options,
+    rule_caveats,
+    untested_in_all,
+)
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.shared.running.trace import Origin, scope_option
+from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
@@ -39,21 +44,12 @@ class DefaultCheckResult(EngineResult):
 
     @property
     def untested_rules(self) -> tuple[str, ...]:
-        """The rules that, according to the spec, none of the passed scopes tests."""
-        untested = set(self.scope_list.rules_without_scope)
-        for rule in self.first.untested_rules:
-            if all(rule in result.untested_rules for result in self.passed):
-                untested.add(rule)
-        return tuple(rule for rule, _ in self.scope_list.spec.ir.rules if rule in untested)
+        """The rules for which none of the passed scopes has evidence."""
+        return untested_in_all(self.scope_list, self.passed)
 
     def options_for(self, result: Result) -> str:
         """The options that select a result's scope. Sizes that all scopes share are left out."""
-        scopes = [each.origin.scope for each in (self.first, *self.further)]
-        return " ".join(
-            f"{scope_option(name, result.origin.protocol)} {size}"
-            for name, size in result.origin.scope.sizes.items()
-            if any(scope.sizes.get(name) != size for scope in scopes)
-        )
+        return distinguishing_options(result, [self.first, *self.further])
 
     def grounds(self) -> Grounds:
         """The caveats of the default scope, without those that a further scope has removed."""
@@ -75,9 +71,7 @@ class DefaultCheckResult(EngineResult):
                 yield Caveat("skipped", NOT_COVERED, (scope,), result.stopped or result.objection)
             elif result.not_certified:
                 yield Caveat("skipped", f"not certified: {scope}", (), result.not_certified)
-        if self.untested_rules:
-            rules = self.scope_list.written(self.untested_rules)
-            yield Caveat("never_reached", f"rules that may be untested: {rules}", routine=True)
+        yield from rule_caveats(self.scope_list, self.passed)
 
     def _still_true(self) -> Iterator[Caveat]:
         reached = {name for result in self.passed for name in _reached(result)}

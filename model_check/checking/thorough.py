@@ -4,9 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
+from itertools import takewhile
 
+from ionian.model_check.checking.rule_coverage import UNREACHED, rule_caveats, untested_in_all
 from ionian.model_check.explore.common.contract import ending_in_order
-from ionian.model_check.explore.common.scope_lists import EXAMPLE, ScopeList
+from ionian.model_check.explore.common.scope_lists import EXAMPLE, NOT_SHOWN, ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds
@@ -14,9 +16,6 @@ from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import IonianError, Protocol, ThoroughScope
-
-UNREACHED = ("never taken", "never reached", "never possible in this scope")
-"""A scope may lack such an action or witness, so `_of_scope_list` combines these caveats."""
 
 
 @dataclass(kw_only=True, repr=False)
@@ -30,6 +29,17 @@ class ThoroughResult(EngineResult):
     def passed(self) -> list[Result]:
         """The results of the scopes in which all properties hold."""
         return [result for result in self.results if result]
+
+    @property
+    def untested_rules(self) -> tuple[str, ...]:
+        """The rules for which none of the passed scopes has evidence."""
+        return untested_in_all(self.scope_list, self.passed)
+
+    def newly_tested(self, result: Result) -> tuple[str, ...]:
+        """The rules for which a scope is the first to have evidence."""
+        earlier = takewhile(lambda other: other is not result, self.results)
+        known = {rule for other in earlier for rule in other.tested_rules}
+        return tuple(rule for rule in result.tested_rules if rule not in known)
 
     @property
     def certified(self) -> bool:
@@ -65,11 +75,7 @@ class ThoroughResult(EngineResult):
                 "never_reached",
                 f"`thorough_scopes` expects a violation without: {scope_list.written(wrong)}",
             )
-        if scope_list.rules_without_scope:
-            yield Caveat(
-                "never_reached",
-                f"no scope tests: {scope_list.written(scope_list.rules_without_scope)}",
-            )
+        yield from rule_caveats(scope_list, self.passed)
         if any(result.certified for result in self.passed):  # otherwise `of_spec` has the reason
             others = (
                 f"{r.origin.scope} ({r.not_certified})" for r in self.passed if r.not_certified
@@ -93,7 +99,7 @@ class ThoroughResult(EngineResult):
             alike = [
                 [other for other in others if other.what == caveat.what] for others in of_scopes
             ]
-            if not all(alike) or caveat.what in UNREACHED:
+            if not all(alike) or caveat.what in UNREACHED or caveat.what.startswith(NOT_SHOWN):
                 continue
             names = [
                 n for n in caveat.names if all(any(n in c.names for c in some) for some in alike)
@@ -106,12 +112,14 @@ class ThoroughResult(EngineResult):
 
     def to_json(self) -> dict[str, object]:
         """The verdict, and each scope's result as `check` writes it."""
-        searched = zip(self.scope_list.entries, self.results, strict=False)
-        entries = [{"shows": entry.shows, **as_json(result)} for entry, result in searched]
+        entries = []
+        for entry, result in zip(self.scope_list.entries, self.results, strict=False):
+            shows = [rule for rule in entry.shows if rule not in result.untested_rules]
+            entries.append({"shows": shows, **as_json(result)})
         return self.select(
             *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),
             property=self.property or None,
-            untested_rules=self.scope_list.rules_without_scope,
+            untested_rules=self.untested_rules,
             rungs=entries,
         )
 

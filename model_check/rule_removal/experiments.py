@@ -193,7 +193,13 @@ def search_all(
 ) -> Result:
     """Search a protocol within the bounds of an experiment: for safety, then for liveness."""
     search = partial(
-        check, protocol, engine=engine, workers=workers, progress=progress, max_time=max_time
+        check,
+        protocol,
+        engine=engine,
+        workers=workers,
+        progress=progress,
+        max_time=max_time,
+        rule_evidence=False,
     )
     safety = experiment.properties or properties_of(protocol)
     result = search(

@@ -33,9 +33,10 @@ def print_scope_row(out: Console, thorough: ThoroughResult, entry: ThoroughScope
         put(out, shlex.join([thorough.origin.spec, "--thorough", *removed]), 0, style="bold")
         out.print(row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
     sizes = (f"{entry.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
-    tests = f", tests {counted(len(entry.shows), 'new rule')}" if entry.shows else ""
-    if is_tight and entry.shows:
-        tests = f", {counted(len(entry.shows), 'rule')}"
+    tested = len(thorough.newly_tested(result))
+    tests = f", tests {counted(tested, 'new rule')}" if tested else ""
+    if is_tight and tested:
+        tests = f", {counted(tested, 'rule')}"
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
     if result.boxes != thorough.results[0].boxes:
         verdict += f" (counts {unit})"
@@ -51,11 +52,11 @@ def print_thorough_result(
     out: Console, thorough: ThoroughResult, *, full: bool = False, stats: bool = False
 ) -> None:
     """Print what follows the rows. A scope that does not pass gets its whole report."""
-    for entry, result in zip(thorough.scope_list.entries, thorough.results, strict=False):
+    for result in thorough.results:
         if stats or result.verdict != "holds":
             out.print()
-            if stats and entry.shows:
-                put(out, f"for the rules: {thorough.scope_list.written(entry.shows)}", 0)
+            if stats and (tested := thorough.newly_tested(result)):
+                put(out, f"for the rules: {thorough.scope_list.written(tested)}", 0)
             print_result(out, result, full=full, stats=stats)
     if thorough.trace is not None:
         return
@@ -73,6 +74,6 @@ def print_thorough_result(
 def _meaning(thorough: ThoroughResult) -> str:
     scopes = thorough.scope_list
     found = f"in every reachable state of {counted(len(scopes.entries), 'scope')}"
-    if scopes.spec.ir.rules and not scopes.rules_without_scope and not thorough.origin.without:
-        return f"{found}; the spec lists a scope for each named rule"
+    if scopes.spec.ir.rules and not thorough.untested_rules:
+        return f"{found}; each named rule is tested"
     return found

@@ -1,21 +1,26 @@
-"""Reads the `thorough_scopes` of a spec, and says which rules a scope can test.
+"""Reads the `thorough_scopes` of a spec, and says in which scopes it expects a rule to matter.
 
-A scope *shows* a rule if removing the rule causes a violation there. A larger scope has the runs of
-a smaller one, or similar runs. So a rule counts as tested in every scope that includes one that
-shows it. Constants have no such order: they must be equal.
+An entry *shows* a rule if its author claims that removing the rule causes a violation there. A
+larger scope has the runs of a smaller one, or similar runs, so the rule is expected in every scope
+that includes the entry's. Constants have no such order: they must be equal. These claims only
+choose scopes. A verdict needs the evidence of `checking/rule_evidence.py`.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.model_check.shared.running.trace import scope_option
+from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
 from ionian.spec.language.declarations.scope_lists import scope_list_name
 
 EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
+NOT_SHOWN = "not shown to test"
+_MAX_NAMED = 10
 
 
 @dataclass(frozen=True)
@@ -84,6 +89,44 @@ class ScopeList:
         tested = {rule for entry in within for rule in entry.shows}
         shown = dict.fromkeys(rule for entry in self.entries for rule in entry.shows)
         return tuple(rule for rule in shown if rule not in tested)
+
+    def expected_in(self, scope: Scope) -> tuple[str, ...]:
+        """The rules that may matter in a scope. Those of the latest entries come first."""
+        within = [entry for entry in self.entries if self.includes(scope, entry.scope)]
+        shown = (rule for entry in reversed(within) for rule in entry.shows)
+        return (*dict.fromkeys(shown), *self.rules_without_scope)
+
+    def not_shown(self, rules: Sequence[str], checked: Sequence[Scope]) -> Caveat:
+        """The caveat about rules without evidence in the checked scopes, with a scope to try."""
+        which = f"the {'rule' if len(rules) == 1 else 'rules'} {self.written(rules)}"
+        if len(rules) > _MAX_NAMED:
+            which = f"{len(rules)} of the spec's rules"
+        candidates = [self._scope_to_try(rule, checked) for rule in rules]
+        scope = max(candidates, key=candidates.count)
+        known = (self.spec.default_scope or Scope(), *checked)
+        names = dict.fromkeys(name for each in (scope, *checked) for name in each.sizes)
+        options = " ".join(
+            f"{scope_option(name, self.spec)} {scope.sizes.get(name, 0)}"
+            for name in names
+            if any(each.sizes.get(name, 0) != scope.sizes.get(name, 0) for each in known)
+        )
+        fix = f"try {options}" if options else ""
+        return Caveat("never_reached", f"{NOT_SHOWN} {which}", (), fix, routine=True)
+
+    def _scope_to_try(self, rule: str, checked: Sequence[Scope]) -> Scope:
+        """The first listed scope that expects a rule and has more runs; else a larger one."""
+        for entry in self.entries:
+            is_new = not any(self.includes(scope, entry.scope) for scope in checked)
+            if is_new and rule in self.expected_in(entry.scope):
+                return entry.scope
+        showing = self.showing([rule])
+        start = checked[-1] if showing is None else showing.scope
+        larger = {
+            name: max(scope.sizes.get(name, 0) for scope in checked) + 1
+            for name in self.spec.sort_names()
+            if name in start.sizes
+        }
+        return start.replace(**larger)
 
     @property
     def rules_without_scope(self) -> tuple[str, ...]:

@@ -26,7 +26,6 @@ from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.errors import shown_place
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
-_MAX_NAMED = 10
 _LIVENESS_NEEDS = "liveness needs a search without --max-depth, --constraint and --from"
 
 
@@ -74,7 +73,9 @@ class Result(EngineResult, Outcome, Shown):
     search = "breadth-first"
     """The order of every search."""
     untested_rules: tuple[str, ...] = ()
-    """The rules that only other scopes test, according to the spec's `thorough_scopes`."""
+    """For a passing check of a spec with `thorough_scopes`: the rules not in `tested_rules`."""
+    tested_rules: tuple[str, ...] = ()
+    """The rules for which a run within this check violates a property once the rule is removed."""
     unfair: tuple[str, ...] = ()
     """The actions whose fairness was ignored."""
     is_unaudited: bool = False
@@ -322,8 +323,8 @@ def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     yield from naming("skipped", what, lines, "read that history in a property", routine=True)
     scope_list = ScopeList.of(type(protocol))
     if result.untested_rules:
-        yield Caveat("never_reached", _untested_rules(scope_list, result), routine=True)
-    elif protocol.without and scope_list.showing(protocol.without) is None:
+        yield scope_list.not_shown(result.untested_rules, [result.origin.scope])
+    if protocol.without and scope_list.showing(protocol.without) is None:
         found = "a removed rule may matter only in a larger scope; the spec names none for it"
         yield Caveat("never_reached", found, routine=True)
     if DEADLOCK not in result.properties:
@@ -371,19 +372,6 @@ def _exceeded(result: Result, actions: set[str]) -> list[str]:
 
 def _advice(sizes: list[str]) -> str:
     return f"raise {' or '.join(map(scope_option, sizes))}" if sizes else ""
-
-
-def _untested_rules(scope_list: ScopeList, result: Result) -> str:
-    # The list says nothing certain about the scopes between its entries.
-    earlier = scope_list.entries[
-        : scope_list.entries.index(scope_list.showing(result.untested_rules))
-    ]
-    is_listed = any(entry.scope == result.origin.scope for entry in earlier)
-    rules = "rule" if len(result.untested_rules) == 1 else "rules"
-    names = scope_list.written(result.untested_rules)
-    count = len(result.untested_rules)
-    which = f"the {rules} {names}" if count <= _MAX_NAMED else f"{count} of the spec's rules"
-    return f"this scope {'cannot' if is_listed else 'might not'} test {which}"
 
 
 def _how_to_see_deadlocks(scope_list: ScopeList, result: Result) -> str:

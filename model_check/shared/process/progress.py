@@ -89,6 +89,20 @@ def doing(task: str) -> Iterator[None]:
 
 
 @contextmanager
+def aside(task: str) -> Iterator[None]:
+    """Like `doing`, for searches whose verdicts and warnings are not those of the command."""
+    consoles = _consoles.copy()
+    _consoles.clear()
+    _verdicts.append(_EarlyVerdict(is_wanted=False))
+    try:
+        with doing(task):
+            yield
+    finally:
+        _verdicts.pop()
+        _consoles[:] = consoles
+
+
+@contextmanager
 def live(
     out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
 ) -> Iterator[Callable[[T], None]]:

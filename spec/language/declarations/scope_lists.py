@@ -15,7 +15,7 @@ class ThoroughScope:
     scope: Scope
     """The sizes that differ from the spec's `default_scope`, or all sizes."""
     shows: tuple[str, ...] = ()
-    """The named rules whose removal violates a property in this scope, and in no earlier one."""
+    """The named rules whose removal should first violate a property here. `check` verifies it."""
     _: KW_ONLY
     unreduced: bool = False
     """Whether a search of this scope also finishes without `--eager`."""

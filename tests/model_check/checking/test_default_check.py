@@ -43,7 +43,7 @@ def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     status, report, found = ionian_check(SPEC)
     assert (status, report.count("HOLDS")) == (0, 1)
     assert "of 2 scopes (--nodes 2; --nodes 4). Together these scopes test all 2 rules" in report
-    assert "cannot test" not in report
+    assert "not shown" not in report
     assert report.endswith("--thorough (3 scopes; about 20 s on two cores)")
     assert [each["scope"] for each in found["further_scopes"]] == [{"node": 4}]
     assert found["untested_in_all_scopes"] == []
@@ -109,13 +109,21 @@ def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkey
     assert "test all" not in report
     if not status:
         assert "not covered: --nodes 4 (time limit of 30 s)" in report
-        assert 'rules that may be untested: "three at most"' in report
+        assert 'not shown to test the rule "three at most" (try --nodes 4)' in report
 
 
 def test_a_rule_without_a_scope_is_not_called_tested(ionian_check):
     report = ionian_check(SPEC.replace(GUARD, f'{GUARD}        require(True, rule="new")\n'))[1]
-    assert 'rules that may be untested: "new"' in report
+    assert 'not shown to test the rule "new"' in report
     assert "test all" not in report
+
+
+def test_a_further_scope_that_misses_its_rule_keeps_what_it_never_reached(ionian_check):
+    text = SPEC.replace(GUARD, f"{GUARD}        require(len(Set({{p for p in Node}})) < 4)\n")
+    status, report, found = ionian_check(text)
+    assert (status, found["untested_in_all_scopes"]) == (0, ["three-at-most"])
+    assert "test all" not in report
+    assert "never reached with --nodes 4: enter" in report
 
 
 def test_an_error_in_a_further_scope_names_that_scope(ionian_check):

@@ -128,7 +128,7 @@ def ionian(load_spec, capsys):
 def test_thorough_has_a_row_for_each_scope(ionian, tmp_path):
     status, out = ionian(f"check --thorough --json {tmp_path}/out.json")
     assert (status, out.count(" holds")) == (0, 3)
-    assert "HOLDS in every reachable state of 3 scopes; the spec lists a scope for each" in out
+    assert "HOLDS in every reachable state of 3 scopes; each named rule is tested" in out
     entries = json.loads((tmp_path / "out.json").read_text())["rungs"]
     assert [entry["distinct_states"] for entry in entries] == [3, 9, 80]
 
@@ -137,7 +137,7 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
     broken = ROOM.replace("< 3", "<= 3")
     status, out = ionian("check", broken)
     assert status == 0
-    assert 'this scope cannot test the rule "three at most"' in out
+    assert 'not shown to test the rule "three at most" (try --nodes 4)' in out
     assert out.endswith("--thorough (3 scopes; the larger ones may take minutes)")
     status, out = ionian(f"check --thorough --itf {tmp_path}/run.json", broken)
     assert (status, "VIOLATED orderly after 8 steps" in out) == (1, True)
@@ -149,8 +149,8 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
     [
         ("--without three", 1, "--nodes 4"),
         ("--without knock", 1, "--nodes 2"),
-        ("--without three --nodes 2", 0, "cannot test the rule"),
-        ("--nodes 3", 0, "might not test the rule"),
+        ("--without three --nodes 2", 0, "not shown to test the rule"),
+        ("--nodes 3", 0, "not shown to test the rule"),
         ("--thorough --without knock", 1, "--nodes 1"),
         ("--thorough --max-memory 1", 3, "no violation in 0 of 3 scopes"),
         ("--thorough --nodes 3 --max-depth=2", 2, "leave out --nodes and --max-depth"),
@@ -190,7 +190,8 @@ def test_break_tests_the_scope_list_of_a_user(ionian):
 @pytest.mark.parametrize(
     ("old", "new", "status", "text"),
     [
-        (', shows=("knock first",)', "", 0, 'but no scope tests: "knock first"'),
+        (', shows=("knock first",)', "", 0, "each named rule is tested"),
+        ("node=4", "node=3", 0, 'not shown to test the rule "three at most" (try --nodes 4)'),
         ('("knock first",)', '("knok first",)', 2, "did you mean `knock-first`?"),
         ('("knock first",)', '("knock first")', 2, "expected a tuple of ThoroughScope"),
         ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of ThoroughScope"),

@@ -1,0 +1,61 @@
+"""Follows a stored run as closely as a spec allows, although the spec or its scope may differ.
+
+A variant may rename an action or add a field to a message, and a scope may lack a value that the
+run uses. So each stored step is replaced by the most similar step that is enabled. That choice is
+a heuristic, and nothing relies on it: CPython takes every step, so the result is a run of the spec.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import Protocol, State, Step, ir
+
+_ARGUMENT = re.compile(r"(?:\w+=)?\w+")
+"""An argument, a field or a member in the text of a step, such as `term=2`."""
+
+
+def similar_run(protocol: Protocol, stored: Sequence[str]) -> Trace:
+    """A run within the scope whose steps resemble the stored ones. Impossible steps are skipped.
+
+    Raises SpecError if an expression of the spec is undefined.
+    """
+    by_name = {action.name: action for action in protocol.ir.actions}
+    used = {_action_of(text) for text in stored}
+    unused = [action for action in protocol.ir.actions if action.name not in used]
+    with guarded(protocol, "init", None):
+        initial = protocol.initial_states()[0]
+    state, steps = initial, []
+    for text in stored:
+        name = _action_of(text)
+        actions = [by_name[name]] if name in by_name else unused
+        if found := _most_similar(protocol, state, actions, text):
+            steps.append(found)
+            state = found[1]
+    return Trace(Origin.of(protocol), initial, tuple(steps))
+
+
+def _action_of(text: str) -> str:
+    return text.partition("(")[0]
+
+
+def _most_similar(
+    protocol: Protocol, state: State, actions: Iterable[ir.Action], text: str
+) -> tuple[Step, State] | None:
+    wanted = _ARGUMENT.findall(text)[1:]
+    with guarded(protocol, "a parameter of an action", state):
+        offered = [step for action in actions for step in protocol.choices(action, state)]
+
+    def distance(step: Step) -> tuple[bool, int]:
+        written = str(step)
+        return written != text, len(set(_ARGUMENT.findall(written)).symmetric_difference(wanted))
+
+    for step in sorted(offered, key=distance):
+        after = outcome(protocol, state, step)
+        # A subclass of State has history that exceeds the scope.
+        if type(after) is State and after != state:
+            return step, after
+    return None
