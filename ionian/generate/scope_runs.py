@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from ionian.generate.clone import require_clone
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.rule_evidence import SCOPE_RUNS, is_evidence, shipped_runs
+from ionian.model_check.checking.similar_runs import action_of
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -36,7 +37,7 @@ def lacking(name: str) -> Iterator[Protocol]:
 
 def _violating_steps(broken: Protocol, rule: str) -> list[str]:
     """With five nodes, only a search among the actions of a stored run ends in seconds."""
-    actions = {step.partition("(")[0] for run in shipped_runs().get(rule, ()) for step in run}
+    actions = {action_of(step) for run in shipped_runs().get(rule, ()) for step in run}
     for protocol in (with_actions(broken, actions), broken):
         found = check(protocol, symmetry=True, boxes=True, certify=False, rule_evidence=False)
         if found.trace is not None:

@@ -27,7 +27,7 @@ def rule_caveats(scope_list: ScopeList, passed: Sequence[Result]) -> Iterator[Ca
     untested = untested_in_all(scope_list, passed)
     if not untested or not passed:
         return
-    yield scope_list.not_shown(untested, [result.origin.scope for result in passed])
+    yield from scope_list.not_shown(untested, [result.origin.scope for result in passed])
     meant = [entry.scope for entry in scope_list.entries if set(entry.shows) & set(untested)]
     for result in passed:
         if result.origin.scope in meant and (options := distinguishing_options(result, passed)):

@@ -18,7 +18,7 @@ from dataclasses import replace
 from functools import cache as memoized
 
 from ionian.folders import folder_of
-from ionian.model_check.checking.similar_runs import similar_run
+from ionian.model_check.checking.similar_runs import action_of, similar_run
 from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Request
@@ -87,7 +87,7 @@ def is_evidence(
     """Whether a run like a stored one ends in a violation, within the bounds of a search."""
     checks = Checks(broken, properties, bounds.constraints)
     try:
-        *earlier, last = similar_run(broken, steps).states
+        *earlier, last = similar_run(broken, steps, _shipped_actions()).states
         if not earlier or (bounds.max_depth is not None and len(earlier) > bounds.max_depth):
             return False
         violated = checks.state(last) or checks.step(earlier[-1], last)
@@ -104,6 +104,11 @@ def shipped_runs() -> dict[str, list[list[str]]]:
         for run in json.loads(file.read_text(encoding="utf-8")):
             found.setdefault(rule_id(run["rule"]), []).append(run["steps"])
     return found
+
+
+@memoized
+def _shipped_actions() -> set[str]:
+    return {action_of(step) for runs in shipped_runs().values() for run in runs for step in run}
 
 
 def _without(protocol: Protocol, rule: str) -> Protocol:

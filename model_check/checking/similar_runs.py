@@ -8,7 +8,7 @@ a heuristic, and nothing relies on it: CPython takes every step, so the result i
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -18,27 +18,29 @@ _ARGUMENT = re.compile(r"(?:\w+=)?\w+")
 """An argument, a field or a member in the text of a step, such as `term=2`."""
 
 
-def similar_run(protocol: Protocol, stored: Sequence[str]) -> Trace:
+def similar_run(protocol: Protocol, stored: Sequence[str], familiar: Collection[str] = ()) -> Trace:
     """A run within the scope whose steps resemble the stored ones. Impossible steps are skipped.
 
-    Raises SpecError if an expression of the spec is undefined.
+    An action that the spec lacks is replaced by a new one: one that is neither in this run nor
+    `familiar`. Raises SpecError if an expression of the spec is undefined.
     """
     by_name = {action.name: action for action in protocol.ir.actions}
-    used = {_action_of(text) for text in stored}
-    unused = [action for action in protocol.ir.actions if action.name not in used]
+    old = {*familiar, *map(action_of, stored)}
+    new = [action for action in protocol.ir.actions if action.name not in old]
     with guarded(protocol, "init", None):
         initial = protocol.initial_states()[0]
     state, steps = initial, []
     for text in stored:
-        name = _action_of(text)
-        actions = [by_name[name]] if name in by_name else unused
+        name = action_of(text)
+        actions = [by_name[name]] if name in by_name else new
         if found := _most_similar(protocol, state, actions, text):
             steps.append(found)
             state = found[1]
     return Trace(Origin.of(protocol), initial, tuple(steps))
 
 
-def _action_of(text: str) -> str:
+def action_of(text: str) -> str:
+    """The action in the text of a step."""
     return text.partition("(")[0]
 
 

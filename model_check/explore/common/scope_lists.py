@@ -96,13 +96,20 @@ class ScopeList:
         shown = (rule for entry in reversed(within) for rule in entry.shows)
         return (*dict.fromkeys(shown), *self.rules_without_scope)
 
-    def not_shown(self, rules: Sequence[str], checked: Sequence[Scope]) -> Caveat:
-        """The caveat about rules without evidence in the checked scopes, with a scope to try."""
-        which = f"the {'rule' if len(rules) == 1 else 'rules'} {self.written(rules)}"
+    def not_shown(self, rules: Sequence[str], checked: Sequence[Scope]) -> Iterator[Caveat]:
+        """The caveats about rules without evidence in the checked scopes, by the scope to try."""
+        by_scope: dict[Scope, list[str]] = {}
+        for rule in rules:
+            by_scope.setdefault(self._scope_to_try(rule, checked), []).append(rule)
         if len(rules) > _MAX_NAMED:
-            which = f"{len(rules)} of the spec's rules"
-        candidates = [self._scope_to_try(rule, checked) for rule in rules]
-        scope = max(candidates, key=candidates.count)
+            best = max(by_scope, key=lambda scope: len(by_scope[scope]))
+            yield self._not_shown(f"{len(rules)} of the spec's rules", best, checked)
+            return
+        for scope, some in by_scope.items():
+            which = f"the {'rule' if len(some) == 1 else 'rules'} {self.written(some)}"
+            yield self._not_shown(which, scope, checked)
+
+    def _not_shown(self, which: str, scope: Scope, checked: Sequence[Scope]) -> Caveat:
         known = (self.spec.default_scope or Scope(), *checked)
         names = dict.fromkeys(name for each in (scope, *checked) for name in each.sizes)
         options = " ".join(

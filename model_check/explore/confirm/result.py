@@ -322,8 +322,7 @@ def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     what = "not evaluated, so an error there is not found"
     yield from naming("skipped", what, lines, "read that history in a property", routine=True)
     scope_list = ScopeList.of(type(protocol))
-    if result.untested_rules:
-        yield scope_list.not_shown(result.untested_rules, [result.origin.scope])
+    yield from scope_list.not_shown(result.untested_rules, [result.origin.scope])
     if protocol.without and scope_list.showing(protocol.without) is None:
         found = "a removed rule may matter only in a larger scope; the spec names none for it"
         yield Caveat("never_reached", found, routine=True)

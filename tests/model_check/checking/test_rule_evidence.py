@@ -124,7 +124,9 @@ def test_thorough_counts_only_the_rules_that_it_has_shown(load_spec, capsys, tmp
 
 def test_a_similar_run_is_a_run_of_the_spec(load_spec):
     protocol = load_spec(NO_OP).NoOp(Scope(node=3, term=2, index=1, value=1))
-    found = similar_run(protocol, rule_evidence.shipped_runs()["vote-once-per-term"][0])
+    found = similar_run(
+        protocol, rule_evidence.shipped_runs()["vote-once-per-term"][0], ["restart"]
+    )
     assert "win" in [step.action for step, _ in found.steps]
     for before, taken in zip(found.states, found.steps, strict=False):
         assert taken in successors(protocol, before)
