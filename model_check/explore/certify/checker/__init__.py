@@ -9,6 +9,27 @@ The search is not trusted. This package imports no search and no reduction, and 
 By induction, the properties then hold in every reachable state. A rejection proves nothing,
 because the invariant may contain states that are not reachable.
 
+**The argument.** The hard part is item 2, because a certificate does not list the messages of each
+state. It rests on *monotonicity*: a state with more messages has all steps and all violations of
+one with fewer. For a certificate that lists states, that is all: the checker evaluates each state
+with all its messages, and looks up each successor.
+
+A box lists some messages M, and its states may also have any message that cannot matter any more.
+The others are *absent*: they are not in M, and may still change a node (they are *live* there) or
+make it send an absent message. Each local state claims these *effects*, and the checker tests:
+
+A. The effects of a node never grow in a step.
+B. A message that is not live changes nothing, and causes only the replies that the effects name.
+C. For each step that needs no message, or one of M, some box K has the new values. With these
+   values, K counts neither a message of M nor one that the step sends as absent.
+
+Take a state s of the box, and a step to t. Suppose that the step receives a message outside M. That
+message is not absent, since s has it. So by B the step changes no value, and sends nothing absent:
+t is in the same box. Any other step has a box K by C, and it remains to show that t has no message
+x that K counts as absent. By C, x is neither in M nor sent by this step. By A, whatever x may do in
+t, it may do in s. So x is absent in s, by induction on the definition of "absent". Then s lacks x,
+and so does t.
+
 **An example.** Node a may send `ping` once, and node b becomes `done` when it receives that. The
 property is that b is done only after a has sent. A certificate has two boxes:
 
@@ -54,12 +75,14 @@ A mistake of the search shows as one `Failure` of the loops in `kernel/`:
 
 **What a certificate does not cover:** witnesses, the counts in a report, and liveness. For a
 refinement, CPython checks the images of the initial states. An undefined expression can go
-unreported if only a state with fewer messages evaluates it. The properties then hold whatever value
-that expression takes.
+unreported within an `any` or `all` that a further message ends before it is reached. The properties
+then hold whatever value that expression takes.
 
 Read in this order:
 
 - `../../common/certificate.py`: the format, and the set of states that it describes.
+- `tests/model_check/explore/certify/plain_checker.py`: the same definition as a short program,
+  which lists all states. Tests compare this package with it.
 - `claim.py`: what a certificate must prove.
 - `monotonicity.py`, `symmetry.py`, `locality.py`: the three assumptions.
 - `program.py`: generates the code of the spec.

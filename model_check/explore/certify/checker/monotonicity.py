@@ -3,6 +3,10 @@
 It computes how each value may move when the sets of messages grow. False is less than true, and
 sets are ordered by inclusion. A bound variable moves like the set of values that it takes. An
 expression without a rule may move either way if any part moves.
+
+An undefined expression, such as a false `assert`, is a violation too, even if nothing reads its
+value. So more messages must neither give it a value, nor keep it from being evaluated. Where they
+might, the enclosing expression counts as moving either way.
 """
 
 from __future__ import annotations
@@ -40,7 +44,7 @@ def demand_monotone(claim: Claim, message_sets: frozenset[str]) -> None:
             raise Rejected(f"more messages may disable or change `{action.name}`")
     for condition in (*claim.properties, *claim.constraints):
         forbidden = Trend.RISES if condition.kind == "invariant" else Trend.EITHER
-        if _Trends(message_sets).of(condition.body) & forbidden:
+        if _Trends(message_sets).of_condition(condition.body, failing=False) & forbidden:
             raise Rejected(f"more messages may hide a violation of `{condition.name}`")
     if ir.reads(*claim.mapping) & message_sets:
         raise Rejected("the refinement mapping reads messages")
@@ -64,13 +68,14 @@ class _Trends:
                 return Trend.FALLS not in self.of(s.condition)
             case ir.Let():
                 self._bind(s)
-                return True
+                return not self._of_errors(s.value)
             case ir.If():
                 return not self.of(s.condition) and self.allow((*s.then, *s.otherwise))
             case ir.ForEach():
                 return not self.of(s.binder) and self.allow(s.body)
             case ir.Perform():
-                return self._enter(s.procedure, s.arguments).allow(s.procedure.body)
+                inner = self._enter(s.procedure, s.arguments)
+                return not self._of_errors(*s.arguments) and inner.allow(s.procedure.body)
             case ir.Store() | ir.Remove() if s.variable in self.message_sets:
                 return False
         return not self.of(s)
@@ -82,24 +87,61 @@ class _Trends:
             trend |= self._of(part)
         return trend
 
+    def of_condition(self, e: object, failing: bool | None) -> Trend:
+        """The trend of a value. If that equals `failing`, the whole property is violated."""
+        match e:
+            case ir.LetIn():
+                self._bind(e)
+                return self._of_errors(e.value) | self.of_condition(e.body, failing)
+            case ir.Call():
+                inner = self._enter(e.helper, e.arguments)
+                return self._of_errors(*e.arguments) | inner.of_condition(e.helper.body, failing)
+            case ir.Not():
+                negated = None if failing is None else not failing
+                return self.of_condition(e.operand, negated).opposite
+            case ir.Junction():
+                return self._of_junction(e, failing)
+            case ir.Quantifier():
+                deciding = e.operator == "any"
+                choices = self._of_choices(e)
+                body = self.of_condition(e.body, failing if failing == deciding else None)
+                return body | (choices if deciding else choices.opposite)
+        return self._of(e)
+
+    def _of_junction(self, e: ir.Junction, failing: bool | None) -> Trend:
+        deciding = e.operator == "or"
+        towards_deciding = Trend.RISES if deciding else Trend.FALLS
+        trend = Trend.FIXED
+        for operand in e.operands:
+            # An earlier operand may come to decide the result. That hides an error in this one,
+            # which is harmless only if that result is a violation as well.
+            if towards_deciding in trend and failing != deciding and ir.may_lack_value(operand):
+                return Trend.EITHER
+            trend |= self.of_condition(operand, failing if failing == deciding else None)
+        return trend
+
+    def _of_choices(self, loop: ir.Quantifier | ir.SetComprehension | ir.Total) -> Trend:
+        """The trend of a loop's iterations. One that disappears could take an error with it."""
+        trend = self.of(*loop.binders)
+        return Trend.EITHER if Trend.FALLS in trend and ir.may_lack_value(loop) else trend
+
+    def _of_errors(self, *values: ir.Expr) -> Trend:
+        """What some values contribute even if nothing reads them."""
+        return self._unordered(*filter(ir.may_lack_value, values))
+
     def _of(self, e: object) -> Trend:
         match e:
             case ir.Read() if e.variable in self.message_sets:
                 return Trend.RISES
             case ir.Name():
                 return self.names.get(e.name, Trend.FIXED)
-            case ir.LetIn():
-                self._bind(e)
-                return self.of(e.body)
-            case ir.Call():
-                return self._enter(e.helper, e.arguments).of(e.helper.body)
-            case ir.Not():
-                return self.of(e.operand).opposite
+            case ir.LetIn() | ir.Call() | ir.Not() | ir.Junction() | ir.Quantifier():
+                return self.of_condition(e, failing=None)
             case ir.Compare():
                 return self._of_comparison(e)
             case ir.SetOperation(operator="-") | ir.Arithmetic(operator="-"):
                 return self.of(e.left) | self.of(e.right).opposite
-            case ir.Junction() | ir.SetOperation() | ir.Arithmetic(operator="+") | ir.Extremum():
+            case ir.SetOperation() | ir.Arithmetic(operator="+") | ir.Extremum():
                 return self.of(*ir.children(e))
             case ir.Binder() | ir.SetDomain() | ir.IsQuorum() | ir.Size(of=ir.Expr(type=SetType())):
                 return self.of(*ir.children(e))
@@ -116,13 +158,9 @@ class _Trends:
             case ir.IsMajority():
                 return self._unordered(e.of) | self.of(e.members)
             case ir.SetComprehension():
-                return self.of(*e.binders) | self._unordered(e.element)
-            case ir.Quantifier(operator="all"):
-                return self.of(*e.binders).opposite | self.of(e.body)
-            case ir.Quantifier(operator="any"):
-                return self.of(*e.binders, e.body)
+                return self._of_choices(e) | self._unordered(e.element)
             case ir.Total() if ir.never_negative(e.body):
-                return self.of(*e.binders, e.body)
+                return self._of_choices(e) | self.of(e.body)
         return self._unordered(*ir.children(e))
 
     def _of_comparison(self, e: ir.Compare) -> Trend:
@@ -134,7 +172,8 @@ class _Trends:
             if is_zero or other == ir.SetExpr(type=other.type, elements=()):
                 return self.of(value) if e.operator == "!=" else self.of(value).opposite
             if self._is_greatest(other, value):
-                return self.of(value) if e.operator == "==" else self.of(value).opposite
+                trend = self.of(value) if e.operator == "==" else self.of(value).opposite
+                return trend | self._of_errors(other)
         return self._unordered(e.left, e.right)
 
     def _is_greatest(self, limit: ir.Expr, value: ir.Expr) -> bool:

@@ -11,11 +11,11 @@ import numpy as np
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.loading import new_box
 from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, Values
-from ionian.model_check.explore.certify.checker.kernel.records import Memory, Obligation
+from ionian.model_check.explore.certify.checker.kernel.records import MAX_SHORT, Memory, Obligation
 from ionian.model_check.explore.certify.checker.locality import Footprint, Locality
 from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import renamings
-from ionian.model_check.explore.common.certificate import Certificate
+from ionian.model_check.explore.common.certificate import Certificate, TooLarge
 from ionian.model_check.explore.native.compiling.pages import reserved
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
@@ -29,6 +29,9 @@ class Worker:
     def __init__(self, program: Program, certificate: Certificate) -> None:
         self.layout = program.layout
         self.certificate = certificate
+        sizes = self.layout.protocol.context.sizes.values()
+        if max(self.layout.fixed_words, len(certificate.messages) // 64, *sizes) >= MAX_SHORT:
+            raise TooLarge("a state is too large for the checker")
         self._lists: dict[tuple[object, ...], List[Any]] = {}
         self.words = reserved(MAX_WORDS, Memory.SIZE)
         self.memory = memory = Memory(self.words)

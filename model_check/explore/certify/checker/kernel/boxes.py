@@ -73,9 +73,10 @@ def is_repeated(H: Memory, obligation: Obligation) -> bool:
 
 def begin_context(H: Memory, obligation: Obligation) -> Scratch[Any]:
     """The first words of a context in the current box."""
-    H.context[0], H.context.count = obligation, 2
-    H.context[1] = H.box.shared if obligation.reads_shared else NULL
-    return H.context
+    words = H.scratch.begin_context
+    words[0], words.count = obligation, 2
+    words[1] = H.box.shared if obligation.reads_shared else NULL
+    return words
 
 
 def check_obligation(H: Memory, obligation: Obligation) -> None:
@@ -123,15 +124,15 @@ def partition_of(H: Memory, members: LocalSet, view: Row) -> PackedList[Part]:
     partition = H.partition_of.get(pair(members, view))
     if partition:
         return partition
-    H.pairs.count = 0
+    pairs = H.scratch.partition_of.zeros(0)
     for local in members:
-        H.pairs.append(pair(H.rows.intern(masked(H, local, view)), local))
-    return H.partition_of.put(pair(members, view), grouped(H, H.pairs))
+        pairs.append(pair(H.rows.intern(masked(H, local, view)), local))
+    return H.partition_of.put(pair(members, view), grouped(H, pairs))
 
 
 def possible_messages(H: Memory, among: Bits) -> Bits:
     """Some messages, without those that are live but unsent in all states of `H.parts`."""
-    possible = H.bits.assign(among, H.width)
+    possible = H.scratch.possible_messages.assign(among, H.width)
     for members in H.parts[: H.nodes]:
         for j in range(H.width):
             possible[j] &= H.box.messages[j] | ~members.always_live[j]

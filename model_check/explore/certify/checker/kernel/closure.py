@@ -5,12 +5,14 @@ Most steps stay in the current box. The others are *exits*, and a linked box mus
 `H.parts` has a subset of each set of the current box, `H.box`. The context is the same throughout
 these parts, so the spec is asked only once for each context, local state and message.
 
-The calls go `check_closure` > `exits_of` > `find_exits` > `steps_of` > `receive_all` > `receive` >
-`check_effects`. So finding the exits also checks each step's properties and effects, the first time
-that the step is seen. `leads_inside` > `contains` then looks for a box for each exit.
+The calls go `check_closure` > `exits_of` > `enabled_steps` > `steps_of` > `receive_all` > `receive`
+> `check_effects`. So finding the exits also checks each step's properties and effects, when the
+step is first seen. `leads_inside` > `contains` then looks for a box for each exit.
 """
 
 from __future__ import annotations
+
+from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
@@ -51,55 +53,72 @@ def leads_inside(H: Memory, mover: Word, label: Label, targets: LocalSet) -> boo
 def exits_of(H: Memory, context: Context, members: LocalSet) -> PackedList[Part]:
     """The result of `find_exits`, which is the same in all boxes that look alike to the node."""
     received = received_by(H, context, members)
-    H.key.assign(received, received.count).append(pair(context, members))
-    situation = H.situations.intern(H.key)
-    exits = H.exits_of.get(with_absent(H, situation)) if situation.sent else NULL
+    key = H.scratch.exits_of.assign(received, received.count)
+    key.append(pair(context, members))
+    situation = H.situations.intern(key)
+    if not situation.sent:
+        situation.sent = sent_by(H, context, members, received)
+    with_box = with_absent(H, situation)
+    exits = H.exits_of.get(with_box)
     if not exits:
-        exits = grouped(H, find_exits(H, context, members, received))
-        situation.sent = H.bit_sets.intern(H.bits)
-        H.exits_of.put(with_absent(H, situation), exits)
+        exits = H.exits_of.put(with_box, grouped(H, find_exits(H, context, members, received)))
     return exits
 
 
 def received_by(H: Memory, context: Context, members: LocalSet) -> Bits:
     """The messages of the current box that have an effect on some local state of a set."""
-    one_of = context.obligation.one_of
-    H.received.count = one_of.count
+    one_of, received = context.obligation.one_of, H.scratch.received_by
+    received.count = one_of.count
     for j in range(one_of.count):
         effective = 0
         for row in range(H.effect_rows):
             effective |= members.effects[row * H.width + j]
-        H.received[j] = one_of[j] & effective & H.box.messages[j]
-    return H.received
+        received[j] = one_of[j] & effective & H.box.messages[j]
+    return received
+
+
+def sent_by(H: Memory, context: Context, members: LocalSet, received: Bits) -> Bits:
+    """All that the steps of some local states send."""
+    sent = H.scratch.sent_by.zeros(H.width)
+    for local in members:
+        for step in enabled_steps(H, context, local, received):
+            for message in step.label[1:]:
+                add_bit(sent, message)
+    return H.bit_sets.intern(sent)
 
 
 def with_absent(H: Memory, situation: Situation) -> Word:
     """A key for a situation and for those of its sent messages that are absent."""
-    absent = H.key.assign(H.absent, H.width)
+    absent = H.scratch.with_absent.assign(H.absent, H.width)
     for j in range(H.width):
         absent[j] &= situation.sent[j]
     return pair(situation, H.bit_sets.intern(absent))
 
 
 def find_exits(H: Memory, context: Context, members: LocalSet, received: Bits) -> Scratch[Word]:
-    """The `pair(label, target)` of each exit. `H.bits` gets all that any step sends."""
-    exits, sent = H.pairs.zeros(0), H.bits.zeros(H.width)
+    """The `pair(label, target)` of each exit."""
+    exits = H.scratch.find_exits.zeros(0)
     for local in members:
-        step = steps_of(H, context, local, received).first
-        while step:
-            if step.mask & received[step.word] != 0:
-                label, target = step.label, step.target
-                stays = not label.shared and (target == local or is_member(target, members))
-                for message in label[1:]:
-                    add_bit(sent, message)
-                    stays &= not has_bit(H.absent, message)
-                if not stays:
-                    exits.append(pair(label, target))
-            step = step.next
+        for step in enabled_steps(H, context, local, received):
+            label, target = step.label, step.target
+            stays = not label.shared and (target == local or is_member(target, members))
+            for message in label[1:]:
+                stays &= not has_bit(H.absent, message)
+            if not stays:
+                exits.append(pair(label, target))
     return exits
 
 
 # --- The steps of one local state
+
+
+def enabled_steps(H: Memory, context: Context, local: Local, received: Bits) -> Iterator[Step]:
+    """The steps of a local state that some messages enable."""
+    step = steps_of(H, context, local, received).first
+    while step:
+        if step.mask & received[step.word] != 0:
+            yield step
+        step = step.next
 
 
 def build_row(H: Memory, context: Context, local: Local) -> None:
@@ -132,30 +151,30 @@ def receive_all(
     H: Memory, context: Context, local: Local, messages: Bits, excluded: Bits, steps: Steps
 ) -> None:
     """Let a local state receive each of some messages, except the excluded ones."""
-    H.core.count = 0
+    without_message = H.scratch.receive_all.zeros(0)
     for j in range(messages.count):
         for message in numbers_in(messages[j] & ~excluded[j], j):
-            if H.core.count == 0:  # most calls have no message, and need no row
+            if without_message.count == 0:  # most calls have no message, and need no row
                 build_row(H, context, local)
-                H.core.assign(H.row, H.row.count)
-            add_message(H, H.row.assign(H.core, H.core.count), message)
+                without_message.assign(H.row, H.row.count)
+            add_message(H, H.row.assign(without_message, without_message.count), message)
             receive(H, context, local, message, steps)
 
 
 def receive(H: Memory, context: Context, local: Local, message: Word, steps: Steps) -> None:
     """Check the steps of `H.row`, and add them to `steps` unless that is NULL."""
-    mover = context.obligation.mover
+    mover, words = context.obligation.mover, H.scratch.receive
     for after in successors(H, context.obligation.group, mover):
         target = local_in(H, after, mover) if differs(H, after, H.node_masks[mover]) else local
         shared = shared_in(H, after) if differs(H, after, H.shared_mask) else NULL
-        H.sent[0], H.sent.count = shared.address, 1  # the first word of a `Label`
-        list_new_messages(H, H.sent, after, H.row)
+        words[0], words.count = shared.address, 1  # the first word of a `Label`
+        list_new_messages(H, words, after, H.row)
         changes = target != local or shared != NULL
         if changes:  # any other step is a stutter for the properties
             check_step(H, after)
-        check_effects(H, local, message, target, changes)
-        if steps and not H.failure and (changes or H.sent.count > 1):
-            label = H.labels.intern(H.sent)
+        check_effects(H, local, message, target, words)
+        if steps and not H.failure and (changes or words.count > 1):
+            label = H.labels.intern(words)
             label.shared = shared
             add_step(H, steps, message, label, target)
 
@@ -168,11 +187,10 @@ def differs(H: Memory, after: Row, mask: Row) -> bool:
     return difference != 0
 
 
-def check_effects(H: Memory, local: Local, message: Word, target: Local, changes: bool) -> None:
+def check_effects(H: Memory, local: Local, message: Word, target: Local, label: List[Word]) -> None:
     """Effects must not grow, and a message that is not live may only cause the replies they name.
 
-    Such a reply is not absent, unless the message is absent too or belongs to the box. So only
-    the messages of the box can lead out of it. `H.sent` has the words of the step's label.
+    These are tests A and B of the argument in `../__init__.py`. `label` has a `Label`'s words.
     """
     effects = local.effects
     if not target.effects:  # no box that was loaded so far has the target
@@ -181,9 +199,9 @@ def check_effects(H: Memory, local: Local, message: Word, target: Local, changes
         H.fail(Failure.EFFECTS)
     if has_bit(effects, message):
         return
-    if changes:
+    if target != local or label[0] != 0:
         H.fail(Failure.EFFECTS)
-    for reply in H.sent[1:]:
+    for reply in label[1:]:
         if reply >= H.effect_rows or not has_bit(effects[reply * H.width :], message):
             H.fail(Failure.EFFECTS)
 
@@ -226,7 +244,7 @@ def is_subset(H: Memory, some: LocalSet, members: LocalSet) -> bool:
 def find_absent(H: Memory, absent: Bits, sets: List[LocalSet], messages: Bits) -> Bits:
     """A superset of the absent messages of each combination of some sets, one for each node."""
     width, reply = H.width, 0
-    absent, done = absent.zeros(width), H.key.zeros(width)
+    absent, done = absent.zeros(width), H.scratch.find_absent.zeros(width)
     while reply < H.effect_rows:
         for members in sets:
             causes = members.effects[reply * width :]
@@ -248,17 +266,15 @@ def least_outside(messages: Bits, others: Bits) -> Word:
 def contains(H: Memory, box: Box, wanted: Box) -> bool:
     """Whether a box has the values of another one, and none of the other's messages is absent.
 
-    That is enough. Take a step from a state s of box B to a state t whose values are in box K. The
-    effects of t are within those of s, and no message of B is absent in t, by K. Then each message
-    that is absent in t is absent in s, by induction on the definition of "absent"
-    (`common/certificate.py`). So s does not have it. If the step does not send it, K contains t.
+    This is test C of the argument in `../__init__.py`, which shows why it is enough.
     """
     if box.shared != wanted.shared:
         return False
     for node in range(H.nodes):
         if not is_subset(H, wanted.sets[node], box.sets[node]):
             return False
-    return not wanted.messages.intersects(find_absent(H, H.bits, wanted.sets, box.messages))
+    absent = find_absent(H, H.scratch.contains, wanted.sets, box.messages)
+    return not wanted.messages.intersects(absent)
 
 
 def is_contained(H: Memory, wanted: Box) -> bool:

@@ -12,10 +12,11 @@ from .rows import add_renamed, message_images, read_list, rename
 
 def masked(H: Memory, row: List[Word], mask: Row) -> Scratch[Word]:
     """Some bits of a row, as a scratch list."""
-    H.key.count = H.fixed
+    words = H.scratch.masked
+    words.count = H.fixed
     for j in range(H.fixed):
-        H.key[j] = row[j] & mask[j]
-    return H.key
+        words[j] = row[j] & mask[j]
+    return words
 
 
 def shared_in(H: Memory, row: Row) -> Row:
@@ -35,7 +36,7 @@ def union(H: Memory, effects: Bits, others: Bits) -> Bits:
     known = effects if effects == others else H.union.get(pair(effects, others))
     if known:
         return known
-    both = H.key.assign(effects, effects.count)
+    both = H.scratch.union.assign(effects, effects.count)
     for j in range(both.count):
         both[j] |= others[j]
     return H.union.put(pair(effects, others), H.bit_sets.intern(both))
@@ -45,7 +46,8 @@ def set_of(H: Memory, members: List[Local]) -> LocalSet:
     """The set of the local states in a sorted list, which is not empty."""
     result = H.sets.intern(members)
     if not result.effects:
-        result.effects, live = members[0].effects, H.live.assign(members[0].effects, H.width)
+        result.effects = members[0].effects
+        live = H.scratch.set_of.assign(result.effects, H.width)
         for local in members:
             result.effects = union(H, result.effects, local.effects)
             for j in range(H.width):
@@ -56,34 +58,55 @@ def set_of(H: Memory, members: List[Local]) -> LocalSet:
 
 def singleton(H: Memory, local: Local) -> LocalSet:
     """The set of one local state."""
-    H.members[0], H.members.count = local, 1
-    return set_of(H, H.members)
+    members = H.scratch.singleton
+    members[0], members.count = local, 1
+    return set_of(H, members)
 
 
 def grouped(H: Memory, pairs: Scratch[Word]) -> PackedList[Part]:
     """The local states of a list of `pair(key, local)`, with one part for each key."""
     pairs.sort_unique()
-    H.image.count = H.members.count = 0
+    parts, first = H.scratch.grouped.zeros(0), 0
     for i in range(pairs.count):
         key = pairs[i] >> ADDRESS_BITS
-        H.members.append(Local(H, pairs[i] & MAX_WORDS - 1))
         if i + 1 == pairs.count or pairs[i + 1] >> ADDRESS_BITS != key:
-            H.image.append(key)
-            H.image.append(set_of(H, H.members))
-            H.members.count = 0
-    return H.groupings.intern(H.image)
+            parts.append(key)
+            parts.append(locals_in(H, pairs[first:], i + 1 - first))
+            first = i + 1
+    return H.groupings.intern(parts)
+
+
+def locals_in(H: Memory, pairs: Items[Word], count: Word) -> LocalSet:
+    """The local states of some sorted `pair(key, local)`, which all have the same key."""
+    members = H.scratch.locals_in.zeros(0)
+    for each in pairs[:count]:
+        members.append(Local(H, each & MAX_WORDS - 1))
+    return set_of(H, members)
+
+
+def read_words(H: Memory, data: Array[Word], position: Word, least: Word) -> List[Word]:
+    """A list of the certificate that refers to no other list. NULL after a failure."""
+    words = H.scratch.read_words
+    return words if read_list(H, data, position, least, words) else NULL
+
+
+def read_set(H: Memory, data: Array[Word], position: Word) -> List[Word]:
+    """The positions of the local states of a set. NULL after a failure."""
+    positions = H.scratch.read_set
+    return positions if read_list(H, data, position, 1, positions) else NULL
 
 
 def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -> Bits:
     """A renamed matrix of effects."""
     rows, width = H.effect_rows, H.width
-    if not read_list(H, data, position, rows * width, H.stored):
+    stored = read_words(H, data, position, rows * width)
+    if not stored:
         return Bits(H, 0)
-    effects = H.bits.zeros(rows * width)
+    effects = H.scratch.load_effects.zeros(rows * width)
     for reply in range(rows):
         image = message_images(H, renaming)[reply]
         if image < rows:
-            add_renamed(H, effects[image * width :], H.stored[reply * width :], renaming)
+            add_renamed(H, effects[image * width :], stored[reply * width :], renaming)
         else:
             H.fail(Failure.MALFORMED)
     add_bit(effects, 0)  # a step that needs no message may change the node
@@ -95,16 +118,16 @@ def load_effects(H: Memory, data: Array[Word], position: Word, renaming: Word) -
 
 def load_row(H: Memory, words: Items[Word], renaming: Word) -> Row:
     """Some renamed fixed words, as a scratch list."""
-    return rename(H, H.original.assign(words, H.fixed), renaming)
+    return rename(H, H.scratch.load_row.assign(words, H.fixed), renaming)
 
 
 def load_local(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> Local:
     """A local state that belongs to `node` after a renaming."""
     key = pair(position, renaming * H.nodes + node)
-    local = H.load_local.get(key)
-    if local or not read_list(H, data, position, StoredLocal.SIZE + H.fixed, H.stored_local):
+    local, words = H.load_local.get(key), H.scratch.load_local
+    if local or not read_list(H, data, position, StoredLocal.SIZE + H.fixed, words):
         return local
-    stored = StoredLocal(H, H.stored_local.address)
+    stored = StoredLocal(H, words.address)
     effects = load_effects(H, data, stored.effects, renaming)
     local = local_in(H, load_row(H, stored.row, renaming), node)
     # A local state has the same effects in every box that this worker loads, renamed or not.
@@ -117,14 +140,15 @@ def load_local(H: Memory, data: Array[Word], position: Word, renaming: Word, nod
 def load_set(H: Memory, data: Array[Word], position: Word, renaming: Word, node: Word) -> LocalSet:
     """A set of local states that belongs to `node` after a renaming."""
     key = pair(position, renaming * H.nodes + node)
-    members = H.load_set.get(key)
-    if members or not read_list(H, data, position, 1, H.stored_set):
-        return members
-    H.members.count = 0
-    for member in H.stored_set:
-        H.members.append(load_local(H, data, member, renaming, node))
-    H.members.sort_unique()
-    return NULL if H.failure else H.load_set.put(key, set_of(H, H.members))
+    known = H.load_set.get(key)
+    positions = NULL if known else read_set(H, data, position)
+    if not positions:
+        return known
+    members = H.scratch.load_set.zeros(0)
+    for member in positions:
+        members.append(load_local(H, data, member, renaming, node))
+    members.sort_unique()
+    return NULL if H.failure else H.load_set.put(key, set_of(H, members))
 
 
 def new_box(H: Memory) -> Box:
@@ -137,29 +161,33 @@ def new_box(H: Memory) -> Box:
 
 def load_box(H: Memory, data: Array[Word], position: Word, renaming: Word) -> StoredBox:
     """Append a renamed box to `H.boxes`. Returns its entry, which is valid until the next call."""
-    stored = StoredBox(H, H.stored_box.address)
-    if not read_list(H, data, position, StoredBox.SIZE + H.nodes, H.stored_box):
+    words = H.scratch.load_box
+    stored = StoredBox(H, words.address)
+    if not read_list(H, data, position, StoredBox.SIZE + H.nodes, words):
         return stored
     spare = H.boxes[H.boxes.count]  # from a time when the list was longer
     box = spare if spare else new_box(H)
     H.boxes.append(box)
-    if read_list(H, data, stored.shared, H.fixed, H.stored):
-        box.shared = shared_in(H, load_row(H, H.stored, renaming))
+    shared = read_words(H, data, stored.shared, H.fixed)
+    if shared:
+        box.shared = shared_in(H, load_row(H, shared, renaming))
     for old in range(H.nodes):
         node = H.renamings[renaming][old]
         box.sets[node] = load_set(H, data, stored.sets[old], renaming, node)
     add_bit(box.messages.zeros(H.width), 0)  # it enables the steps that need no message
-    if read_list(H, data, stored.messages, H.width, H.stored):
-        add_renamed(H, box.messages, H.stored, renaming)
+    messages = read_words(H, data, stored.messages, H.width)
+    if messages:
+        add_renamed(H, box.messages, messages, renaming)
     return stored
 
 
 def load_links(H: Memory, data: Array[Word], entries: Array[Word], position: Word) -> None:
     """Append the boxes that a list of links names. Each is checked in its own turn."""
-    if not read_list(H, data, position, 0, H.stored_links):
+    words = H.scratch.load_links
+    if not read_list(H, data, position, 0, words):
         return
-    links = Packed[Link](H, H.stored_links.address)
-    for link in links[: H.stored_links.count // Link.SIZE]:
+    links = Packed[Link](H, words.address)
+    for link in links[: words.count // Link.SIZE]:
         is_listed = link.box >= 0 and link.box < entries.size
         if is_listed and link.renaming >= 0 and link.renaming < H.renamings.count:
             load_box(H, data, entries[link.box], link.renaming)

@@ -25,8 +25,10 @@ from ionian.model_check.explore.native.records import (
 from .memory import ROOM, Allocator, Bits, Scratch, Table, Values
 
 MAX_STEPS = 1 << 14
-_GAP = ROOM + 71
-"""Not a power of two, or all scratch lists would compete for the same cache lines."""
+MAX_SHORT = 1 << 16
+"""The limit of `Memory.fixed`, `Memory.width` and `Memory.nodes`, which the worker enforces."""
+# Not powers of two, or all lists would compete for the same cache lines.
+_LONG, _SHORT = ROOM + 71, MAX_SHORT + 71
 
 
 class Question:
@@ -161,6 +163,55 @@ class Link(Record):
     renaming: Word
 
 
+class ScratchLists(Record):
+    """Room for temporary results. Each list belongs to the one function whose name it has.
+
+    No function is recursive, so nothing overwrites a list while its owner runs. If the owner
+    returns the list, that is valid until the owner's next call.
+    """
+
+    # rows.py
+    list_messages: Scratch[Word] = inline(_LONG)
+    empty_row: Row = inline(_SHORT)
+    message_images: Row = inline(_SHORT)
+    # states.py
+    read_state: List[Word] = inline(_LONG)
+    core_of: Row = inline(_LONG)
+    check_successors: Scratch[Word] = inline(_LONG)
+    check_states: Bits = inline(_SHORT)
+    renamed_messages: Bits = inline(_SHORT)
+    renamings_between: Items[Word] = inline(_SHORT)
+    # loading.py
+    read_words: List[Word] = inline(_LONG)
+    load_effects: Bits = inline(_LONG)
+    load_local: List[Word] = inline(_LONG)
+    read_set: List[Word] = inline(_LONG)
+    load_set: Scratch[Local] = inline(_LONG)
+    load_box: List[Word] = inline(_LONG)
+    load_links: List[Word] = inline(_LONG)
+    union: Bits = inline(_LONG)
+    grouped: Scratch[Any] = inline(_LONG)
+    locals_in: Scratch[Local] = inline(_LONG)
+    masked: Scratch[Word] = inline(_SHORT)
+    set_of: Bits = inline(_SHORT)
+    singleton: Scratch[Local] = inline(1)
+    load_row: Row = inline(_SHORT)
+    # closure.py
+    find_exits: Scratch[Word] = inline(_LONG)
+    receive_all: Row = inline(_LONG)
+    receive: Scratch[Word] = inline(_LONG)
+    exits_of: Scratch[Word] = inline(_SHORT)
+    sent_by: Bits = inline(_SHORT)
+    received_by: Bits = inline(_SHORT)
+    with_absent: Bits = inline(_SHORT)
+    find_absent: Bits = inline(_SHORT)
+    contains: Bits = inline(_SHORT)
+    # boxes.py
+    partition_of: Scratch[Word] = inline(_LONG)
+    begin_context: Scratch[Any] = inline(_SHORT)
+    possible_messages: Bits = inline(_SHORT)
+
+
 class Memory(Allocator):
     """The heap of one worker. `../worker.py` fills in the description of the claim."""
 
@@ -210,36 +261,23 @@ class Memory(Allocator):
     exits_of: Table[PackedList[Part]] = inline()
     partition_of: Table[PackedList[Part]] = inline()
 
-    # Scratch space. No function is recursive, so a few fixed lists are enough. `unused` takes the
-    # results that nobody reads, and `key`, `bits` and `image` hold intermediate ones.
-    row: Row = inline(_GAP)
-    successors: Row = inline(_GAP)
-    offsets: Items[Word] = inline(_GAP)
-    unused: Row = inline(_GAP)
-    sent: Scratch[Word] = inline(_GAP)
-    core: Row = inline(_GAP)
-    original: Row = inline(_GAP)
-    renamed: Row = inline(_GAP)
-    image: Scratch[Any] = inline(_GAP)
-    key: Bits = inline(_GAP)
-    bits: Bits = inline(_GAP)
-    received: Bits = inline(_GAP)
-    # Copies of lists of the certificate. `stored` is for those that refer to no other list.
-    stored: List[Word] = inline(_GAP)
-    stored_local: List[Word] = inline(_GAP)
-    stored_set: List[Word] = inline(_GAP)
-    stored_box: List[Word] = inline(_GAP)
-    stored_links: List[Word] = inline(_GAP)
-    # For listed states.
-    queue: Scratch[Wanted] = inline(_GAP)
-    waiting: List[Word] = inline(_GAP)
-    recent: Packed[Recent] = inline(_GAP)
-    # For boxes. `boxes` has the current one, and then those that it links to.
-    boxes: Scratch[Box] = inline(_GAP)
-    absent: Bits = inline(_GAP)
-    live: Bits = inline(_GAP)
-    parts: Scratch[LocalSet] = inline(_GAP)
-    members: Scratch[Local] = inline(_GAP)
-    partitions: Items[PackedList[Part]] = inline(_GAP)
-    context: Scratch[Any] = inline(_GAP)
-    pairs: Scratch[Word] = inline(_GAP)
+    # The arguments and results of the generated program.
+    row: Row = inline(_LONG)
+    successors: Row = inline(_LONG)
+    offsets: Items[Word] = inline(_LONG)
+    renamed: Row = inline(_LONG)
+    unused: Row = inline(_LONG)
+    """For the results that nobody reads."""
+    # For listed states: those that wait for their lookup, and those that have had it.
+    queue: Scratch[Wanted] = inline(_LONG)
+    waiting: List[Word] = inline(_LONG)
+    recent: Packed[Recent] = inline(_LONG)
+    # For boxes.
+    boxes: Scratch[Box] = inline(_LONG)
+    """The current box, and then those that it links to."""
+    absent: Bits = inline(_SHORT)
+    """The messages that may be absent in a state of the current box."""
+    parts: Scratch[LocalSet] = inline(_SHORT)
+    partitions: Items[PackedList[Part]] = inline(_SHORT)
+
+    scratch: ScratchLists = inline()

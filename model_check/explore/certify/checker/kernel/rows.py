@@ -112,7 +112,12 @@ def list_new_messages(H: Memory, new: Scratch[Word], row: Row, old: Row) -> List
 
 def list_messages(H: Memory, row: Row) -> List[Word]:
     """All messages of a row, as a scratch list."""
-    return list_new_messages(H, H.image.zeros(0), row, H.unused.zeros(H.fixed))
+    return list_new_messages(H, H.scratch.list_messages.zeros(0), row, empty_row(H))
+
+
+def empty_row(H: Memory) -> Row:
+    """A row of zeros."""
+    return H.scratch.empty_row.zeros(H.fixed)
 
 
 def is_message(H: Memory, word: Word) -> bool:
@@ -127,8 +132,9 @@ def message_images(H: Memory, renaming: Word) -> Items[Word]:
     if not images:
         images = H.message_images.put(renaming + 1, Items[Word](H, H.allocate(H.messages.count)))
         for message in range(H.messages.count):
-            add_message(H, H.original.zeros(H.fixed), message)
-            for image in list_messages(H, rename(H, H.original, renaming)):
+            row = H.scratch.message_images.zeros(H.fixed)
+            add_message(H, row, message)
+            for image in list_messages(H, rename(H, row, renaming)):
                 images[message] = image
     return images
 

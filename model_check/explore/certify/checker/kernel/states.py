@@ -11,9 +11,9 @@ from collections.abc import Iterator
 from ionian.model_check.explore.native.compiling.orders import NO_ORDER, matching, next_order
 from ionian.model_check.explore.native.compiling.runtime import prefetch
 from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.native.records import List, array_of
+from ionian.model_check.explore.native.records import NULL, List, array_of
 
-from .memory import ROOM, Failure, add_bit, begins_with, equals, hash_of
+from .memory import ROOM, Bits, Failure, add_bit, begins_with, equals, hash_of
 from .records import Memory, Question, Recent, Row, Wanted
 from .rows import (
     add_message,
@@ -40,8 +40,9 @@ def index_states(
     """Add the listed states at some positions to the index."""
     H = Memory(words)
     for i in range(positions.size):
-        if read_state(H, data, positions[i]):
-            signature = signature_of(H, core_of(H, H.core, H.stored))
+        listed = read_state(H, data, positions[i])
+        if listed:
+            signature = signature_of(H, core_of(H, listed))
             slot = first_slot(index, signature)
             while index[slot] != 0:
                 slot += 2
@@ -53,34 +54,36 @@ def check_states(
 ) -> None:
     """Check the indexed states at some positions; without any, the initial state in `H.row`."""
     H = Memory(words)
-    H.bits.zeros(H.width)
+    messages = H.scratch.check_states.zeros(H.width)
     if positions.size == 0:
-        want(H, index, H.row, list_messages(H, H.row))
+        want(H, index, H.row, messages, list_messages(H, H.row))
     for i in range(positions.size):
-        if not read_state(H, data, positions[i]):
+        listed = read_state(H, data, positions[i])
+        if not listed:
             return
-        core_of(H, H.row, H.stored)
-        for message in H.bits.assign(H.stored, H.width).members():
+        H.row.assign(listed[H.width :], listed.count - H.width)
+        for message in messages.assign(listed, H.width).members():
             add_message(H, H.row, message)
         check_state(H, 0)
-        check_successors(H, index)
+        check_successors(H, index, messages)
         if H.waiting.count > _BATCH_WORDS:
             look_up_wanted(H, data, index)
     look_up_wanted(H, data, index)
 
 
-def read_state(H: Memory, data: Array[Word], position: Word) -> bool:
-    """Copy a listed state to `H.stored`: a set of messages, and then a core."""
-    return read_list(H, data, position, H.width + H.fixed, H.stored)
+def read_state(H: Memory, data: Array[Word], position: Word) -> List[Word]:
+    """A listed state: a set of messages, and then a core. NULL after a failure."""
+    listed = H.scratch.read_state
+    return listed if read_list(H, data, position, H.width + H.fixed, listed) else NULL
 
 
-def core_of(H: Memory, core: Row, state: List[Word]) -> Row:
-    """Copy the core of a state in the format of the certificate to a scratch row."""
-    return core.assign(state[H.width :], state.count - H.width)
+def core_of(H: Memory, state: List[Word]) -> Row:
+    """The core of a state in the format of the certificate."""
+    return H.scratch.core_of.assign(state[H.width :], state.count - H.width)
 
 
-def check_successors(H: Memory, index: Array[Word]) -> None:
-    """Check each step of `H.row`, whose messages are `H.bits`."""
+def check_successors(H: Memory, index: Array[Word], messages: Bits) -> None:
+    """Check each step of `H.row`, which has these messages."""
     has_stuttered = False
     for after in successors(H, 0, 0):
         has_same_size = after.count == H.row.count
@@ -89,14 +92,15 @@ def check_successors(H: Memory, index: Array[Word]) -> None:
         if not (has_same_size and begins_with(H.row, array_of(after, compared))):
             check_step(H, after)
             after.count = compared
-            want(H, index, after, list_new_messages(H, H.sent.zeros(0), after, H.row))
+            sent = list_new_messages(H, H.scratch.check_successors.zeros(0), after, H.row)
+            want(H, index, after, messages, sent)
         elif not has_stuttered:
             check_step(H, after)
             has_stuttered = True
 
 
-def want(H: Memory, index: Array[Word], row: Row, sent: List[Word]) -> None:
-    """Queue the core of a row for lookup, with the messages `H.bits` and some more."""
+def want(H: Memory, index: Array[Word], row: Row, messages: Bits, sent: List[Word]) -> None:
+    """Queue the core of a row for lookup, with some earlier messages and some new ones."""
     width, mask = H.width, H.message_mask
     if H.waiting.count + Wanted.SIZE + width + row.count > ROOM:
         H.fail(Failure.TOO_LARGE)
@@ -105,7 +109,7 @@ def want(H: Memory, index: Array[Word], row: Row, sent: List[Word]) -> None:
     state = wanted.state
     state.count = width + H.fixed
     for j in range(width):
-        state[j] = H.bits[j]
+        state[j] = messages[j]
     for message in sent:
         add_bit(state, message)
     for j in range(H.fixed):
@@ -118,7 +122,7 @@ def want(H: Memory, index: Array[Word], row: Row, sent: List[Word]) -> None:
         if equals(recent, array_of(state, state.count)):
             return
         recent.assign(state, state.count)
-    wanted.signature = signature_of(H, core_of(H, H.core, state))
+    wanted.signature = signature_of(H, core_of(H, state))
     wanted.ties = H.ties
     prefetch(index, first_slot(index, wanted.signature))
     H.waiting.count += Wanted.SIZE + state.count
@@ -140,12 +144,13 @@ def look_up_wanted(H: Memory, data: Array[Word], index: Array[Word]) -> None:
 def is_listed(H: Memory, data: Array[Word], index: Array[Word], wanted: Wanted) -> bool:
     """Whether one of the index's suggestions is right."""
     for slot in suggestions(index, wanted.signature):
-        if not read_state(H, data, index[slot + 1]):
+        listed = read_state(H, data, index[slot + 1])
+        if not listed:
             return False
         order = wanted.signature & _ORDER
         while order != NO_ORDER:
             for renaming in renamings_between(H, order, index[slot] & _ORDER):
-                if contains(H, H.stored, wanted.state, renaming):
+                if contains(H, listed, wanted.state, renaming):
                     return True
             order = next_order(order, wanted.ties)
     return False
@@ -155,13 +160,19 @@ def contains(H: Memory, listed: List[Word], state: List[Word], renaming: Word) -
     """Whether a listed state contains a renaming of another state."""
     width, messages = H.width, state
     if renaming != 0:
-        messages = H.received.zeros(width)
-        add_renamed(H, messages, state, renaming)
+        messages = renamed_messages(H, state, renaming)
     for j in range(width):
         if messages[j] & ~listed[j] != 0:
             return False
-    core = rename(H, core_of(H, H.core, state), renaming)
+    core = rename(H, core_of(H, state), renaming)
     return equals(core, array_of(listed[width:], listed.count - width))
+
+
+def renamed_messages(H: Memory, state: List[Word], renaming: Word) -> Bits:
+    """The messages of a state in the format of the certificate, after a renaming."""
+    messages = H.scratch.renamed_messages.zeros(H.width)
+    add_renamed(H, messages, state, renaming)
+    return messages
 
 
 # --- The index suggests which listed state may contain a given one, and under which renaming. A
@@ -192,7 +203,7 @@ def suggestions(index: Array[Word], signature: Word) -> Iterator[Word]:
 
 def renamings_between(H: Memory, order: Word, other: Word) -> Iterator[Word]:
     """The renamings that turn one order into another, with any permutation of the other sorts."""
-    names = array_of(H.key, H.first_sort)
+    names = array_of(H.scratch.renamings_between, H.first_sort)
     matching(order, other, names)
     # Renamings are in lexicographic order, so these are consecutive, from the rank of `names` on.
     first, count = 0, H.renamings.count
