@@ -6,6 +6,7 @@ Each line of input is a call of `Node`, as JSON. Each line of output is its resu
 from __future__ import annotations
 
 import asyncio
+import ctypes
 import json
 import pickle
 import sys
@@ -41,7 +42,8 @@ class Table:
 
     replicated_types = (Order,)
 
-    def __init__(self) -> None:
+    def __init__(self, snapshot_seconds: float) -> None:
+        self._snapshot_seconds = snapshot_seconds
         self.total = 0
         self.rows: dict[int, object] = {}
 
@@ -55,7 +57,9 @@ class Table:
         return self.total
 
     def snapshot(self) -> object:
-        """The state."""
+        """The state. The sleep holds the GIL, as `json.dumps` of a large state would."""
+        if self.rows and self._snapshot_seconds:
+            ctypes.PyDLL(None).usleep(int(self._snapshot_seconds * 1e6))
         return self.total, self.rows
 
     def restore(self, state: Any) -> None:
@@ -95,19 +99,30 @@ class Node:
         await asyncio.gather(*(client() for _ in range(window)))
         return issued, time.monotonic() - began
 
+    async def longest_wait(self, seconds: float) -> float:
+        """Submit 20 commands a second. Returns the seconds that the slowest one took."""
+        end = time.monotonic() + seconds
+        longest = 0.0
+        while (began := time.monotonic()) < end:
+            await self.replica.submit(b"sixteen bytes...")
+            longest = max(longest, time.monotonic() - began)
+            await asyncio.sleep(0.05)
+        return longest
+
     async def snapshot(self) -> tuple[float, float]:
         """The processor seconds of a snapshot with its file, and of pickle in memory."""
         began = time.process_time()
         await self.replica.snapshot()
         between = time.process_time()
-        await self.replica.read(lambda table: len(pickle.dumps(table.snapshot())))
+        await self.replica.read(lambda table: len(pickle.dumps((table.total, table.rows))))
         return between - began, time.process_time() - between
 
 
-async def main(folder: str, node: str, *addresses: str) -> None:
+async def main(folder: str, node: str, snapshot_seconds: str, *addresses: str) -> None:
     """Serve calls until the input ends."""
     members = dict(enumerate(addresses, 1))
-    async with Replica(Table(), id=int(node), members=members, folder=folder, timeout=600) as own:
+    table = Table(float(snapshot_seconds))
+    async with Replica(table, id=int(node), members=members, folder=folder, timeout=600) as own:
         while line := await asyncio.to_thread(sys.stdin.readline):
             method, *arguments = json.loads(line)
             print(json.dumps(await getattr(Node(own), method)(*arguments)), flush=True)

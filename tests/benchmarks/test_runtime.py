@@ -23,3 +23,4 @@ def test_the_comparison_of_states_is_measured(capsys):
     assert state_comparison.main(["--quick"]) == 0
     printed = capsys.readouterr()
     assert "per processor second" in printed.out + printed.err
+    assert "the longest wait of a write" in printed.out + printed.err

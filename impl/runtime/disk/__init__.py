@@ -1,7 +1,7 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
 A node that has diverged from the majority also has the file `diverged` or `quarantined`, until it
-is repaired.
+is repaired. One whose object is slow to return its state has the file `slow`.
 
 The rules:
 
@@ -22,4 +22,5 @@ Only threads touch the folder, so a disk that hangs never blocks the event loop.
 
 - `files.py`: atomic file creation. `records.py`: checksums, and torn writes.
 - `log.py`: the host's `Disk`. `writer.py`: its thread. `snapshots.py`: snapshots and backups.
+- `markers.py`: the small files beside the log.
 """

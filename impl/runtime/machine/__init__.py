@@ -24,6 +24,6 @@ Detecting divergence:
 
 - `outcomes.py`, `named_outcomes.py`: the canonical form of a result, in formats 1 and 2.
 - `digests.py`: the running digest of those forms. `fingerprints.py`: the state's hash in an audit.
-- `state_hash.py`: its hash for all other comparisons. `state_layout.py`: what an upgrade changes.
-- `attribute_hash.py`: whether snapshots differ only in form. `code_reader.py`: what code can use.
+- `state_hash.py`: its hash for all other comparisons. `compared_state.py`: what these hash.
+- `state_summary.py`: tells a real difference from one that may be harmless.
 """

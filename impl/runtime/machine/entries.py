@@ -37,7 +37,7 @@ class Reason(IntFlag):
     AUTOMATIC = 0
     REQUESTED = 1
     MAY_PAUSE = 2
-    WITH_ATTRIBUTES = 4
+    # Release 0.6.0 may also set the bit 4, so that one must get no meaning.
 
 
 class Head(Struct, array_like=True):

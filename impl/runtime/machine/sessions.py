@@ -44,14 +44,15 @@ class StateMachine(Protocol):
 
     It may have an attribute `apply_version`: the highest version of commands that it can run.
     `replicated_types` names the classes in its commands and snapshots that are not plain values.
-    A method `query` answers the questions of clients.
+    A method `query` answers the questions of clients. A method `comparable_state` returns what the
+    nodes compare in place of their snapshots.
     """
 
     def apply(self, command: Any, /) -> Any:
         """Execute a command, and return its result. Use no clock, randomness, file or network."""
 
     def snapshot(self) -> Any:
-        """The whole state, or a `Copy` of it. This runs in another thread."""
+        """The whole state, or a `Copy` of it. This runs in a thread, and must have no effects."""
 
     def restore(self, state: Any, /) -> object:
         """Replace the whole state by a snapshot. This runs in another thread."""
@@ -152,7 +153,7 @@ class Sessions:
         """The latest exceptions."""
         self.applied_commands = 0
         self.snapshot_seconds = 0.0
-        """How long the object's last `snapshot` took. After a `restore`, at least as long."""
+        """How long the object's last `snapshot` took."""
         self.version_in_use = UNVERSIONED
         """The highest version of all applied commands."""
         self.version = version_of(machine)
@@ -409,7 +410,6 @@ class Sessions:
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
         defaults = self.reading.defaults
         self._restored_with = defaults.first(self.reading.named_forms.baseline)
-        began = system().monotonic()
         try:
             Overrides(defaults, self._restored_with).call(self.machine.restore, state)
         except Unreadable as error:
@@ -417,7 +417,6 @@ class Sessions:
         except Exception as error:
             error.add_note(f"restore raised this for {place}")
             raise
-        self.snapshot_seconds = max(self.snapshot_seconds, system().monotonic() - began)
         self.digests = Digests(mark.origin, index, [mark.digest])
 
     def has_restored_too_early(self) -> bool:

@@ -5,10 +5,12 @@ merely collects references to the immutable values, a whole column at a time, wh
 call for each value. The second step hashes these, and does not touch the object.
 
 Each value has a *form*: the encoding of an immutable value, or the hash of a container's forms. The
-order within sets and dicts does not count, and a tuple equals a list, since a correct `restore` may
-change these. A field that has its recorded default does not count, so a class may gain one.
+order within sets and dicts does not count. Nor does a field that has its recorded default, since
+that is what a stored value without the field means.
 
-Nodes of different releases compare these hashes, so they must never change.
+Nodes of different releases compare these hashes, so they must never change. That is why a tuple has
+the form of a list, and a separate sum of the tuples' forms tells the two apart. That sum misses
+only a list and a tuple with equal items that have swapped places.
 """
 
 from __future__ import annotations
@@ -21,17 +23,15 @@ from hashlib import blake2b
 from itertools import accumulate, chain, islice
 from operator import add, attrgetter
 from typing import Any, TypeAlias
-from zlib import adler32
 
-from ionian.impl.runtime.machine.code_reader import MAX_FIELDS
 from ionian.impl.runtime.machine.declared_types import bits_of
+from ionian.impl.runtime.machine.state_summary import MAX_FIELDS, Summary
 from ionian.impl.runtime.machine.values import MAX_STATE_DEPTH, SCALARS, Codec
 
 _RUN = 1024
 """The number of values between two calls of `pace`."""
 _LONG = 1 << 16
 _SIZE = 16
-_SQLITE = b"SQLite format 3\0"
 
 Forms: TypeAlias = Iterator[bytes]
 
@@ -39,8 +39,7 @@ Forms: TypeAlias = Iterator[bytes]
 class StateHash:
     """`pace` is called often in both steps. It may sleep, or raise an exception to give up.
 
-    `defaults` has the values that do not count, by class and field. `words` has the keys that count
-    as fields.
+    `defaults` has the values that do not count, by class and field.
     """
 
     def __init__(
@@ -48,14 +47,12 @@ class StateHash:
         codec: Codec,
         defaults: Mapping[type, Mapping[str, object]],
         pace: Callable[[], None],
-        words: frozenset[str] = frozenset(),
     ) -> None:
         self.used: set[str] = set()
         """After both steps: the names of the dataclasses in the state."""
-        self.rows: set[frozenset[str] | int] = set()
-        """Likewise: the fields of each kind of dict, and the lengths of the tuples."""
-        self._adler = 0
-        self._words = words
+        self.tuples = 0
+        """Likewise: the sum of the tuples' forms."""
+        self.summary = Summary()
         self._pace = pace
         self._codec = codec
         self._member = cache(self._of_member)
@@ -64,12 +61,7 @@ class StateHash:
         self._open = dict(defaults)
         for kind in sorted(defaults, key=attrgetter("__name__")):
             self._omitted_in(kind)
-        self.used, self.rows, self._adler = set(), set(), 0
-
-    @property
-    def byte_sum(self) -> int:
-        """After both steps: a sum of the scalars' bytes. No change of their order changes it."""
-        return self._adler & 0xFFFF
+        self.used, self.tuples, self.summary = set(), 0, Summary()  # the defaults are no state
 
     def collect(self, state: object) -> Callable[[], bytes]:
         """The first step. Returns the second. Both raise an error if no snapshot could be taken."""
@@ -119,8 +111,8 @@ class StateHash:
         sizes = list(map(len, values))
         items = list(chain.from_iterable(values))
         if kind is tuple:
-            self.rows.update(sizes)
-        if kind is list or kind is tuple:
+            return self._tuples(self._forms(items, room), sizes)
+        if kind is list:
             return _ordered(self._forms(items, room), sizes)
         keys = self._immutable(items, room)
         if kind is not dict:
@@ -136,43 +128,45 @@ class StateHash:
 
     def _pairs(self, items: list[Any], sizes: list[int], keys: Forms, mapped: Forms) -> Forms:
         for end, size in zip(accumulate(sizes), sizes, strict=True):
-            if size <= MAX_FIELDS and (fields := self._words.intersection(items[end - size : end])):
-                self.rows.add(fields)
+            if size <= MAX_FIELDS:
+                self.summary.add_keys(items[end - size : end])
         yield from map(add, keys, mapped)
+
+    def _tuples(self, items: Forms, sizes: list[int]) -> Forms:
+        self.summary.add_tuples(sizes)
+        for form in _ordered(items, sizes):
+            self.tuples = (self.tuples + int.from_bytes(form[-8:])) % (1 << 63)
+            yield form
 
     def _scalars(self, values: list[Any]) -> Forms:
         self._pace()
         encode = self._codec.encode
+        summarize = self.summary.add_value
         for value in values:
             kind = type(value)
-            if kind is bytes and value.startswith(_SQLITE):
-                # Its header has SQLite's version, and a counter that a restore changes.
-                yield self._of_long(value[:24] + value[28:92]) + self._of_long(value, 100)
-            elif (kind is bytes or kind is str) and len(value) > _LONG:
-                yield self._of_long(value)
+            if (kind is bytes or kind is str) and len(value) > _LONG:
+                form = self._of_long(value)
             elif kind is float and math.isnan(value):  # its bits differ between processors
-                yield b"\xc1N"
+                form = b"\xc1N"
             else:
                 form = encode(value)
-                self._adler = adler32(form, self._adler)
-                yield form
+            summarize(value, form)
+            yield form
 
-    def _of_long(self, text: str | bytes, first: int = 0) -> bytes:
+    def _of_long(self, text: str | bytes) -> bytes:
         hashed = blake2b(digest_size=_SIZE)
-        for start in range(first, len(text), _LONG):
+        for start in range(0, len(text), _LONG):
             self._pace()
-            part = self._codec.encode(text[start : start + _LONG])
-            self._adler = adler32(part, self._adler)
-            hashed.update(part)
+            hashed.update(self._codec.encode(text[start : start + _LONG]))
         return b"\xc1T" + hashed.digest()
 
     def _others(self, values: list[Any]) -> Forms:
         self._pace()
         for value in values:
-            if isinstance(value, Enum):
-                yield self._member(type(value), value)
-            else:
-                yield self._codec.encode(value)
+            is_member = isinstance(value, Enum)
+            form = self._member(type(value), value) if is_member else self._codec.encode(value)
+            self.summary.add_value(value, form)
+            yield form
 
     def _of_member(self, kind: type, member: Enum) -> bytes:
         if isinstance(member, Flag) and kind in self._codec.declared.forms:

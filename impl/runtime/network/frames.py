@@ -122,17 +122,23 @@ class Hashed(_Frame, tag=31):
     seconds: Annotated[float, Meta(ge=0, le=1e9)] = 0.0
     """What the attempt has cost."""
     used: frozenset[str] = frozenset()
-    """The names of the dataclasses in the state."""
+    """The keys of `classes` that matter for this state."""
     classes: dict[str, int] = field(default_factory=dict)
-    """This field and the next two are the checksums of `state_layout.py`."""
+    """The checksums of what the sender declares. See `machine/compared_state.py`."""
     release: int = 0
+    """Only release 0.6.0 reads this field and the next four.
+
+    Their defaults make it call any other hash unknown, and ask for no second one.
+    """
     fields: int = 0
-    byte_sum: int = 0
-    """It is equal for snapshots that may differ only in order or in their serialization."""
+    byte_sum: int = -1
     attributes: bytes = b""
-    """The hash of `attribute_hash.py`, if the entry asks for it."""
-    obstacle: str = ""
-    """Why the object has no such hash."""
+    obstacle: str = "a member runs a later release of Ionian"
+    tuples: int | None = None
+    """The part of the hash that tells tuples from lists. None if the sender runs release 0.6.0."""
+    outline: int = 0
+    """This field and the next are the checksums of `machine/state_summary.py`."""
+    contents: int = 0
 
 
 class AskComparison(_Frame, tag=37):

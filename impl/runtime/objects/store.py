@@ -84,6 +84,17 @@ class Objects:
         state = [dicts, queues, claims, self._last_token]
         return Copy([*state, waiters] if waiters else state)
 
+    def comparable_state(self) -> object:
+        """The snapshot. Its bytes come from commands, so every difference is real."""
+        return self.snapshot()
+
+    def __init_subclass__(cls, **options: Any) -> None:
+        super().__init_subclass__(**options)
+        # The snapshot of a subclass may hold a pickle, so only that class can make this promise.
+        is_inherited = cls.comparable_state is Objects.comparable_state
+        if is_inherited and cls.snapshot is not Objects.snapshot:
+            cls.comparable_state = None  # type: ignore[assignment,method-assign]
+
     def restore(self, state: list[Any]) -> None:
         """Restore all objects. The timer of each claim restarts."""
         self._dicts, queues, claims, self._last_token, *rest = state

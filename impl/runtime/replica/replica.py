@@ -22,16 +22,15 @@ from ionian.impl.runtime.errors import (
     ReplicaError,
     Stopped,
 )
-from ionian.impl.runtime.machine import chunking, class_schemas, entries, single_use, values
-from ionian.impl.runtime.machine.long_work import LongWork, state_of
+from ionian.impl.runtime.machine import class_schemas, entries, single_use, values
+from ionian.impl.runtime.machine.compared_state import InitialState
+from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
-from ionian.impl.runtime.machine.state_layout import Release
 from ionian.impl.runtime.network.peers import Visitors
 from ionian.impl.runtime.replica import settings
 from ionian.impl.runtime.replica.client_requests.reads import Kind
 from ionian.impl.runtime.replica.divergence.marker_file import Markers
 from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
-from ionian.impl.runtime.replica.divergence.state_hasher import Layout
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.startup import open_log
 from ionian.impl.runtime.replica.operations import membership, submit
@@ -112,14 +111,14 @@ class Replica(Generic[M]):
             raise
 
     async def _open(self) -> None:
-        layout = await in_thread(self._examine)
+        initial = await in_thread(partial(InitialState.of, self._machine, self._codec))
         announced = await in_thread(partial(class_schemas.announce, self._codec.declared))
         visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
             markers = await in_thread(partial(Markers.of, log))
-            driver = Driver(self._machine, self._settings, log, markers, opened, layout, visitors)
+            driver = Driver(self._machine, self._settings, log, markers, opened, initial, visitors)
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)
@@ -140,17 +139,6 @@ class Replica(Generic[M]):
 
     def _describe(self) -> bytes:
         return json.encode(self.status())
-
-    def _examine(self) -> Layout:
-        began = system().monotonic()
-        try:  # a state that cannot be stored should fail now, and not after days
-            state = state_of(self._machine.snapshot())
-            seconds = system().monotonic() - began
-            for _ in chunking.split(state, self._codec):
-                pass
-        except TypeError as error:
-            raise TypeError(f"{type(self._machine).__name__}.snapshot(): {error}") from error
-        return Layout(Release.of(type(self._machine)), seconds)
 
     async def close(self) -> None:
         """Finish pending calls, transfer leadership, and release the folder and the port."""

@@ -12,6 +12,7 @@ from os import PathLike
 from typing import Any, Literal, TypeAlias, TypedDict, get_args
 
 from ionian.impl.runtime.checks import check_number, check_seconds
+from ionian.impl.runtime.machine.compared_state import METHOD, method_of
 from ionian.impl.runtime.machine.sessions import version_of
 from ionian.impl.runtime.machine.values import codec_of
 from ionian.impl.runtime.network.certificates import TLS
@@ -195,5 +196,7 @@ def check_methods(machine: object) -> None:
         if not hasattr(machine, name):
             raise TypeError(f"{method} is missing; a replica needs apply, snapshot and restore")
         check_function(method, getattr(machine, name))
+    if method_of(machine) == METHOD:
+        check_function(f"{type(machine).__name__}.{METHOD}", getattr(machine, METHOD))
     version_of(machine)
     codec_of(machine)

@@ -36,7 +36,7 @@ class Status:
     """The commands and reads that wait here."""
     error: str | None
     """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
-    results on which no majority agrees, a state that differs from the majority's, or a
+    results on which no majority agrees, a state that really differs from the majority's, or a
     quarantine."""
     answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
     """The seconds since each other member last answered; None if it has not since this start."""

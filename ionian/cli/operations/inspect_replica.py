@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -19,8 +18,13 @@ from ionian.impl.runtime.network.certificates import TLS
 from ionian.impl.runtime.network.discovery import Visit, visit
 from ionian.impl.runtime.network.endpoints import Endpoints, is_address
 from ionian.impl.runtime.network.frames import AskComparison
-from ionian.impl.runtime.replica.divergence.state_comparison import ADVICE, StateComparison
-from ionian.impl.runtime.replica.divergence.state_hasher import CHANGING
+from ionian.impl.runtime.replica.divergence.state_comparison import (
+    ADVICE,
+    CHANGING,
+    MIXED_RELEASES,
+    StateComparison,
+    with_remedy,
+)
 from ionian.impl.runtime.replica.offline.inspecting import Contents, inspect_folder
 from ionian.impl.runtime.replica.status import Status
 from ionian.report.shared.printing import console, put
@@ -149,11 +153,15 @@ def _compare(address: str, found: Visit, json_file: Path | None) -> int:
         result = msgspec.json.decode(found.compared.result, type=StateComparison)
     except msgspec.DecodeError as error:
         raise IonianError(f"{address} has sent an invalid comparison: {error}") from None
-    write_json(json_file, msgspec.to_builtins(result) | {"differs": result.differs})
-    put(console(), str(replace(result, skipped={})), 0)
+    if result.caveat and not result.differs:  # release 0.6.0 has excused different snapshots
+        unsure = dict.fromkeys(result.compared, MIXED_RELEASES)
+        result = StateComparison(result.index, (), dict(sorted((result.skipped | unsure).items())))
+    summary = {"differs": result.differs, "answer": result.answer}
+    write_json(json_file, msgspec.to_builtins(result) | summary)
+    put(console(), str(result), 0)
     for node, reason in result.skipped.items():
         fix = " with --may-pause" if reason == CHANGING else ""
-        put(console(), f"not compared: node {node}, since {reason}{fix}", 0)
+        put(console(), f"not compared: node {node}, since {with_remedy(reason)}{fix}", 0)
     if result.differs:
         put(console(), f"next: {ADVICE}", 0)
         return 1

@@ -223,6 +223,10 @@ class Store:
         )
         return Copy(saved)
 
+    def comparable_state(self) -> Copy:
+        """The snapshot. Its bytes and orders follow from the log, so every difference is real."""
+        return self.snapshot()
+
     def restore(self, saved: _Saved) -> None:
         """Restore the state of a snapshot."""
         if saved["format"] != _FORMAT:

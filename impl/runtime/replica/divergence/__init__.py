@@ -7,4 +7,5 @@
 - `state_hasher.py`: this node's hashes for that. `state_comparison.py`: the result.
 - `marker_file.py`: stores the *verdict*, the majority's digest from which this node has diverged.
 - `quarantine.py`: keeps a node out of service that was stopped for its state.
+- `slow_marker.py`: remembers across restarts that the object is slow to return its state.
 """

@@ -9,17 +9,15 @@ The file is deleted when the node's state at that index is confirmed.
 
 from __future__ import annotations
 
-from contextlib import closing
 from dataclasses import dataclass
 
-from msgspec import msgpack
-
-from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk import markers
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.errors import Diverged
 from ionian.impl.runtime.machine.digests import Mark
 from ionian.impl.runtime.replica.divergence.quarantine import read_quarantine
+from ionian.impl.runtime.replica.divergence.slow_marker import read_slow_methods
 
 NAME = "diverged"
 UNDECIDED = -1
@@ -28,15 +26,16 @@ UNDECIDED = -1
 
 @dataclass(frozen=True)
 class Markers:
-    """What a folder remembers of its node's divergence."""
+    """What a folder remembers of its node's comparisons."""
 
     verdict: Mark | None
     quarantined_at: int | None
+    slow_methods: dict[str, float]
 
     @classmethod
     def of(cls, log: Log) -> Markers:
         """Read the files."""
-        return cls(pending_verdict(log), read_quarantine(log.folder))
+        return cls(pending_verdict(log), read_quarantine(log.folder), read_slow_methods(log.folder))
 
 
 def pending_verdict(log: Log) -> Mark | None:
@@ -53,19 +52,14 @@ def repeated(node: int, verdict: Mark) -> Diverged:
 
 def remove_verdict(folder: Folder) -> None:
     """Delete the file durably, if it is there."""
-    folder.remove(NAME)
-    folder.sync()
+    markers.remove(folder, NAME)
 
 
 def write_verdict(folder: Folder, majority: Mark) -> None:
     """Make the file durable."""
-    with closing(snapshots.SnapshotWriter(folder, NAME)) as writer:
-        writer.add([msgpack.encode(majority)])
-        writer.finish()
+    markers.write(folder, NAME, majority)
 
 
 def read_verdict(folder: Folder) -> Mark | None:
     """The majority's digest; None if the folder has none."""
-    if NAME not in folder.names():
-        return None
-    return msgpack.decode(b"".join(snapshots.parts_in(folder, NAME)), type=Mark)
+    return markers.read(folder, NAME, Mark)

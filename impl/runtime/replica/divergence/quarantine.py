@@ -12,11 +12,9 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from contextlib import closing
+from functools import partial
 
-from msgspec import msgpack
-
-from ionian.impl.runtime.disk import snapshots
+from ionian.impl.runtime.disk import markers
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.errors import REPLACE_IT, DiskError
 from ionian.impl.runtime.tasks import Tasks, in_thread, logger
@@ -31,9 +29,7 @@ WAY_OUT = (
 
 def read_quarantine(folder: Folder) -> int | None:
     """The index at which the node's state differed; None unless the node is quarantined."""
-    if NAME not in folder.names():
-        return None
-    return msgpack.decode(b"".join(snapshots.parts_in(folder, NAME)), type=int)
+    return markers.read(folder, NAME, int)
 
 
 class Quarantine:
@@ -67,7 +63,7 @@ class Quarantine:
         if self._lifting is not None:  # it would delete the new file
             await asyncio.wait([self._lifting])
         try:
-            await in_thread(self._write)
+            await in_thread(partial(markers.write, self._folder, NAME, self.index))
         except DiskError as error:
             risk = "so it would serve its state again after a restart"
             logger.critical("node %d: %s, %s; %s", self._id, error, risk, REPLACE_IT)
@@ -78,17 +74,8 @@ class Quarantine:
             self._lifting = self._tasks.spawn(self._lift(index))
 
     async def _lift(self, index: int) -> None:
-        await in_thread(self._remove)
+        await in_thread(partial(markers.remove, self._folder, NAME))
         if not self._must_store:
             self.is_active = False
             logger.warning("node %d: has a majority's state at index %d again", self._id, index)
             self._lifted()
-
-    def _write(self) -> None:
-        with closing(snapshots.SnapshotWriter(self._folder, NAME)) as writer:
-            writer.add([msgpack.encode(self.index)])
-            writer.finish()
-
-    def _remove(self) -> None:
-        self._folder.remove(NAME)
-        self._folder.sync()

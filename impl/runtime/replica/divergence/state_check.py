@@ -12,7 +12,6 @@ import logging
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
-from itertools import combinations
 
 from msgspec import structs
 
@@ -20,25 +19,26 @@ from ionian.impl.raft import Raft
 from ionian.impl.runtime.errors import REPLACE_IT, Diverged
 from ionian.impl.runtime.machine import entries
 from ionian.impl.runtime.machine.applier import Applier, Steps
+from ionian.impl.runtime.machine.compared_state import ComparedState
 from ionian.impl.runtime.machine.entries import Reason
 from ionian.impl.runtime.network.frames import Hashed
 from ionian.impl.runtime.network.peers import Peers
 from ionian.impl.runtime.replica.divergence.quarantine import QUARANTINED, Quarantine
 from ionian.impl.runtime.replica.divergence.state_comparison import (
     ADVICE,
-    UNDECIDED,
-    StateComparison,
-    compare,
-    conflict,
-    may_differ_in_form,
-)
-from ionian.impl.runtime.replica.divergence.state_hasher import (
     BUSY,
     CHANGING,
-    Hasher,
-    Layout,
-    SharedTurn,
+    EARLIER_RELEASE,
+    IGNORES,
+    LATE,
+    SLOW,
+    UNREACHABLE,
+    StateComparison,
+    compare,
+    really_differs,
+    with_remedy,
 )
+from ionian.impl.runtime.replica.divergence.state_hasher import Hasher, SharedTurn
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, logger
@@ -51,7 +51,6 @@ _MIN_PAUSE = 0.05
 """Seconds for which any node may hold its object. A busy machine may need them for nothing."""
 _KEPT_ROUNDS = 16
 _SKIPS_TO_WARN = 10
-_LATE = "it has not answered in time"
 
 
 @dataclass
@@ -90,7 +89,7 @@ class StateCheck:
         self,
         node: Raft,
         settings: Settings,
-        layout: Layout,
+        compared: ComparedState,
         applier: Applier,
         peers: Peers,
         tasks: Tasks,
@@ -99,13 +98,11 @@ class StateCheck:
         self.difference: StateComparison | None = None
         """The last difference, until its nodes agree again."""
         self.is_outvoted = False
-        """Whether a majority has another state than this node in that difference."""
+        """Whether that difference is real, and sets this node against a majority."""
         self.compared_index: int | None = None
         """Where this node's state was last compared with another."""
         self.not_compared: str | None = None
         """Why the last comparison has left this node out."""
-        self.needs_attributes = False
-        """Whether snapshots have differed in a way that only the objects' attributes explain."""
         self.rounds: dict[int, Round] = {}
         self._node = node
         self._policy = settings.on_difference
@@ -116,7 +113,7 @@ class StateCheck:
         self._now = system().monotonic
         self._stored_at_start = node.log.last_index
         max_pause = max(self._timeout * HEARTBEAT_TICKS / ELECTION_TICKS, _MIN_PAUSE)
-        self.hasher = Hasher(applier, tasks, hooks.turn, layout, max_pause, self._tell)
+        self.hasher = Hasher(applier, tasks, hooks.turn, compared, max_pause, self._tell)
         self._compared: object = None
         """`Hasher.changes` at the last comparison that needs no repetition."""
         self._began_at: float | None = None
@@ -128,8 +125,6 @@ class StateCheck:
 
     def propose(self, number: int, reason: Reason) -> bool:
         """Ask all members for a hash. Returns False if that is not possible now."""
-        if self.needs_attributes:
-            reason |= Reason.WITH_ATTRIBUTES
         return self._hooks.propose(entries.for_hashes(number, reason))
 
     def receive(self, node: int, answer: Hashed) -> None:
@@ -142,25 +137,17 @@ class StateCheck:
         each.answers[node] = answer
         each.heard_at = self._now()
         each.has_news = True
-        answers = each.answers.values()
-        if any(may_differ_in_form(*pair) for pair in combinations(answers, 2)):
-            if not self.needs_attributes and not (answer.attributes or answer.obstacle):
-                self._began_at = None  # the next comparison follows as soon as after a start
-                self._ready_at = max(self._ready_at, self._now())
-            self.needs_attributes = True
-        elif len(answers) == len(self._node.members.nodes) and not any(a.problem for a in answers):
-            self.needs_attributes = False
 
     def result(self, each: Round) -> StateComparison:
         """What the answers so far show."""
         members = self._node.members.nodes
         answers = {node: answer for node, answer in each.answers.items() if node in members}
-        silent = {node: self._obstacle(node) or _LATE for node in members if node not in answers}
+        silent = {node: self._obstacle(node) or LATE for node in members if node not in answers}
         return compare(each.index, answers, silent)
 
     def is_complete(self, each: Round) -> bool:
         """Whether every member that can answer has done so, and another attempt would not help."""
-        return {_LATE, BUSY, UNDECIDED}.isdisjoint(self.result(each).skipped.values())
+        return {LATE, BUSY}.isdisjoint(self.result(each).skipped.values())
 
     def cost(self) -> float:
         """The seconds that the last hash has cost the slowest member."""
@@ -198,9 +185,10 @@ class StateCheck:
         earlier = self.difference
         if found.differs:
             self.difference = found
-            self.is_outvoted = self._is_outvoted(each, found)
-            if earlier is None or earlier.groups != found.groups:
-                logger.error("node %d: %s; %s", self._node.id, found, ADVICE)
+            self.is_outvoted = self._is_outvoted(each)
+            if earlier is None or (earlier.groups, earlier.caveat) != (found.groups, found.caveat):
+                level = logging.WARNING if found.caveat else logging.ERROR
+                logger.log(level, "node %d: %s; %s", self._node.id, found, ADVICE)
             if self._policy == "stop" and self.is_outvoted:
                 fix = f"start it again with the right code. If it still differs, {REPLACE_IT}"
                 self._quarantine.impose(each.index)
@@ -227,13 +215,15 @@ class StateCheck:
         is_undisputed = self.is_complete(each) and not others
         return is_undisputed and bool(witnesses) and voters.is_quorum(group)
 
-    def _is_outvoted(self, each: Round, found: StateComparison) -> bool:
-        own = self._node.id
-        return own in found.compared and any(
-            self._node.voters.is_quorum(set(group) - each.quarantined)
-            and any(conflict(each.answers[own], each.answers[node]) for node in group)
-            for group in found.groups
-        )
+    def _is_outvoted(self, each: Round) -> bool:
+        """Whether a majority has the same contents, which really differ from this node's."""
+        hashed = {node: answer for node, answer in each.answers.items() if not answer.problem}
+        own = hashed.get(self._node.id)
+        sides: dict[int, list[int]] = {}
+        for node, answer in hashed.items():
+            if own is not None and node not in each.quarantined and really_differs(own, answer):
+                sides.setdefault(answer.contents, []).append(node)
+        return any(map(self._node.voters.is_quorum, sides.values()))
 
     def _forget_removed(self, difference: StateComparison) -> None:
         members = self._node.members.nodes
@@ -269,8 +259,8 @@ class StateCheck:
         if node == self._node.id:
             return ""
         if (problem := self._hooks.problem(node)) not in ("", QUARANTINED):
-            return f"it is unreachable: {problem}"
-        return "" if self._peers.compares_states(node) else "it runs an earlier release of Ionian"
+            return f"{UNREACHABLE}: {problem}"
+        return "" if self._peers.compares_states(node) else EARLIER_RELEASE
 
     def _round(self, index: int) -> Round:
         each = self.rounds.setdefault(index, Round(index, self._now()))
@@ -286,7 +276,7 @@ class StateCheck:
         if self._ready_at < math.inf:  # else the entry may be from before this start
             self._began_at = self._now()
         if not reason & Reason.REQUESTED and not self._compares_unasked():
-            self._tell(Hashed(index, problem='it has on_difference="ignore"'))
+            self._tell(Hashed(index, problem=IGNORES))
         else:
             yield from self.hasher.at_entry(index, reason)
 
@@ -296,13 +286,15 @@ class StateCheck:
         reason = found.skipped.get(own)
         if reason is None and len(found.compared) > 1:
             self.compared_index, self.not_compared, self._skips = found.index, None, 0
-        elif found.skipped and reason != UNDECIDED and found.index > self._skipped_index:
+        elif found.skipped and found.index > self._skipped_index:
             other, theirs = min(found.skipped.items())
-            self.not_compared = reason or f"node {other} was left out, since {theirs}"
+            of_other = f"node {other} was left out, since {with_remedy(theirs)}"
+            self.not_compared = with_remedy(reason) if reason else of_other
             self._skipped_index = found.index
             self._skips += 1
             # Large states are tried so seldom that a long series would take hours.
-            limit = 2 if CHANGING in found.skipped.values() else _SKIPS_TO_WARN
+            is_large = not {CHANGING, SLOW}.isdisjoint(found.skipped.values())
+            limit = 2 if is_large else _SKIPS_TO_WARN
             level = logging.WARNING if self._skips == limit else logging.INFO
             text = "node %d is not compared at index %d: %s"
             logger.log(level, text, own, found.index, self.not_compared)

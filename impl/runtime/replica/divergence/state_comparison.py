@@ -1,17 +1,49 @@
-"""The result of comparing the members' whole states, and how it follows from their hashes."""
+"""The result of comparing the members' whole states, and how it follows from their hashes.
+
+Two members are equal if their hashes are. Otherwise they differ, unless they declare different
+releases or one runs Ionian 0.6.0; then the answer is unknown.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
-from itertools import chain, permutations
+from itertools import combinations, product
+from typing import Literal
 
 from ionian.impl.runtime.network.frames import Hashed
 
 ADVICE = "to find and repair the difference, see docs/how-to/compare-replicas.md"
-OTHER_LAYOUT = "its release has other fields; compare again after the upgrade"
-UNDECIDED = "its snapshot may differ only in form, which the next comparison decides"
-BY_ATTRIBUTES = "their snapshots differ, but the attributes that snapshot() reads are equal"
+
+# Why a member was not compared.
+UNREACHABLE = "it is unreachable"
+LATE = "it has not answered in time"
+BUSY = "it is still hashing earlier states"
+CHANGING = "its state takes long to copy, and kept changing; stop the writes, or allow a pause"
+SLOW = "it takes too long to return its state"
+FAILED = "its snapshot failed"
+IGNORES = 'it has on_difference="ignore"'
+EARLIER_RELEASE = "it runs an earlier release of Ionian"
+MIXED_RELEASES = "its hash differs, which proves nothing while a member runs Ionian 0.6.0"
+OTHER_LAYOUT = "its release declares other fields, another apply_version or another method"
+
+_REMEDIES = {
+    UNREACHABLE: "start it or repair its connection, and compare again",
+    LATE: "allow more time",
+    BUSY: "compare again later",
+    SLOW: "request a comparison, or give the object a fast comparable_state()",
+    FAILED: "fix that method",
+    IGNORES: "request a comparison",
+    EARLIER_RELEASE: "upgrade it",
+    MIXED_RELEASES: "upgrade Ionian on all members",
+    OTHER_LAYOUT: "compare again after the upgrade",
+}
+_TO_BE_SURE = "to be sure, give the object a method comparable_state()"
+_OTHER_ORDER = f"this may be harmless, since they hold the same values, rearranged; {_TO_BE_SURE}"
+_OTHER_OUTLINE = (
+    "this may be harmless, since it involves keys, tuples or serialized values such as pickles; "
+    f"{_TO_BE_SURE}, or raise apply_version if this is an upgrade"
+)
 
 
 @dataclass(frozen=True)
@@ -24,7 +56,7 @@ class StateComparison:
     skipped: dict[int, str] = field(default_factory=dict)
     """The other members, each with the reason."""
     caveat: str = ""
-    """Why a difference may be harmless, and how to find out. Or why equality is less sure."""
+    """Why a difference may be harmless, and how to find out."""
 
     @property
     def differs(self) -> bool:
@@ -32,20 +64,26 @@ class StateComparison:
         return len(self.groups) > 1
 
     @property
+    def answer(self) -> Literal["equal", "different", "unknown"]:
+        """The answer for the whole cluster. It is "equal" only if no member was skipped."""
+        if self.differs:
+            return "different"
+        return "unknown" if self.skipped else "equal"
+
+    @property
     def compared(self) -> tuple[int, ...]:
         """The members in all groups."""
         return tuple(sorted(node for group in self.groups for node in group))
 
     def __str__(self) -> str:
-        caveat = f"; {self.caveat}" if self.caveat else ""
         if self.differs:
             sides = " versus ".join(map(named, self.groups))
+            caveat = f"; {self.caveat}" if self.caveat else ""
             return f"the states differ at index {self.index}: {sides}{caveat}"
+        unknown = f"unknown for {named(self.skipped)}; " if self.skipped else ""
         if len(self.compared) > 1:
-            rest = f"; not compared: {named(self.skipped)}" if self.skipped else ""
-            same = f"{named(self.compared)} have the same state at index {self.index}"
-            return f"{same}{caveat}{rest}"
-        return f"no two states were compared at index {self.index}"
+            return f"{unknown}{named(self.compared)} have the same state at index {self.index}"
+        return f"{unknown}no two states were compared at index {self.index}"
 
 
 def named(nodes: Collection[int]) -> str:
@@ -54,59 +92,72 @@ def named(nodes: Collection[int]) -> str:
     return f"nodes {', '.join(others)} and {last}" if others else f"node {last}"
 
 
+def with_remedy(reason: str) -> str:
+    """A reason in `skipped`, followed by what to do about it."""
+    remedies = [remedy for start, remedy in _REMEDIES.items() if reason.startswith(start)]
+    return "; ".join([reason, *remedies])
+
+
 def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -> StateComparison:
     """Group the members by their hashes. `silent` has those without an answer."""
     skipped = silent | {node: each.problem for node, each in answers.items() if each.problem}
-    hashed = {node: answers[node] for node in sorted(answers) if node not in skipped}
-    groups: list[tuple[int, ...]] = []
+    groups = _groups({node: answers[node] for node in sorted(answers) if node not in skipped})
+    if not groups:
+        return StateComparison(index, (), dict(sorted(skipped.items())))
+
+    def pairs(one: tuple[int, ...], other: tuple[int, ...]) -> list[tuple[Hashed, Hashed]]:
+        return [(answers[a], answers[b]) for a, b in product(one, other)]
+
+    def differ(one: tuple[int, ...], other: tuple[int, ...]) -> bool:
+        return any(_differs(*pair) for pair in pairs(one, other))
+
+    # The result shows the largest group that differs from any other, and those others.
+    first = next((a for a, b in combinations(groups, 2) if differ(a, b)), groups[0])
+    kept = [group for group in groups if group == first or differ(first, group)]
+    for group in groups:
+        if group not in kept:
+            skipped |= dict.fromkeys(group, _why_unknown(*pairs(first, group)[0]))
+    opposed = [pair for a, b in combinations(kept, 2) for pair in pairs(a, b) if _differs(*pair)]
+    return StateComparison(index, tuple(kept), dict(sorted(skipped.items())), _caveat(opposed))
+
+
+def really_differs(one: Hashed, other: Hashed) -> bool:
+    """Whether two states differ in a way that no order, serialization or upgrade explains."""
+    has_other_contents = one.outline == other.outline and one.contents != other.contents
+    return has_other_contents and _differs(one, other)
+
+
+def _groups(hashed: Mapping[int, Hashed]) -> list[tuple[int, ...]]:
+    groups: list[list[int]] = []
     for node, answer in hashed.items():
-        equal = [group for group in groups if any(_is_equal(answer, hashed[n]) for n in group)]
-        groups = [group for group in groups if group not in equal]
-        groups.append(tuple(sorted(chain([node], *equal))))
-    groups.sort(key=lambda group: (-len(group), group))
-    pairs = [(a, b) for one, other in permutations(groups, 2) for a in one for b in other]
-    if any(_is_undecided(hashed[a], hashed[b]) for a, b in pairs):
-        return StateComparison(index, (), skipped | dict.fromkeys(hashed, UNDECIDED))
-    opposed = [(a, b) for a, b in pairs if conflict(hashed[a], hashed[b])]
-    kept = [group for group in groups if any(a in group for a, _ in opposed)] or groups[:1]
-    skipped |= {node: OTHER_LAYOUT for group in groups if group not in kept for node in group}
-    caveat = max((_caveat(hashed[a], hashed[b]) for a, b in opposed), default="")
-    if len(kept) == 1 and len({hashed[node].state for node in kept[0]}) > 1:
-        caveat = BY_ATTRIBUTES
-    return StateComparison(index, tuple(kept), dict(sorted(skipped.items())), caveat)
-
-
-def conflict(one: Hashed, other: Hashed) -> bool:
-    """Whether two states differ, and neither their form nor an upgrade explains that."""
-    return not (_is_equal(one, other) or _has_other_fields(one, other))
-
-
-def may_differ_in_form(one: Hashed, other: Hashed) -> bool:
-    """Whether only the objects' attributes can tell if two states are equal."""
-    is_hashed = not (one.problem or other.problem)
-    return is_hashed and one.state != other.state and one.byte_sum == other.byte_sum
+        for group in groups:
+            if all(_is_equal(answer, hashed[member]) for member in group):
+                group.append(node)
+                break
+        else:
+            groups.append([node])
+    return sorted(map(tuple, groups), key=lambda group: (-len(group), group))
 
 
 def _is_equal(one: Hashed, other: Hashed) -> bool:
-    has_same_attributes = one.attributes == other.attributes != b""
-    return one.state == other.state or (has_same_attributes and may_differ_in_form(one, other))
+    has_same_tuples = one.tuples == other.tuples or None in (one.tuples, other.tuples)
+    return one.state == other.state and has_same_tuples
 
 
-def _is_undecided(one: Hashed, other: Hashed) -> bool:
-    has_looked = all(each.attributes or each.obstacle for each in (one, other))
-    return may_differ_in_form(one, other) and not has_looked
+def _differs(one: Hashed, other: Hashed) -> bool:
+    return not (_is_equal(one, other) or _why_unknown(one, other))
 
 
-def _has_other_fields(one: Hashed, other: Hashed) -> bool:
+def _why_unknown(one: Hashed, other: Hashed) -> str:
+    """Why different hashes prove nothing; empty if they prove a difference."""
+    if None in (one.tuples, other.tuples):
+        return MIXED_RELEASES
     if any(one.classes.get(name) != other.classes.get(name) for name in one.used | other.used):
-        return True
-    return one.release != other.release and one.fields != other.fields
-
-
-def _caveat(one: Hashed, other: Hashed) -> str:
-    if may_differ_in_form(one, other) and (obstacle := one.obstacle or other.obstacle):
-        fix = "to be sure, make snapshot() return plain values, and sets as sets"
-        return f"equal states may give different snapshots here ({obstacle}); {fix}"
-    if one.release != other.release:
-        return "their code or its global data differs too; if that is an upgrade, compare after it"
+        return OTHER_LAYOUT
     return ""
+
+
+def _caveat(opposed: list[tuple[Hashed, Hashed]]) -> str:
+    if not opposed or any(really_differs(*pair) for pair in opposed):
+        return ""
+    return _OTHER_ORDER if all(a.outline == b.outline for a, b in opposed) else _OTHER_OUTLINE

@@ -4,6 +4,9 @@ All nodes reach such an entry together, so whatever holds the object there pause
 That may take one heartbeat interval. A node that needs longer continues at once, and waits for its
 turn as for a snapshot. Its hash then counts only if no command has been applied in between.
 
+Even in its turn, a slow `snapshot` may hold the GIL, and with it the leader's heartbeats. So a
+method that is known to be slow is called only on request.
+
 The hashing itself runs beside the commands, in a thread that often sleeps. Otherwise the event loop
 would have to wait for the GIL after each system call, and on all nodes at the same time.
 """
@@ -11,40 +14,29 @@ would have to wait for the GIL after each system call, and on all nodes at the s
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
-from typing import NamedTuple, Protocol
+from typing import Protocol
 
 from msgspec.structs import replace
 
 from ionian.impl.runtime.errors import described
-from ionian.impl.runtime.machine import state_layout
 from ionian.impl.runtime.machine.applier import Applier, Steps
-from ionian.impl.runtime.machine.attribute_hash import AttributeHash
+from ionian.impl.runtime.machine.compared_state import METHOD, OBJECT, ComparedState
 from ionian.impl.runtime.machine.entries import Reason
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
-from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.machine.state_hash import StateHash
 from ionian.impl.runtime.network.frames import Hashed
+from ionian.impl.runtime.replica.divergence.state_comparison import BUSY, CHANGING, FAILED, SLOW
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread
 
-BUSY = "it is still hashing earlier states"
-CHANGING = "its state takes long to copy, and kept changing; stop the writes, or allow a pause"
 _MAX_RUNNING = 2
 _SLICE = 0.002
 """The processor seconds after which the thread sleeps for as long."""
 _GIVEN_UP = 10
 """An attempt that was given up counts as so many times its duration, since it paused all nodes."""
-
-
-class Layout(NamedTuple):
-    """What the start has found out about the new object. See `state_layout.py`."""
-
-    release: state_layout.Release
-    snapshot_seconds: float
 
 
 class SharedTurn(Protocol):
@@ -66,7 +58,7 @@ class _Waiting:
     index: int
     changes: object
     seconds: float
-    with_attributes: bool
+    is_requested: bool
 
 
 class Hasher:
@@ -77,7 +69,7 @@ class Hasher:
         applier: Applier,
         tasks: Tasks,
         turn: SharedTurn,
-        layout: Layout,
+        compared: ComparedState,
         max_pause: float,
         deliver: Callable[[Hashed], None],
     ) -> None:
@@ -85,18 +77,22 @@ class Hasher:
         self._sessions = applier.sessions
         self._tasks = tasks
         self._turn = turn
-        self._layout = layout
+        self._compared = compared
         self._max_pause = max_pause
         self._send = deliver
         self._running = self._owed = 0
         self._waiting: list[_Waiting] = []
         self._has_turn = False
-        self._sessions.snapshot_seconds = layout.snapshot_seconds
 
     @property
     def is_busy(self) -> bool:
         """Whether an answer is still to come."""
         return self._owed > 0
+
+    def slow_methods(self) -> dict[str, float]:
+        """The seconds of the compared method, by its name, if it is known to be slow."""
+        compared = self._compared
+        return {compared.method: compared.seconds} if compared.seconds > self._max_pause else {}
 
     def changes(self) -> object:
         """A value that stays equal until a command is applied or a snapshot is restored."""
@@ -110,15 +106,19 @@ class Hasher:
             return
         seconds = 0.0
         may_pause = reason & Reason.MAY_PAUSE
-        with_attributes = bool(reason & Reason.WITH_ATTRIBUTES)
-        if may_pause or self._sessions.snapshot_seconds <= self._max_pause:
-            work = _Work(self._sessions, self._tasks, self._layout.release, with_attributes)
+        is_requested = bool(reason & Reason.REQUESTED)
+        if may_pause or not self.slow_methods():
+            work = _Work(self._compared, self._tasks)
             yield LongWork(partial(work.collect, None if may_pause else self._max_pause))
             if not work.is_given_up:
                 self._hash(work, [index])
                 return
             seconds = _GIVEN_UP * self._max_pause
-        self._waiting.append(_Waiting(index, self.changes(), seconds, with_attributes))
+        waiting = _Waiting(index, self.changes(), seconds, is_requested)
+        if self._obstacle(waiting):
+            self._refuse(waiting)
+        else:
+            self._waiting.append(waiting)
 
     def tick(self) -> bool:
         """Ask for the turn, if an answer needs it. Returns whether the applier has new work."""
@@ -128,20 +128,28 @@ class Hasher:
         self._applier.then(self._in_turn)
         return True
 
+    def _obstacle(self, waiting: _Waiting) -> str:
+        """Why an answer cannot have a hash; empty if it can."""
+        if self.slow_methods() and not waiting.is_requested:
+            return SLOW
+        return "" if waiting.changes == self.changes() else CHANGING
+
+    def _refuse(self, waiting: _Waiting) -> None:
+        seconds = max(waiting.seconds, self._compared.seconds)
+        self._deliver(Hashed(waiting.index, problem=self._obstacle(waiting), seconds=seconds))
+
     def _in_turn(self) -> Steps:
-        sessions = self._sessions
         waiting, self._waiting = self._waiting, []
-        with_attributes = any(each.with_attributes for each in waiting)
-        work = _Work(sessions, self._tasks, self._layout.release, with_attributes)
-        if indexes := [each.index for each in waiting if each.changes == self.changes()]:
+        indexes = []
+        for each in waiting:
+            if self._obstacle(each):
+                self._refuse(each)
+            else:
+                indexes.append(each.index)
+        if indexes:
+            work = _Work(self._compared, self._tasks)
             yield LongWork(partial(work.collect, None))
             self._hash(work, indexes)
-        elif sessions.snapshot_seconds > self._max_pause:  # perhaps it was slow only once
-            yield LongWork(work.measure)
-        for each in waiting:
-            if each.index not in indexes:
-                seconds = max(each.seconds, sessions.snapshot_seconds)
-                self._deliver(Hashed(each.index, problem=CHANGING, seconds=seconds))
         # The node answers again only when it has applied what has gathered meanwhile.
         self._applier.then(self._end_turn)
 
@@ -154,13 +162,12 @@ class Hasher:
         self._turn.give_back(self)
 
     def _hash(self, work: _Work, indexes: list[int]) -> None:
-        classes = state_layout.of_classes(self._sessions.reading.defaults)
+        classes = self._compared.declarations()
 
         async def finish() -> None:
             await in_thread(work.finish)
             self._running -= 1
-            is_slow = self._sessions.snapshot_seconds > self._max_pause
-            seconds = work.seconds + (self._sessions.snapshot_seconds if is_slow else 0)
+            seconds = work.seconds + sum(self.slow_methods().values())
             for index in indexes:
                 self._deliver(replace(work.answer, index=index, seconds=seconds, classes=classes))
 
@@ -172,15 +179,13 @@ class Hasher:
 class _Work:
     """One hash. The methods run in threads, and raise nothing: a comparison stops no node."""
 
-    sessions: Sessions
+    compared: ComparedState
     tasks: Tasks
-    release: state_layout.Release
-    with_attributes: bool
     answer: Hashed = field(default_factory=lambda: Hashed(0))
     seconds: float = 0
     """The processor time so far."""
     is_given_up: bool = False
-    _rest: list[Callable[[], None]] = field(default_factory=list)
+    _rest: Callable[[], None] | None = None
     _is_late: Callable[[], bool] = bool
     _sleep_at: float | None = None
 
@@ -188,60 +193,35 @@ class _Work:
         """The step that needs the object. It gives up after `limit` seconds."""
         self._attempt(partial(self._collect, limit))
 
-    def measure(self) -> None:
-        """Only find out how long the object's `snapshot` takes."""
-        self._attempt(self.sessions.timed_snapshot)
-
     def finish(self) -> None:
         """The step that does not need the object."""
         self._is_late = bool
         self._sleep_at = system().thread_time() + _SLICE
-        while self._rest and not self.answer.problem:
-            self._attempt(self._rest.pop(0))  # this thread frees the copy
+        rest, self._rest = self._rest, None  # so this thread frees the copy
+        if rest is not None:
+            self._attempt(rest)
 
     def _collect(self, limit: float | None) -> None:
-        defaults = self.sessions.reading.defaults
-        arguments = defaults.for_copies, defaults.first_values(), self._pace, self.release.words
-        hasher = StateHash(*arguments)
-        snapshot = self.sessions.timed_snapshot()
-        is_serialized = self.release.serializes or type(state_of(snapshot)) in (bytes, str)
+        defaults = self.compared.sessions.reading.defaults
+        hasher = StateHash(defaults.for_copies, defaults.first_values(), self._pace)
+        taken = self.compared.take()
+        state = state_of(taken)
         self._is_late = _timer(limit)
-        is_copy = type(snapshot) is Copy
-        rest = partial(hasher.at_once, state_of(snapshot)) if is_copy else hasher.collect(snapshot)
-        self._rest.append(partial(self._finish, hasher, rest, is_serialized))
-        if self.with_attributes:
-            self._is_late = _timer(limit)
-            inner = AttributeHash(*arguments)
-            with self._noting_obstacles():
-                rest = inner.collect_from(self.sessions.machine)
-                self._rest.append(partial(self._finish_attributes, inner, rest, is_serialized))
+        rest = partial(hasher.at_once, state) if type(taken) is Copy else hasher.collect(state)
+        self._rest = partial(self._finish, hasher, rest, is_text=type(state) is str)
 
-    def _finish(self, hasher: StateHash, rest: Callable[[], bytes], is_serialized: bool) -> None:
-        self._note(state=rest(), used=frozenset(hasher.used), release=self.release.checksum)
-        if is_serialized:  # it shows neither its values nor its fields
-            self._note(fields=self.release.of_code)
+    def _finish(self, hasher: StateHash, rest: Callable[[], bytes], is_text: bool) -> None:
+        hashed = rest()
+        answer = Hashed(0, hashed, used=frozenset({OBJECT, *hasher.used}), tuples=hasher.tuples)
+        if self.compared.method == METHOD:  # the user has left out whatever may differ harmlessly
+            answer.contents = int.from_bytes(hashed[:7]) ^ hasher.tuples
         else:
-            self._note(fields=self.release.of_fields(hasher.rows), byte_sum=hasher.byte_sum)
-
-    def _finish_attributes(
-        self, hasher: StateHash, rest: Callable[[], bytes], is_serialized: bool
-    ) -> None:
-        with self._noting_obstacles():
-            self._note(attributes=rest(), used=self.answer.used | hasher.used)
-            if is_serialized:
-                self._note(fields=self.release.of_fields(hasher.rows))
-
-    @contextmanager
-    def _noting_obstacles(self) -> Iterator[None]:
-        try:
-            yield
-        except _GivenUp:
-            raise
-        except Exception as error:
-            self._note(obstacle=f"{str(error) or described(error):.100}")
-
-    def _note(self, **found: object) -> None:
-        self.answer = replace(self.answer, **found)
+            summary = hasher.summary
+            summary.add_serialized(self.compared.shape.encode())
+            if is_text:  # however short it is, it stands for the whole state
+                summary.add_serialized(hashed)
+            answer.outline, answer.contents = summary.outline, summary.contents
+        self.answer = answer
 
     def _attempt(self, step: Callable[[], object]) -> None:
         began = system().thread_time()
@@ -250,7 +230,8 @@ class _Work:
         except _GivenUp:
             self.is_given_up = True
         except BaseException as error:
-            self._note(problem=f"its snapshot failed: {described(error):.200}")
+            method = " in comparable_state()" if self.compared.method == METHOD else ""
+            self.answer = Hashed(0, problem=f"{FAILED}{method}: {described(error):.200}")
         self.seconds += system().thread_time() - began
 
     def _pace(self) -> None:

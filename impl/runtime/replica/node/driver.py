@@ -38,6 +38,7 @@ from ionian.impl.runtime.errors import (
 )
 from ionian.impl.runtime.formats import THIRD
 from ionian.impl.runtime.machine.applier import Applier
+from ionian.impl.runtime.machine.compared_state import ComparedState, InitialState
 from ionian.impl.runtime.machine.entries import decode_batch
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
 from ionian.impl.runtime.network import frames
@@ -56,7 +57,7 @@ from ionian.impl.runtime.replica.divergence.marker_file import (
     write_verdict,
 )
 from ionian.impl.runtime.replica.divergence.quarantine import QUARANTINED, Quarantine
-from ionian.impl.runtime.replica.divergence.state_hasher import Layout
+from ionian.impl.runtime.replica.divergence.slow_marker import SlowMarker
 from ionian.impl.runtime.replica.node.inbox import Inbox
 from ionian.impl.runtime.replica.node.leader_requests import Requests
 from ionian.impl.runtime.replica.node.outbox import Outbox
@@ -90,7 +91,7 @@ class Driver:
         log: Log,
         markers: Markers,
         opened: ExitStack,
-        layout: Layout,
+        initial: InitialState,
         visitors: Visitors,
     ) -> None:
         roster = log.roster
@@ -128,8 +129,10 @@ class Driver:
         hooks = state_check.Hooks(
             self._propose, self.peer_health.problem, self.wake, self._turn, self.quarantine
         )
+        compared = ComparedState(sessions, initial, markers.slow_methods)
+        self._slow_marker = SlowMarker(log.folder, markers.slow_methods, self.tasks)
         self.state_check = state_check.StateCheck(
-            self.node, settings, layout, self.applier, self.peers, self.tasks, hooks
+            self.node, settings, compared, self.applier, self.peers, self.tasks, hooks
         )
         self._prepare_calls(roster)
         self.writer = Writer(log, partial(self._work, written=True), self.stop)
@@ -292,6 +295,7 @@ class Driver:
             if self.comparison.is_acquitted:  # its task may not have begun
                 remove_verdict(self.log.folder)
             if self.error is None:
+                self._slow_marker.store(self.state_check.hasher.slow_methods())
                 self.log.trim()
             elif self.comparison.verdict is not None:
                 write_verdict(self.log.folder, self.comparison.verdict)
@@ -365,6 +369,7 @@ class Driver:
         elif not self._has_trouble:
             logger.warning("node %d: %s", self.id, trouble)
         self._has_trouble = bool(trouble)
+        self._slow_marker.update(self.state_check.hasher.slow_methods())
 
     def _tick_comparison(self) -> None:
         if self.ending is not None:

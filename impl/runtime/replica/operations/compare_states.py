@@ -26,11 +26,10 @@ async def compare_states(driver: Driver, deadline: float, may_pause: bool) -> St
     reason = Reason.REQUESTED | Reason.MAY_PAUSE if may_pause else Reason.REQUESTED
     asked_at = -math.inf
     pause = driver.settings.election_timeout
-    with_attributes = False
     rounds: dict[int, Round] = {}
 
     def is_done() -> bool:
-        nonlocal asked_at, pause, with_attributes
+        nonlocal asked_at, pause
         rounds.update({at: each for at, each in check.rounds.items() if each.number == number})
         if any(map(check.is_complete, rounds.values())):
             return True
@@ -38,9 +37,7 @@ async def compare_states(driver: Driver, deadline: float, may_pause: bool) -> St
         heard_at = max([asked_at, *(each.heard_at for each in rounds.values())])
         is_late = driver.now() > heard_at + pause + (_SLOWER * check.cost() if rounds else 0)
         is_due = is_late and not (rounds and check.hasher.is_busy)
-        is_due = is_due or (check.needs_attributes and not with_attributes)
         if is_due and check.propose(number, reason):
-            with_attributes = with_attributes or check.needs_attributes
             asked_at = driver.now()
             pause *= 2
         return False

@@ -117,6 +117,45 @@ def test_hashes_are_equal_exactly_for_equal_states(states):
         assert [collected(rearranged(state))() for state in states] == hashes
 
 
+def summed(state):
+    hasher = StateHash(Codec(TYPES), {}, lambda: None)
+    return hasher.at_once(state), hasher.tuples, hasher.summary.outline, hasher.summary.contents
+
+
+def shuffled(value):
+    """The same values, with each list reversed."""
+    kind = type(value)
+    if kind is dict:
+        return {key: shuffled(value[key]) for key in reversed(value)}
+    if kind is Row:
+        return Row(*map(shuffled, vars(value).values()))
+    if kind is list:
+        return list(map(shuffled, reversed(value)))
+    return tuple(map(shuffled, value)) if kind is tuple else value
+
+
+@settings(max_examples=60, deadline=None, derandomize=True)
+@given(STATES)
+def test_the_summary_ignores_order_and_sees_any_other_number(state):
+    wanted = summed([state, 1])
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(state_hash, "_RUN", 2)
+        assert summed([state, 1]) == wanted
+    assert summed([1, shuffled(state)])[2:] == wanted[2:]
+    *_, outline, contents = summed([state, 2])
+    assert (outline == wanted[2], contents == wanted[3]) == (True, False)
+    assert summed((state, 1))[0] == wanted[0]
+    assert summed((state, 1))[1] != wanted[1]
+
+
+def test_the_summary_stays_the_same_in_later_releases():
+    assert summed([{"a": (1, "text", b"bytes", "[]")}, Level.LOW])[1:] == (
+        5824390307246740556,
+        7686759015,
+        6987679479,
+    )
+
+
 def test_the_hash_is_of_the_state_when_it_was_collected():
     state = {"rows": [Row([1], tags={2}), {"a": [3]}, 4], "text": "x" * 100_000}
     wanted = collected(deepcopy(state))()

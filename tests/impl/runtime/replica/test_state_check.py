@@ -1,11 +1,7 @@
 """The members compare their whole states: on request, after a start, and while they change."""
 
 import asyncio
-import json
-import pickle
-import zlib
 from itertools import combinations
-from typing import ClassVar
 
 import pytest
 from msgspec.structs import replace
@@ -13,7 +9,7 @@ from msgspec.structs import replace
 from ionian import Copy, Diverged, Replica
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.replica.divergence import state_hasher
-from ionian.impl.runtime.replica.divergence.state_hasher import CHANGING
+from ionian.impl.runtime.replica.divergence.state_comparison import CHANGING, OTHER_LAYOUT, SLOW
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.testing.virtual.process import _Worker
 from tests.impl.runtime.clusters import Journal, items
@@ -149,26 +145,29 @@ async def test_a_node_that_is_behind_raises_no_alarm(virtual, snapshot_bytes):
 
 
 @in_virtual_time
-async def test_a_release_with_a_new_field_is_compared_as_far_as_possible(virtual):
+async def test_a_declared_upgrade_is_compared_as_far_as_possible(virtual):
     class Counting(bank(100)):
-        def __init__(self):
-            self.items, self.visits = [], 0
+        apply_version = 2
 
         def snapshot(self):
-            return {"items": self.items, "visits": self.visits}
+            return {"items": self.items, "visits": 0}
 
     await virtual.found(machine=bank())
     await virtual[1].submit("a")
     await roll_out(virtual, bank(100), 3)
-    assert (await virtual[1].compare_states()).groups == (ALL,)
+    assert (await virtual[1].compare_states()).answer == "equal"
+    await virtual[3].read(lambda machine: object.__setattr__(machine.items[0], "limit", 5))
+    assert (await virtual[1].compare_states()).skipped == {3: OTHER_LAYOUT}
     await roll_out(virtual, bank(100), 2, 1)
     await roll_out(virtual, Counting, 3)
     found = await virtual[1].compare_states()
-    assert (found.groups, "other fields" in found.skipped[3]) == (((1, 2),), True)
+    assert (found.answer, found.groups, found.skipped) == ("unknown", ((1, 2),), {3: OTHER_LAYOUT})
+    assert str(found).startswith("unknown for node 3; nodes 1 and 2 have the same state")
     assert not alarms(virtual)
     for _ in range(10):
         await virtual[3].compare_states()
     assert virtual.status(3).compared_index is None
+    assert virtual.status(3).not_compared.endswith("compare again after the upgrade")
     assert "node 3 is not compared" in "".join(virtual.world.story)
 
 
@@ -180,106 +179,6 @@ async def test_a_longer_initial_list_is_a_difference(virtual):
 
     await virtual.found(machine=Configured)
     assert (await virtual[1].compare_states()).groups == ((1, 2), (3,))
-
-
-@in_virtual_time
-async def test_a_new_key_in_a_plain_state_raises_no_alarm(virtual):
-    class Old(Journal):
-        first: ClassVar = {"users": []}
-
-        def __init__(self):
-            self.items = dict(self.first)
-
-    class New(Old):
-        first: ClassVar = {"users": [], "groups": []}
-
-    await virtual.found(machine=Old)
-    for n in ALL:
-        await restart(virtual, New, n)
-        await asyncio.sleep(3)
-    assert (await virtual[1].compare_states()).groups == (ALL,)
-    assert not alarms(virtual)
-
-
-@in_virtual_time
-async def test_an_extra_key_without_other_code_is_a_difference(virtual):
-    class Configured(Journal):
-        def __init__(self):
-            self.items = {"root": 1} | ({"guest": 1} if system().computer.name == "node-3" else {})
-
-    await virtual.found(machine=Configured)
-    assert (await virtual[1].compare_states()).groups == ((1, 2), (3,))
-
-
-FORMS = {
-    "list": list,
-    "JSON": lambda items: json.dumps(items).encode(),
-    "pickle": lambda items: zlib.compress(pickle.dumps(items)),
-}
-
-
-def written_as(form):
-    class Tags(Journal):
-        """Node 3 has its dict in another order. It stores something else for the command "odd"."""
-
-        def __init__(self):
-            self.items = {}
-
-        def apply(self, command):
-            tags = ["ab", "ba"][:: -1 if system().computer.name == "node-3" else 1]
-            self.items |= {tag: tags if command == "odd" else [] for tag in tags}
-
-        def snapshot(self):
-            return form(self.items)
-
-    return Tags
-
-
-@pytest.mark.parametrize("form", FORMS)
-@in_virtual_time
-async def test_the_form_of_a_snapshot_raises_no_alarm_and_hides_nothing(virtual, form):
-    await virtual.found(machine=written_as(FORMS[form]))
-    await virtual[1].submit("even")
-    await asyncio.sleep(2)
-    assert virtual.status(3).compared_index == virtual.status(3).last_index
-    await restart(virtual, written_as(FORMS[form]), 1)
-    found = await virtual[1].compare_states()
-    assert (found.groups, alarms(virtual)) == ((ALL,), [])
-    assert "snapshots differ, but the attributes" in str(found)
-    await virtual[1].submit("odd")
-    found = await virtual[1].compare_states()
-    assert (found.groups, found.caveat) == (((1, 2), (3,)), "")
-
-
-@in_virtual_time
-async def test_a_report_says_what_could_not_be_decided(virtual):
-    await virtual.found(machine=written_as(lambda items: asyncio and list(items)))
-    await virtual[1].submit("even")
-    found = await virtual[1].compare_states()
-    assert "(it uses asyncio); to be sure, make snapshot() return plain values" in str(found)
-
-
-@pytest.mark.parametrize("form", [list, FORMS["JSON"]])
-@in_virtual_time
-async def test_a_new_key_in_rows_raises_no_alarm(virtual, form):
-    class Old(Journal):
-        def apply(self, name):
-            self.items += [{"job": name}, {"user": name, "level": 0}]
-
-        def snapshot(self):
-            return form(self.items)
-
-    class New(Old):
-        def apply(self, name):
-            self.items += [{"job": name, "level": 0}, {"user": name, "level": 0}]
-
-    await virtual.found(machine=Old)
-    await virtual[1].submit("a")
-    for n in ALL:
-        await restart(virtual, New, n)
-        await asyncio.sleep(3)
-        assert bool(virtual.status(1).not_compared) == (n == 1)
-    assert ((await virtual[1].compare_states()).groups, alarms(virtual)) == ((ALL,), [])
 
 
 @in_virtual_time
@@ -303,7 +202,7 @@ async def test_other_code_with_the_same_fields_excuses_nothing(virtual):
     await virtual[1].submit("even")
     await restart(virtual, Negating, 3)
     found = await virtual[3].compare_states()
-    assert (found.groups, "an upgrade" in found.caveat) == (((1, 2), (3,)), True)
+    assert (found.groups, found.caveat) == (((1, 2), (3,)), "")
 
 
 @in_virtual_time
@@ -394,6 +293,46 @@ async def test_slow_states_are_compared_in_turns_and_less_often(virtual, slow):
     await virtual[1].submit("even")
     await asyncio.sleep(30)
     assert (periods, virtual.status(1).term) == ([], term)
+
+
+@pytest.mark.slow
+@in_virtual_time
+async def test_a_slow_snapshot_is_not_called_unasked_even_after_a_restart(virtual, slow):
+    machine, periods = slow
+    await virtual.found(machine=machine)
+    await virtual[1].submit("even")
+    for n in ALL:
+        await virtual[n].snapshot()
+    await virtual.nodes.close(virtual.node(3))  # at once, whereas the others will be killed
+    calls = []
+
+    class Counted(Quiet):
+        def snapshot(self):
+            calls.extend(self.items)  # the call at a start has none
+            return self.items
+
+    periods.clear()
+    for n in (3, 2, 1):
+        await restart(virtual, Counted, n)
+        await virtual[n].submit("even")
+        await asyncio.sleep(3)
+        assert virtual.status(n).not_compared.startswith(f"{SLOW}; request a comparison")
+    assert periods == calls == []
+    assert (await virtual[1].compare_states()).answer == "equal"
+
+
+@in_virtual_time
+async def test_a_fast_method_is_called_in_place_of_a_slow_snapshot(virtual, slow):
+    class WithMethod(slow[0]):
+        def comparable_state(self):
+            return self.items
+
+    await virtual.found(machine=WithMethod)
+    await virtual[3].snapshot()
+    slow[1].clear()
+    await virtual[1].submit("odd")
+    await asyncio.sleep(11)
+    assert (virtual.status(1).difference.groups, slow[1]) == (((1, 2), (3,)), [])
 
 
 @pytest.mark.parametrize("is_copy", [False, True])

@@ -122,12 +122,14 @@ async def test_a_comparison_of_the_states(cluster, capsys):
         return found
 
     status, text = await compare("--may-pause")
-    assert (status, "nodes 1 and 2 have the same state" in text) == (0, True)
+    assert (status, "unknown for node 3; nodes 1 and 2 have the same state" in text) == (0, True)
     assert "not compared: node 3, since it is unreachable" in text
+    assert "start it or repair its connection" in text
     await cluster[2].read(lambda journal: journal.items.append("stray"))
     status, text = await compare("--may-pause", "--json", cluster.root / "found.json")
     assert (status, "node 1 versus node 2" in text) == (1, True)
-    assert json.loads((cluster.root / "found.json").read_text())["groups"] == [[1], [2]]
+    found = json.loads((cluster.root / "found.json").read_text())
+    assert (found["groups"], found["answer"]) == ([[1], [2]], "different")
     await cluster[2].read(lambda journal: journal.items.append(object()))
     assert (await attempt())[0] == 3
     for words in ((cluster.folder(1), "--compare"), (cluster.addresses[1], "--may-pause")):

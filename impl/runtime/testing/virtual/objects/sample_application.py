@@ -75,6 +75,10 @@ class SampleApplication(Objects):
         """The whole state."""
         return Copy([super().snapshot().state, dict(self.orders)])
 
+    def comparable_state(self) -> Copy:
+        """The snapshot, in which every difference is real."""
+        return self.snapshot()
+
     def restore(self, state: list[Any]) -> None:
         """Restore the whole state."""
         objects, self.orders = state

@@ -63,6 +63,9 @@ class _Bank:
     def snapshot(self) -> list[Any]:
         return self.items
 
+    def comparable_state(self) -> list[Any]:
+        return self.items
+
     def restore(self, items: list[Any]) -> None:
         self.items = items
 

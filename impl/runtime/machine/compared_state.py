@@ -1,0 +1,92 @@
+"""What a node compares with its peers, and what it declares about its release.
+
+That is the result of the object's `comparable_state`, or else of its `snapshot`. Two releases may
+return different values for the same state. Only the user knows that, and declares it through the
+fields of dataclasses or through `apply_version`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from dataclasses import dataclass
+from zlib import crc32
+
+from ionian.impl.runtime.machine import chunking
+from ionian.impl.runtime.machine.defaults import key_of
+from ionian.impl.runtime.machine.long_work import state_of
+from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.machine.values import Codec
+from ionian.impl.runtime.system.current import system
+
+METHOD = "comparable_state"
+OBJECT = "<object>"
+"""The name of the object itself among the declarations of classes."""
+
+
+def method_of(machine: object) -> str:
+    """The name of the method whose result is compared."""
+    # The class is asked, since an object's `__getattr__` may answer to any name.
+    return METHOD if getattr(type(machine), METHOD, None) is not None else "snapshot"
+
+
+@dataclass(frozen=True)
+class InitialState:
+    """What a new object has returned for the comparison."""
+
+    seconds: float
+    shape: str
+    """The type of that value, and for a list its length. An upgrade may change these."""
+
+    @classmethod
+    def of(cls, machine: StateMachine, codec: Codec) -> InitialState:
+        """Raises TypeError if the state cannot be stored, which should not show only after days."""
+        for method in dict.fromkeys(["snapshot", method_of(machine)]):
+            began = system().monotonic()
+            try:
+                state = state_of(getattr(machine, method)())
+                seconds = system().monotonic() - began
+                for _ in chunking.split(state, codec):
+                    pass
+            except TypeError as error:
+                raise TypeError(f"{type(machine).__name__}.{method}(): {error}") from error
+        return cls(
+            seconds, f"list of {len(state)}" if type(state) is list else type(state).__name__
+        )
+
+
+class ComparedState:
+    """Calls the method, and knows how long that takes."""
+
+    def __init__(self, sessions: Sessions, initial: InitialState, slow: dict[str, float]) -> None:
+        """`slow` has the seconds of the methods that an earlier incarnation has found slow."""
+        self.sessions = sessions
+        self.method = method_of(sessions.machine)
+        self.shape = initial.shape
+        self._seconds = max(initial.seconds, slow.get(self.method, 0))
+        sessions.snapshot_seconds = self._seconds
+
+    @property
+    def seconds(self) -> float:
+        """How long the last call took. For `snapshot`, that of a compaction or backup counts."""
+        return self._seconds if self.method == METHOD else self.sessions.snapshot_seconds
+
+    def take(self) -> object:
+        """What the method returns."""
+        if self.method != METHOD:
+            return self.sessions.timed_snapshot()
+        method: Callable[[], object] = getattr(self.sessions.machine, METHOD)
+        began = system().monotonic()
+        state = method()
+        self._seconds = system().monotonic() - began
+        return state
+
+    def declarations(self) -> dict[str, int]:
+        """A checksum for each dataclass, of its fields and unsettled defaults; and for `OBJECT`."""
+        defaults = self.sessions.reading.defaults
+        open_keys = (*defaults.provisional, *defaults.unrecorded())
+        unsettled = {key: defaults.own[key] for key in open_keys}
+        declared: dict[str, object] = {OBJECT: [self.sessions.version, self.method]}
+        for kind, record in defaults.for_log.declared.records.items():
+            owner = kind.__name__
+            declared[owner] = [(f, unsettled.get(key_of(owner, f))) for f in sorted(record.fields)]
+        return {name: crc32(ascii(facts).encode()) for name, facts in declared.items()}

@@ -1,0 +1,68 @@
+"""Two checksums of a state, which tell a real difference from one that may be harmless.
+
+Two healthy nodes can return different snapshots. `list(a_set)` has another order in each process, a
+pickle also shows which equal strings are one object, and a new release may add a key to its rows. A
+bug can cause each of these too, and no hash can tell which it was. So they stop no node.
+
+- `contents` covers the numbers, short strings and other single values, wherever they are. So it
+  ignores every order, even that of the characters in `",".join(a_set)`.
+- `outline` covers the parts whose change may bring other contents with it: the keys that may be
+  fields, the lengths of tuples, and values that may be serialized, whose length or checksum a
+  snapshot may hold too.
+
+A difference is real if the outlines are equal and the contents are not. Neither checksum ever
+makes two states equal.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from zlib import crc32
+
+MAX_FIELDS = 256
+"""A larger dict holds data, and not fields."""
+_MAX_PLAIN_TEXT = 64
+"""A longer string may be a pickle in Base64, for example."""
+_BRACKETS = ("{", "[", "(")
+"""How JSON or a `repr` begins."""
+_MODULUS = 1 << 63
+
+
+class Summary:
+    """It gets the parts of one state, in any order."""
+
+    def __init__(self) -> None:
+        self._contents = self._serialized = 0
+        self._rows: set[int] = set()
+
+    @property
+    def contents(self) -> int:
+        """The checksum of the single values."""
+        return self._contents % _MODULUS
+
+    @property
+    def outline(self) -> int:
+        """The checksum of the kinds of rows, and of the values that may be serialized."""
+        return (sum(self._rows) + self._serialized) % _MODULUS
+
+    def add_value(self, value: object, form: bytes) -> None:
+        """Add a value that is no container. `form` is its encoding or its hash."""
+        if type(value) is str and len(value) <= _MAX_PLAIN_TEXT and not value.startswith(_BRACKETS):
+            self._contents += crc32(bytes(sorted(form)))
+        elif type(value) is str or type(value) is bytes:
+            self.add_serialized(form)
+        else:
+            self._contents += crc32(form)
+
+    def add_serialized(self, form: bytes) -> None:
+        """Add a value whose parts cannot be seen."""
+        self._serialized += crc32(form)
+
+    def add_tuples(self, lengths: Iterable[int]) -> None:
+        """Add tuples, without their items."""
+        self._rows.update(crc32(b"tuple %d" % length) for length in set(lengths))
+
+    def add_keys(self, keys: Iterable[object]) -> None:
+        """Add a dict with at most `MAX_FIELDS` keys, without its items."""
+        if fields := [key for key in keys if type(key) is str]:
+            self._rows.add(crc32(ascii(sorted(fields)).encode()))

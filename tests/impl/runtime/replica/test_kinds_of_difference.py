@@ -1,0 +1,166 @@
+"""Every difference is reported, and only a real one stops a node."""
+
+import asyncio
+import base64
+import json
+import pickle
+import zlib
+
+import pytest
+
+from ionian import BlockingReplica, Copy, Diverged, Replica
+from ionian.impl.runtime.machine.compared_state import method_of
+from ionian.impl.runtime.system.current import system
+from ionian.objects import Objects
+from tests.impl.runtime.replica.test_changing_classes import restart
+from tests.impl.runtime.worlds import in_virtual_time
+
+
+def showing(*states, first=(None, None, None)):
+    """After its first command, node n has the nth of the states."""
+
+    class Showing:
+        def __init__(self):
+            self.number = int(system().computer.name[-1]) - 1
+            self.state = first[self.number]
+
+        def apply(self, _):
+            self.state = states[self.number]
+
+        def snapshot(self):
+            return self.state
+
+        def restore(self, state):
+            self.state = state
+
+    return Showing
+
+
+async def outcome(virtual, machine):
+    """The comparison, and the nodes that it has stopped."""
+    await virtual.found(machine=machine, on_difference="stop")
+    virtual.node(3).excuse = (Diverged,)
+    replicas = [node.replica for node in virtual.nodes.members]
+    await virtual[1].submit(None)
+    found = await virtual[1].compare_states()
+    await asyncio.sleep(0.2)
+    statuses = list(map(Replica.status, replicas))
+    assert all(bool(status.difference) == found.differs for status in statuses)
+    assert all(bool(status.error) == (status.role == "stopped") for status in statuses)
+    return found, [status.id for status in statuses if status.error]
+
+
+WORD = 30 * "x"
+SHARED, COPIED = pickle.dumps([WORD, WORD]), pickle.dumps([WORD, WORD[:-1] + "x"])
+HARMLESS = {
+    "the order of a list": (["ann", "bob"], ["bob", "ann"]),
+    "a joined set": ({"tags": "ann,bob"}, {"tags": "bob,ann"}),
+    "a numbered set": ({"ann": 0, "bob": 1}, {"ann": 1, "bob": 0}),
+    "a tuple for a list": ([(1, 2), [3, 4]], [(1, 2), (3, 4)]),
+    "a pickle": (SHARED, COPIED),
+    "a pickle with its checksum": ((zlib.crc32(SHARED), SHARED), (zlib.crc32(COPIED), COPIED)),
+    "a pickle as text": ([base64.b64encode(SHARED).decode()], [base64.b64encode(COPIED).decode()]),
+    "a new key": ([{"job": "a"}], [{"job": "a", "level": 0}]),
+    "a new key in JSON": ([json.dumps({"job": 1})], [json.dumps({"job": 1, "level": 0})]),
+    "a new column": ([("a", 1)], [("a", 1, 0)]),
+    "a new column in text": ("a,1", "a,1,0"),
+}
+REAL = {
+    "a number": ({"tea": 2}, {"tea": 200}),
+    "a transfer": ({"ann": 10, "bob": 10}, {"ann": 5, "bob": 15}),
+    "a float for an int": ([1], [1.0]),
+    "a name": ({"winner": "ad"}, {"winner": "bc"}),
+    "an item": ({"jobs": [{"job": "a"}]}, {"jobs": [{"job": "a"}, {"job": "b"}]}),
+    "an item of a set": ({"ann"}, {"ann", "bob"}),
+    "a numbered row": ({1: "a"}, {1: "a", 2: "b"}),
+    "a key of a large dict": tuple(dict.fromkeys(map(str, range(n))) for n in (300, 301)),
+    "a number beside a pickle": ((1, SHARED), (2, SHARED)),
+}
+
+
+@pytest.mark.parametrize("kind", [*HARMLESS, *REAL])
+@in_virtual_time
+async def test_only_a_real_difference_stops_a_node(virtual, kind):
+    usual, other = (HARMLESS | REAL)[kind]
+    found, stopped = await outcome(virtual, showing(usual, usual, other))
+    assert (found.answer, found.groups) == ("different", ((1, 2), (3,)))
+    assert stopped == ([3] if kind in REAL else [])
+    assert ("may be harmless" in found.caveat) == (kind in HARMLESS)
+
+
+@pytest.mark.parametrize("kind", ["the order of a list", "a tuple for a list", "a pickle"])
+@in_virtual_time
+async def test_each_difference_in_the_declared_state_is_real(virtual, kind):
+    usual, other = HARMLESS[kind]
+
+    class Exact(showing(usual, usual, other)):
+        def comparable_state(self):
+            return self.state
+
+    found, stopped = await outcome(virtual, Exact)
+    assert (found.caveat, stopped) == ("", [3])
+
+
+@in_virtual_time
+async def test_the_order_of_sets_and_dicts_does_not_count(virtual):
+    states = {"a": {0, 8}, "b": 1}, {"b": 1, "a": {8, 0}}, {"b": 1, "a": frozenset({8, 0})}
+    assert (await outcome(virtual, showing(*states)))[0].answer == "equal"
+
+
+@in_virtual_time
+async def test_a_harmless_difference_hides_no_real_one(virtual):
+    found, stopped = await outcome(virtual, showing([1, 2], [2, 1], [1, 3]))
+    assert (found.groups, found.caveat, stopped) == (((1,), (2,), (3,)), "", [3])
+
+
+@in_virtual_time
+async def test_a_release_may_lengthen_the_list_that_is_its_snapshot(virtual):
+    old, new = [["a"]], [["a"], 0]
+    found, stopped = await outcome(virtual, showing(old, old, new, first=([[]], [[]], [[], 0])))
+    assert (found.differs, stopped) == (True, [])
+
+
+@in_virtual_time
+async def test_the_method_is_the_remedy_for_a_pickle(virtual):
+    pickling = showing(SHARED, SHARED, COPIED)
+
+    class Declaring(pickling):
+        def comparable_state(self):
+            return Copy(self.state and pickle.loads(self.state))
+
+    await outcome(virtual, pickling)
+    for n, answer in ((3, "unknown"), (2, "unknown"), (1, "equal")):
+        await restart(virtual, Declaring, n)
+        await asyncio.sleep(1)
+        assert (await virtual[n].compare_states()).answer == answer
+    await asyncio.sleep(0.2)
+    assert [virtual.status(n).difference for n in (1, 2, 3)] == 3 * [None]
+
+
+@in_virtual_time
+async def test_a_method_that_fails_stops_nobody(virtual):
+    class Failing(showing(1, 1, 0)):
+        def comparable_state(self):
+            return self.state is None or 1 / self.state
+
+    found, stopped = await outcome(virtual, Failing)
+    assert (found.answer, stopped) == ("unknown", [])
+    assert "in comparable_state(): ZeroDivisionError" in found.skipped[3]
+
+
+@pytest.mark.parametrize(
+    ("method", "message"),
+    [(lambda _: object(), r"\(\): cannot replicate"), (property(lambda _: 1), " must be a func")],
+)
+def test_a_wrong_method_is_refused_at_the_start(tmp_path, method, message):
+    machine = type("Wrong", (Objects,), {"comparable_state": method})()
+    with (
+        pytest.raises(TypeError, match=rf"Wrong\.comparable_state{message}"),
+        BlockingReplica(machine, folder=tmp_path),
+    ):
+        pass
+
+
+def test_a_subclass_of_the_built_in_objects_speaks_for_its_own_snapshot():
+    assert method_of(type("Same", (Objects,), {})()) == "comparable_state"
+    assert method_of(type("More", (Objects,), {"snapshot": pickle.dumps})()) == "snapshot"
