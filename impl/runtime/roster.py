@@ -40,6 +40,8 @@ class Reader(Struct, frozen=True, array_like=True):
     """The shapes that a rollback would return to, if there are any."""
     defaults: bytes = b""
     """The defaults of its classes. Earlier releases neither state them nor pass them on."""
+    ends_defaults: bool = False
+    """Whether a default ends with its field. Up to release 0.6.0, it could outlive the field."""
 
 
 class Lease(Struct, frozen=True):
@@ -144,7 +146,10 @@ class Roster(Struct, frozen=True, omit_defaults=True):
             in_use = {each.shapes for node, each in self.readers.items() if node != self.node}
             if not previous or previous not in in_use or known.shapes in in_use:
                 previous = known.shapes
-        reader = Reader(self.life + _CONFIRMED, self.shapes, previous=previous, defaults=defaults)
+        since = self.life + _CONFIRMED
+        reader = Reader(
+            since, self.shapes, previous=previous, defaults=defaults, ends_defaults=True
+        )
         return replace(self, readers=self.readers | {self.node: reader})
 
     def after_failure(self, needs_other_code: bool) -> Roster:

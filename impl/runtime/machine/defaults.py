@@ -13,12 +13,17 @@ withdrawn. Until then the default is *provisional*. A node uses its own, but lea
 commands and snapshots, so nothing remains of it after a rollback.
 
 The records are in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
+
+A record must not keep its field from being removed. So a *snapshot* may also lose values that had
+a later default. Nobody could fill these in again, so the baseline then marks the field as lost, and
+a class that has the field cannot restore that snapshot or any that descends from it.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Generator, Iterable, Mapping
-from contextlib import suppress
+from collections.abc import Collection, Generator, Iterable, Iterator, Mapping
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from functools import partial
 from hashlib import blake2b
 from typing import Any, NamedTuple, TypeAlias
@@ -32,6 +37,9 @@ from ionian.impl.runtime.machine.values import Codec
 MAX_DEFAULT = 1 << 20
 _SUFFIX = "="
 """Distinguishes a recorded default from the other keys of the baseline."""
+_LOST = "-"
+"""Ends the key that marks a field as lost."""
+_losses = ContextVar[dict[str, bytes] | None]("ionian.losses", default=None)
 
 Encoded: TypeAlias = dict[str, bytes]
 """Encoded defaults, by `key_of`."""
@@ -55,6 +63,27 @@ class FieldName(NamedTuple):
 def field_of(key: str) -> FieldName:
     """The inverse of `key_of`."""
     return FieldName(*key.removesuffix(_SUFFIX).rsplit(".", 1))
+
+
+@contextmanager
+def allowing_losses() -> Iterator[dict[str, bytes]]:
+    """Within this, a removed field may have any default. Yields the marks for the baseline."""
+    marks: dict[str, bytes] = {}
+    token = _losses.set(marks)
+    try:
+        yield marks
+    finally:
+        _losses.reset(token)
+
+
+def check_losses(baseline: Iterable[str], declared: Declared) -> None:
+    """Raise Unreadable if a class has a field that a snapshot's baseline marks as lost."""
+    for key in baseline:
+        if key.endswith(_LOST):
+            lost = field_of(key.removesuffix(_LOST))
+            if lost.field in declared.fields_of(lost.owner):
+                fix = "start the node without that field, or give the field another name"
+                raise Unreadable(f"values that have lost {lost} to its removal", fix)
 
 
 class Defaults:
@@ -230,9 +259,12 @@ class _Classes(Declared):
         return self._defaults.value_of(key, self._default(key, own), self.codec)
 
     def drop(self, name: str, field: str, data: bytes) -> None:
-        if not self._defaults.is_same(data, self._default(key_of(name, field), data)):
+        if self._defaults.is_same(data, self._default(key_of(name, field), data)):
+            return
+        if (marks := _losses.get()) is None:
             lost = f"the class has no field {field!a:.80}, and its value is not the first default"
             raise Unreadable(f"a {name!s:.80} that cannot be constructed here ({lost})")
+        marks[f"{name}.{field}{_LOST}"] = b""
 
 
 class _Hashed(NamedTuple):

@@ -24,6 +24,7 @@ from ionian.impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
 from ionian.impl.runtime.machine import chunking, clients, entries, outcomes, values
 from ionian.impl.runtime.machine.clients import Clients, Ticket
 from ionian.impl.runtime.machine.default_overrides import Overrides
+from ionian.impl.runtime.machine.defaults import allowing_losses, check_losses
 from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.impl.runtime.machine.log_format import LogFormat
@@ -390,12 +391,8 @@ class Sessions:
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
         """Restore the state and the sessions from the parts of the snapshot at an index."""
         place = f"the snapshot at index {index}"
-        body = iter(snapshot)
-        codec = self.codec
-        if (head := next(body)) != SECOND_SNAPSHOT:
-            body, codec = chain([head], body), self.reading.earlier_codec
         try:
-            sessions, state, *rest = chunking.join(body, codec)
+            sessions, state, *rest = self._decode(iter(snapshot))
         except Unreadable as error:
             raise self._outdated(place, error) from None
         self._clients = Clients()
@@ -403,7 +400,7 @@ class Sessions:
             self._use(rest[0], place)
         if len(rest) > 1:
             self._clients.restore(rest[1])
-        self.reading.restore(rest[2] if head == SECOND_SNAPSHOT else None)
+        self.reading.restore(rest[2] if len(rest) > 2 else None)
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
         if mark.index != index:  # an earlier release has carried it over from an older snapshot
             mark = Mark(index, index, 0)
@@ -418,6 +415,15 @@ class Sessions:
             error.add_note(f"restore raised this for {place}")
             raise
         self.digests = Digests(mark.origin, index, [mark.digest])
+
+    def _decode(self, parts: Iterator[bytes]) -> Any:
+        """The list in a snapshot. In format 2, its last item is the baseline."""
+        if (head := next(parts)) != SECOND_SNAPSHOT:
+            return chunking.join(chain([head], parts), self.reading.earlier_codec)
+        with allowing_losses() as marks:
+            *rest, baseline = chunking.join(parts, self.codec)
+        check_losses(baseline, self.codec.declared)
+        return [*rest, baseline | marks]
 
     def has_restored_too_early(self) -> bool:
         """Whether the log has recorded other defaults than the last `restore` ran with.
@@ -436,7 +442,8 @@ class Sessions:
         if next(body) != SECOND_SNAPSHOT:
             return {}
         try:
-            return dict(chunking.join(body, self.reading.defaults.for_copies)[-1])
+            with allowing_losses():
+                return dict(chunking.join(body, self.reading.defaults.for_copies)[-1])
         except Unreadable as error:
             raise self._outdated(f"the snapshot at index {index}", error) from None
 

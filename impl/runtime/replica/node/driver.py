@@ -66,6 +66,7 @@ from ionian.impl.runtime.replica.node.unavailability import explain_unavailabili
 from ionian.impl.runtime.replica.peer_health import PeerHealth
 from ionian.impl.runtime.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.impl.runtime.replica.rolling_upgrades.compatibility import Readers
+from ionian.impl.runtime.replica.rolling_upgrades.removed_fields import check_new_fields
 from ionian.impl.runtime.replica.rolling_upgrades.versions import Versions
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS, Settings
 from ionian.impl.runtime.replica.snapshots.compaction import Hooks, SnapshotMachine
@@ -252,6 +253,7 @@ class Driver:
         self.applier.then(self._is_opened.set)
         await self._is_opened.wait()
         self.check_running()
+        check_new_fields(self.node, self.admission.roster, self.log, self._defaults)
         addresses = self.settings.dialing.addresses
         if addresses:
             self._has_connected = True
