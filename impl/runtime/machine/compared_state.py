@@ -64,21 +64,25 @@ class ComparedState:
         self.shape = initial.shape
         self._seconds = max(initial.seconds, slow.get(self.method, 0))
         sessions.snapshot_seconds = self._seconds
+        kind = type(sessions.machine)
+        is_alias = getattr(kind, METHOD, None) is getattr(kind, "snapshot", None)
+        self._is_snapshot = self.method != METHOD or is_alias
 
     @property
     def seconds(self) -> float:
         """How long the last call took. For `snapshot`, that of a compaction or backup counts."""
-        return self._seconds if self.method == METHOD else self.sessions.snapshot_seconds
+        return self.sessions.snapshot_seconds if self._is_snapshot else self._seconds
 
     def take(self) -> object:
         """What the method returns."""
-        if self.method != METHOD:
+        if self._is_snapshot:
             return self.sessions.timed_snapshot()
         method: Callable[[], object] = getattr(self.sessions.machine, METHOD)
         began = system().monotonic()
-        state = method()
-        self._seconds = system().monotonic() - began
-        return state
+        try:
+            return method()
+        finally:
+            self._seconds = system().monotonic() - began
 
     def declarations(self) -> dict[str, int]:
         """A checksum for each dataclass, of its fields and unsettled defaults; and for `OBJECT`."""

@@ -374,9 +374,10 @@ class Sessions:
     def timed_snapshot(self) -> object:
         """What the object's `snapshot` returns."""
         began = system().monotonic()
-        snapshot = self.machine.snapshot()
-        self.snapshot_seconds = system().monotonic() - began
-        return snapshot
+        try:
+            return self.machine.snapshot()
+        finally:
+            self.snapshot_seconds = system().monotonic() - began
 
     def _parts(self, sessions: object, of_clients: Clients) -> Parts:
         snapshot = self.timed_snapshot()

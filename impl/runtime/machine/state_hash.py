@@ -113,7 +113,9 @@ class StateHash:
         if kind is tuple:
             return self._tuples(self._forms(items, room), sizes)
         if kind is list:
-            return _ordered(self._forms(items, room), sizes)
+            forms = self._forms(items, room)
+            is_whole_state = room == MAX_STATE_DEPTH
+            return _ordered(forms, sizes) if is_whole_state else self._lists(items, forms, sizes)
         keys = self._immutable(items, room)
         if kind is not dict:
             return _unordered(b"S", keys, sizes)
@@ -132,9 +134,15 @@ class StateHash:
                 self.summary.add_keys(items[end - size : end])
         yield from map(add, keys, mapped)
 
-    def _tuples(self, items: Forms, sizes: list[int]) -> Forms:
+    def _lists(self, items: list[Any], forms: Forms, sizes: list[int]) -> Forms:
+        for end, size in zip(accumulate(sizes), sizes, strict=True):
+            if size <= MAX_FIELDS:
+                self.summary.add_list(items[end - size : end])
+        yield from _ordered(forms, sizes)
+
+    def _tuples(self, forms: Forms, sizes: list[int]) -> Forms:
         self.summary.add_tuples(sizes)
-        for form in _ordered(items, sizes):
+        for form in _ordered(forms, sizes):
             self.tuples = (self.tuples + int.from_bytes(form[-8:])) % (1 << 63)
             yield form
 

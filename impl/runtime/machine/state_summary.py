@@ -7,8 +7,8 @@ bug can cause each of these too, and no hash can tell which it was. So they stop
 - `contents` covers the numbers, short strings and other single values, wherever they are. So it
   ignores every order, even that of the characters in `",".join(a_set)`.
 - `outline` covers the parts whose change may bring other contents with it: the keys that may be
-  fields, the lengths of tuples, and values that may be serialized, whose length or checksum a
-  snapshot may hold too.
+  fields, the lengths of tuples and of mixed lists, and values that may be serialized, whose length
+  or checksum a snapshot may hold too.
 
 A difference is real if the outlines are equal and the contents are not. Neither checksum ever
 makes two states equal.
@@ -20,7 +20,7 @@ from collections.abc import Iterable
 from zlib import crc32
 
 MAX_FIELDS = 256
-"""A larger dict holds data, and not fields."""
+"""A larger dict or list holds data, and not fields."""
 _MAX_PLAIN_TEXT = 64
 """A longer string may be a pickle in Base64, for example."""
 _BRACKETS = ("{", "[", "(")
@@ -61,6 +61,11 @@ class Summary:
     def add_tuples(self, lengths: Iterable[int]) -> None:
         """Add tuples, without their items."""
         self._rows.update(crc32(b"tuple %d" % length) for length in set(lengths))
+
+    def add_list(self, items: list[object]) -> None:
+        """Add a list with at most `MAX_FIELDS` items, without them. A mixed one may be a row."""
+        if len(set(map(type, items))) > 1:
+            self._rows.add(crc32(b"list %d" % len(items)))
 
     def add_keys(self, keys: Iterable[object]) -> None:
         """Add a dict with at most `MAX_FIELDS` keys, without its items."""

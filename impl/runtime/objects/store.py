@@ -84,9 +84,8 @@ class Objects:
         state = [dicts, queues, claims, self._last_token]
         return Copy([*state, waiters] if waiters else state)
 
-    def comparable_state(self) -> object:
-        """The snapshot. Its bytes come from commands, so every difference is real."""
-        return self.snapshot()
+    comparable_state = snapshot
+    """Its bytes come from commands, so every difference is real."""
 
     def __init_subclass__(cls, **options: Any) -> None:
         super().__init_subclass__(**options)

@@ -223,9 +223,8 @@ class Store:
         )
         return Copy(saved)
 
-    def comparable_state(self) -> Copy:
-        """The snapshot. Its bytes and orders follow from the log, so every difference is real."""
-        return self.snapshot()
+    comparable_state = snapshot
+    """Its bytes and orders follow from the log, so every difference is real."""
 
     def restore(self, saved: _Saved) -> None:
         """Restore the state of a snapshot."""

@@ -62,9 +62,7 @@ class VirtualStore:
         carried = None if self._passenger is None else self._passenger.snapshot()
         return self.store.snapshot(), carried, self._ballast
 
-    def comparable_state(self) -> object:
-        """The snapshot, in which every difference is real."""
-        return self.snapshot()
+    comparable_state = snapshot  # so every difference is real
 
     def restore(self, state: tuple[Any, object, bytes]) -> None:
         """Restore the whole state."""

@@ -63,6 +63,7 @@ HARMLESS = {
     "a new key": ([{"job": "a"}], [{"job": "a", "level": 0}]),
     "a new key in JSON": ([json.dumps({"job": 1})], [json.dumps({"job": 1, "level": 0})]),
     "a new column": ([("a", 1)], [("a", 1, 0)]),
+    "a new column in a list": ([["a", 1]], [["a", 1, 0]]),
     "a new column in text": ("a,1", "a,1,0"),
 }
 REAL = {
@@ -71,6 +72,7 @@ REAL = {
     "a float for an int": ([1], [1.0]),
     "a name": ({"winner": "ad"}, {"winner": "bc"}),
     "an item": ({"jobs": [{"job": "a"}]}, {"jobs": [{"job": "a"}, {"job": "b"}]}),
+    "an item of the whole state": ([1], [1, "stray"]),
     "an item of a set": ({"ann"}, {"ann", "bob"}),
     "a numbered row": ({1: "a"}, {1: "a", 2: "b"}),
     "a key of a large dict": tuple(dict.fromkeys(map(str, range(n))) for n in (300, 301)),

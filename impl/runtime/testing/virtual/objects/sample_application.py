@@ -75,9 +75,7 @@ class SampleApplication(Objects):
         """The whole state."""
         return Copy([super().snapshot().state, dict(self.orders)])
 
-    def comparable_state(self) -> Copy:
-        """The snapshot, in which every difference is real."""
-        return self.snapshot()
+    comparable_state = snapshot  # so every difference is real
 
     def restore(self, state: list[Any]) -> None:
         """Restore the whole state."""

@@ -63,8 +63,7 @@ class _Bank:
     def snapshot(self) -> list[Any]:
         return self.items
 
-    def comparable_state(self) -> list[Any]:
-        return self.items
+    comparable_state = snapshot  # so every difference is real
 
     def restore(self, items: list[Any]) -> None:
         self.items = items
