@@ -171,8 +171,10 @@ class StateHash:
     def _others(self, values: list[Any]) -> Forms:
         self._pace()
         for value in values:
-            is_member = isinstance(value, Enum)
-            form = self._member(type(value), value) if is_member else self._codec.encode(value)
+            if isinstance(value, Enum):
+                form = self._member(type(value), value)
+            else:
+                form = self._codec.encode(value)
             self.summary.add_value(value, form)
             yield form
 
