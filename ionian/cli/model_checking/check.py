@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shlex
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -34,17 +34,18 @@ from ionian.cli.shared.search_options import (
 from ionian.former.options import search_option
 from ionian.model_check.checking.check import check as run_check
 from ionian.model_check.checking.default_check import DefaultCheckResult, with_further_scopes
-from ionian.model_check.checking.thorough import check_thoroughly
+from ionian.model_check.checking.thorough import ThoroughResult, check_thoroughly
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
+from ionian.model_check.shared.process.progress import display
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.verdicts.verdict import words_of_start
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.check import print_result
 from ionian.report.model_checking.default_check import print_default_check
-from ionian.report.model_checking.search_progress import expectation, live_progress
+from ionian.report.model_checking.search_progress import SearchLine, expectation
 from ionian.report.model_checking.thorough import print_scope_row, print_thorough_result
 from ionian.report.shared.printing import console
 from ionian.spec.language import Protocol
@@ -145,28 +146,59 @@ def check(
         return 0
     start = start_of(protocol, from_file, at)
     saved = save_of(settings.pop("save"), settings.pop("resume"))
-    search = _searching(properties=properties or None, start=start, save=saved, **settings)
+    search = _Searches(properties=properties or None, start=start, save=saved, **settings)
     if thorough:
-        found = check_thoroughly(protocol, search, partial(print_scope_row, console()))
+        found = search.all_listed_scopes(protocol)
         last = _prove(found.origin.spec) if found else ""
         return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
-    result = search(protocol)
-    if result and (scopes := further_scopes(protocol)):
-        return _finish_default_check(output, with_further_scopes(result, scopes, search))
+    result = search.with_further_scopes(protocol)
+    if isinstance(result, DefaultCheckResult):
+        return _finish_default_check(output, result)
     if from_file is not None:
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
         result = replace(result, bounds=bounds)
     return output.finish(protocol, result, print_result, _next(protocol, result, saved))
 
 
-def _searching(max_time: float | None, **settings: Any) -> Callable[..., Result]:
-    """A search with these settings, for any scope. It shows its progress."""
+class _Searches:
+    """The searches of one command. They have the same settings, and show their progress."""
 
-    def search(sized: Protocol, max_time: float | None = max_time) -> Result:
-        with naming_native_options(), live_progress(console(stderr=True)) as progress:
-            return run_check(sized, progress=progress, prover=prover, max_time=max_time, **settings)
+    def __init__(self, max_time: float | None, **settings: Any) -> None:
+        self._max_time, self._settings = max_time, settings
+        self._line = SearchLine()
+        self._results: list[Result] = []
 
-    return search
+    def with_further_scopes(self, protocol: Protocol) -> Result | DefaultCheckResult:
+        """Search the protocol's scope and, if that holds, those that follow it by default."""
+        scopes = further_scopes(protocol)
+        search = partial(self._search, 1 + len(scopes))
+        with display(console(stderr=True), self._line.text):
+            first = search(protocol, self._max_time)
+            return with_further_scopes(first, scopes, search) if first and scopes else first
+
+    def all_listed_scopes(self, protocol: Protocol) -> ThoroughResult:
+        """Search the spec's `thorough_scopes`, and print a row after each."""
+        count = len(ScopeList.of(type(protocol)).entries)
+
+        def search(sized: Protocol) -> Result:
+            # The line must be gone before a row is printed.
+            with display(console(stderr=True), self._line.text, continues=bool(self._results)):
+                return self._search(count, sized, self._max_time)
+
+        return check_thoroughly(protocol, search, partial(print_scope_row, console()))
+
+    def _search(self, count: int, sized: Protocol, max_time: float | None) -> Result:
+        self._line.enter_scope(len(self._results) + 1, count, sum(map(bool, self._results)))
+        with naming_native_options():
+            result = run_check(
+                sized,
+                progress=self._line.update,
+                prover=prover,
+                max_time=max_time,
+                **self._settings,
+            )
+        self._results.append(result)
+        return result
 
 
 def _finish_default_check(output: Output, found: DefaultCheckResult) -> int:

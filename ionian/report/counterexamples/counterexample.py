@@ -20,15 +20,13 @@ from ionian.spec.language import State, Step
 _SHORT = 24
 
 
-def print_end(
-    out: Console, result: EngineResult, found: str, *, full: bool, joint: str = "; "
-) -> None:
+def print_end(out: Console, result: EngineResult, found: str, *, full: bool) -> None:
     """Print the end of a report: the counterexample, if there is one, then the verdict."""
     if result.trace is not None and result.explanation is not None:
         out.print()
         print_counterexample(out, result.trace, result.explanation, full=full)
     out.print()
-    print_verdict_and_caveats(out, result, found, joint)
+    print_verdict_and_caveats(out, result, found)
 
 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:

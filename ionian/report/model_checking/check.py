@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+import os
 from collections.abc import Sequence
-from dataclasses import replace
 
 from rich.console import Console
 from rich.table import Table
@@ -31,16 +31,24 @@ _MANY = 10**8
 """A search of more states than this should use wide fingerprints."""
 
 
-def print_result(out: Console, result: Result, *, full: bool = False, stats: bool = False) -> None:
+def print_result(
+    out: Console,
+    result: Result,
+    *,
+    full: bool = False,
+    stats: bool = False,
+    shown: set[str] | None = None,
+) -> None:
     """Print the report of a check: what was searched, the counterexample, and last the verdict.
 
     `full` shows all variables of a counterexample, `stats` the counts behind the verdict.
+    `shown` has the notes that the reports of earlier scopes have printed.
     """
-    print_search(out, result, stats=stats, shown=set())
+    print_search(out, result, stats=stats, shown=set() if shown is None else shown)
     if result.trace is None and result.unjudged is not None:
         out.print()
         print_trace(out, result.unjudged, full=full)
-    print_end(out, result, _where(result), full=full, joint="; but ")
+    print_end(out, result, _where(result), full=full)
 
 
 def print_search(out: Console, result: Result, *, stats: bool, shown: set[str]) -> None:
@@ -53,8 +61,8 @@ def print_search(out: Console, result: Result, *, stats: bool, shown: set[str]) 
     if result.proved and result.found_nothing:
         proved = ", ".join(result.proved)
         put(out, f"proved by Z3, so that the reductions apply: {proved}", 0, style="dim")
-    print_warnings(out, replace(result, warnings=[w for w in result.warnings if w not in shown]))
-    shown.update(result.warnings, [BOX] * result.boxes)
+    print_warnings(out, result, shown)
+    shown.update([BOX] * result.boxes)
     if stats:
         _print_reductions(out, result)
         _print_audit(out, result)
@@ -166,12 +174,24 @@ def _print_audit(out: Console, result: Result | Simulation) -> None:
         put(out, f"audit: CPython agrees on a sample of {states}", 0, style="dim")
 
 
-def print_warnings(out: Console, result: Figures) -> None:
-    """Print the warnings of a search or of random walks."""
+def print_warnings(out: Console, result: Figures, shown: set[str] | None = None) -> None:
+    """Print the warnings that the reader has not seen yet, and add them to `shown`."""
+    shown = set() if shown is None else shown
     for warning in result.warnings:
-        is_on_screen = out.is_terminal and console(stderr=True).is_terminal and warning in announced
-        if not is_on_screen:
+        if warning not in shown and not (warning in announced and _also_gets_stderr(out)):
             put(out, f"warning: {warning}", 0, style="yellow")
+        shown.add(warning)
+
+
+def _also_gets_stderr(out: Console) -> bool:
+    """Whether both streams go to one terminal, pipe or file."""
+    errors = console(stderr=True)
+    if out.is_terminal and errors.is_terminal:
+        return True
+    try:
+        return os.path.sameopenfile(out.file.fileno(), errors.file.fileno())
+    except (OSError, ValueError):  # a stream in memory has no descriptor
+        return False
 
 
 def _print_coverage(out: Console, result: Figures) -> None:
@@ -289,16 +309,16 @@ def _shortest(result: Result) -> str:
     """Where the steps of a counterexample are counted from, and whether fewer may suffice."""
     start = f" from {result.bounds.start}" if result.bounds.start else ""
     if result.found_by_walk:
-        return f"{start}; a random walk found this run, so it may not be the shortest"
+        return f"{start}\na random walk found this run, so it may not be the shortest"
     protocol = result.origin.protocol
     if (
         result.eager
         and protocol
         and ScopeList.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
     ):
-        return f"{start}; --no-eager finds the shortest run"
+        return f"{start}\n--no-eager finds the shortest run"
     if result.eager or result.bounds.constraints or result.bounds.actions:
-        return f"{start}; a shorter run may exist"
+        return f"{start}\na shorter run may exist"
     # A depth limit does not matter: the search is breadth-first.
     return f", the fewest{start or ' possible'}"
 
@@ -334,7 +354,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
     where = f"in every reachable state of this scope{depth}"
     found = f"every step is a step of {result.abstract} or a stutter, {where}"
     found += CERTIFIED * result.certified
-    print_verdict_and_caveats(out, result, found, "; but ")
+    print_verdict_and_caveats(out, result, found)
 
 
 def print_simulation(
@@ -362,5 +382,5 @@ def print_simulation(
 def _after_walks(result: Simulation) -> str:
     """The meaning of the verdict on random walks."""
     if result.trace is not None:
-        return f"{result.property} in run {result.walks}; a shorter run may exist"
+        return f"{result.property} in run {result.walks}\na shorter run may exist"
     return "in these random runs"

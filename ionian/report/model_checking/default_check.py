@@ -17,11 +17,11 @@ def print_default_check(
     shown: set[str] = set()
     for result in (found.first, *found.further):
         if result.trace is not None:
-            print_result(out, result, full=full, stats=stats)
+            print_result(out, result, full=full, stats=stats, shown=shown)
             return
         print_search(out, result, stats=stats, shown=shown)
     out.print()
-    print_verdict_and_caveats(out, found, _meaning(found), "; but ")
+    print_verdict_and_caveats(out, found, _meaning(found))
 
 
 def _meaning(found: DefaultCheckResult) -> str:

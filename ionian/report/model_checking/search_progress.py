@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from contextlib import AbstractContextManager
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from time import monotonic
 
 from rich.console import Console
 from rich.text import Text
@@ -11,29 +12,74 @@ from rich.text import Text
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.estimate import DISK_BYTES, estimate
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.process.progress import current_task, display
 from ionian.model_check.shared.words.wording import counted, in_bytes, number
 
 
+class SearchLine:
+    """The progress line of the searches of one command. It has one clock for all of them."""
+
+    def __init__(self) -> None:
+        self._began = monotonic()
+        self._scope = ""
+        self._latest: Progress | None = None
+        self._idle = "starting"
+
+    def enter_scope(self, position: int, count: int, passed: int = 0) -> None:
+        """Begin one of several scopes, counted from 1, after `passed` of them hold."""
+        self._scope = f"scope {position} of {count}" if count > 1 else ""
+        if passed:
+            self._scope += f" ({passed} {'holds' if passed == 1 else 'hold'})"
+        self._latest = None
+        if position > 1:
+            self._idle = "working"
+
+    def update(self, now: Progress) -> None:
+        """Take the latest figures of the search."""
+        self._latest = now
+
+    def text(self) -> Text:
+        """The current task, or else the figures that have arrived since the last task."""
+        seconds = monotonic() - self._began
+        heading = f"{self._scope}  " if self._scope else ""
+        task, latest = current_task(), self._latest
+        if task or latest:
+            self._idle = "working"
+        if task:
+            self._latest = None
+        elif latest is not None:
+            return Text(heading, style="dim") + progress_line(
+                latest, seconds, is_brief=bool(heading)
+            )
+        return Text(f"{heading}{task or self._idle}; {seconds:.0f} s so far", style="dim")
+
+
+@contextmanager
 def live_progress(
     out: Console, *, with_verdict: bool = True
-) -> AbstractContextManager[Callable[[Progress], None]]:
+) -> Iterator[Callable[[Progress], None]]:
     """Show the progress of a search while the body runs, and a verdict whose report is slow."""
-    return live(out, progress_line, with_verdict=with_verdict)
+    line = SearchLine()
+    with display(out, line.text, with_verdict=with_verdict):
+        yield line.update
 
 
-def progress_line(now: Progress) -> Text:
-    """The figures of a running search, on one line."""
+def progress_line(now: Progress, seconds: float | None = None, *, is_brief: bool = False) -> Text:
+    """The figures of a running search. `seconds` replaces the search's own clock.
+
+    A brief line leaves room for a heading within 80 columns.
+    """
+    clock = f"{now.seconds if seconds is None else seconds:.0f} s"
     if now.boxes or now.diagrams:
         unit = ("box", "boxes") if now.boxes else ("state", "states")
-        found, tasks = counted(now.distinct_states, *unit), counted(now.frontier, "task")
-        costs = f"{now.seconds:.0f} s  memory {in_bytes(now.memory)}"
-        return Text(f"{found}  {tasks} left in this round  {costs}", style="dim")
+        tasks = "" if is_brief else f"  {counted(now.frontier, 'task')} left in this round"
+        found = counted(now.distinct_states, *unit)
+        return Text(f"{found}{tasks}  {clock}  memory {in_bytes(now.memory)}", style="dim")
     rate = now.distinct_states / now.seconds if now.seconds else 0
+    generated = "" if is_brief else f" distinct of {number(now.generated_states)}"
     return Text(
-        f"depth {now.depth}  {number(now.distinct_states)} distinct of "
-        f"{number(now.generated_states)} states  {number(round(rate))}/s\n"
-        f"frontier {number(now.frontier)}  {now.seconds:.0f} s"
+        f"depth {now.depth}  {number(now.distinct_states)}{generated} states  "
+        f"{number(round(rate))}/s\nfrontier {number(now.frontier)}  {clock}"
         + (f"  memory {in_bytes(now.memory)}" if now.memory else "")
         + (f"  busiest action {now.busiest_action}" if now.busiest_action else "")
         + (

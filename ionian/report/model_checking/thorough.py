@@ -12,7 +12,13 @@ from rich.text import Text
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
-from ionian.report.model_checking.check import BOX, evidence, print_result, reductions
+from ionian.report.model_checking.check import (
+    BOX,
+    evidence,
+    print_result,
+    print_warnings,
+    reductions,
+)
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import ThoroughScope
 
@@ -52,12 +58,13 @@ def print_thorough_result(
     out: Console, thorough: ThoroughResult, *, full: bool = False, stats: bool = False
 ) -> None:
     """Print what follows the rows. A scope that does not pass gets its whole report."""
+    shown: set[str] = set()
     for result in thorough.results:
         if stats or result.verdict != "holds":
             out.print()
             if stats and (tested := thorough.newly_tested(result)):
                 put(out, f"for the rules: {thorough.scope_list.written(tested)}", 0)
-            print_result(out, result, full=full, stats=stats)
+            print_result(out, result, full=full, stats=stats, shown=shown)
     if thorough.trace is not None:
         return
     passed = thorough.passed
@@ -65,10 +72,10 @@ def print_thorough_result(
         put(out, f"boxes are {BOX}", 0, style="dim")
     elif any(map(reductions, passed)):
         put(out, "states are counted after reductions", 0, style="dim")
-    for warning in dict.fromkeys(text for result in passed for text in result.warnings):
-        put(out, f"warning: {warning}", 0, style="yellow")
+    for result in passed:
+        print_warnings(out, result, shown)
     out.print()
-    print_verdict_and_caveats(out, thorough, _meaning(thorough) + evidence(passed), "; but ")
+    print_verdict_and_caveats(out, thorough, _meaning(thorough) + evidence(passed))
 
 
 def _meaning(thorough: ThoroughResult) -> str:

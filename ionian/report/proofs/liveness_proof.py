@@ -26,7 +26,13 @@ from ionian.report.proofs.theorems import (
     values_of,
 )
 from ionian.report.shared.caveats import meaning, routine_lines
-from ionian.report.shared.printing import print_next, print_origin, print_verdict, put
+from ionian.report.shared.printing import (
+    print_findings,
+    print_next,
+    print_origin,
+    print_verdict,
+    put,
+)
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.types import BOOL, SetType
@@ -46,6 +52,7 @@ def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False
     caveats = proof.caveats
     for line in routine_lines(caveats):
         put(out, line, 0)
+    print_findings(out, caveats)
     out.print()
     print_verdict(out, proof.verdict, meaning(found, caveats))
     if lasso is not None:

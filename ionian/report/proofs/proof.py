@@ -35,7 +35,7 @@ from ionian.report.model_checking.cross_check import (
     refuted,
 )
 from ionian.report.shared.caveats import meaning, routine_lines
-from ionian.report.shared.printing import print_verdict, put
+from ionian.report.shared.printing import print_findings, print_verdict, put
 from ionian.shipped_proofs.inherited import unproved
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
@@ -72,6 +72,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     caveats = proof.caveats
     for line in routine_lines(caveats):
         put(out, line, 0)
+    print_findings(out, caveats)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
     command = "" if proof.verdict == "violated" else print_open(out, proof)

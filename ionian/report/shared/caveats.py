@@ -1,7 +1,7 @@
 """Formats the caveats of a result. Every caveat is shown, and no report has others.
 
-If a caveat rules out a passing verdict, it is printed as the reason. Other findings follow in the
-same line. Routine limits get lines of their own.
+If a caveat rules out a passing verdict, it is printed as the reason. Every other one gets a line of
+its own: first the findings, and then the routine limits.
 """
 
 from __future__ import annotations
@@ -11,14 +11,17 @@ from collections.abc import Iterable
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, obstacle
 
 
-def meaning(found: str, caveats: Iterable[Caveat], joint: str = "; ") -> str:
-    """The text after the verdict's word: what was found or the obstacle, then the findings."""
-    listed = [caveat for caveat in caveats if not caveat.routine]
-    first = obstacle(listed)
-    if first is not None:
-        found, joint = "; ".join(filter(None, [first.statement, first.fix])), "; "
-    others = [str(caveat) for caveat in listed if caveat is not first]
-    return found + (joint + "; ".join(others) if others else "")
+def meaning(found: str, caveats: Iterable[Caveat]) -> str:
+    """The text after the verdict's word: what was found, or the obstacle with its fix."""
+    first = obstacle(caveat for caveat in caveats if not caveat.routine)
+    return found if first is None else "; ".join(filter(None, [first.statement, first.fix]))
+
+
+def finding_lines(caveats: Iterable[Caveat]) -> list[str]:
+    """One line for each caveat that is neither routine nor the reason for the verdict."""
+    findings = [caveat for caveat in caveats if not caveat.routine]
+    first = obstacle(findings)
+    return list(dict.fromkeys(str(caveat) for caveat in findings if caveat is not first))
 
 
 def uncovered(caveats: Iterable[Caveat]) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import shlex
 import textwrap
+from collections.abc import Iterable
 from typing import IO
 
 from rich.console import Console
@@ -11,7 +12,8 @@ from rich.text import Text
 
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult
-from ionian.report.shared.caveats import meaning, routine_lines
+from ionian.model_check.shared.words.caveats import Caveat
+from ionian.report.shared.caveats import finding_lines, meaning, routine_lines
 from ionian.report.shared.terminal import TextConsole
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
@@ -54,14 +56,23 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
         out.print(Text(line, style=style), soft_wrap=True)
 
 
-def print_verdict_and_caveats(
-    out: Console, result: BaseResult, found: str, joint: str = "; "
-) -> None:
-    """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out."""
+def print_verdict_and_caveats(out: Console, result: BaseResult, found: str) -> None:
+    """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out.
+
+    Only the first line of `found` follows the verdict's word. The others qualify it.
+    """
     caveats = result.caveats
-    print_verdict(out, result.verdict, meaning(found, caveats, joint if result else "; "))
-    for line in routine_lines(caveats):
+    headline, *remarks = meaning(found, caveats).split("\n")
+    print_verdict(out, result.verdict, headline)
+    print_findings(out, caveats)
+    for line in (*remarks, *routine_lines(caveats)):
         put(out, line, 0, style="dim")
+
+
+def print_findings(out: Console, caveats: Iterable[Caveat]) -> None:
+    """Print the caveats that deserve attention, each on a line of its own."""
+    for line in finding_lines(caveats):
+        put(out, line, 0, style="yellow")
 
 
 def print_verdict(out: Console, verdict: str, where: str) -> None:

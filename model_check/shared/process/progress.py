@@ -119,21 +119,38 @@ def live(
     def update(now: T) -> None:
         latest[:] = [now]
 
+    with doing(task), display(out, line, with_verdict=with_verdict):
+        yield update
+
+
+@contextmanager
+def display(
+    out: Console, line: Callable[[], Text], *, with_verdict: bool = True, continues: bool = False
+) -> Iterator[None]:
+    """Keep a line up to date while the body runs.
+
+    A display that `continues` an earlier one does not announce its warnings again.
+    """
     over, early = threading.Event(), _EarlyVerdict(with_verdict)
     target = _at_terminal if out.is_terminal else _elsewhere
     show = threading.Thread(target=target, args=(out, line, over, early), daemon=True)
-    with doing(task):
-        show.start()
-        _verdicts.append(early)
-        _consoles.append(out)
+    show.start()
+    _verdicts.append(early)
+    _consoles.append(out)
+    if not continues:
         announced.clear()
-        try:
-            yield update
-        finally:
-            over.set()
-            _verdicts.pop()
-            _consoles.pop()
-            show.join()
+    try:
+        yield
+    finally:
+        over.set()
+        _verdicts.pop()
+        _consoles.pop()
+        show.join()
+
+
+def current_task() -> str:
+    """What the innermost `doing` names; empty if there is none."""
+    return next((task for task, _ in _tasks[-1:]), "")
 
 
 def live_line(out: Console, task: str) -> AbstractContextManager[Callable[[str], None]]:

@@ -28,7 +28,7 @@ class Caveat:
         effect: A `note` is only named. With `not_green`, the gate refuses a passing verdict.
             With `fails_assertion`, the status is 0, but `assert_holds` must be told to allow it.
         routine: Whether the user has chosen this limit, or the method always has it. A report
-            names the other caveats in the verdict's own line.
+            highlights the other caveats.
     """
 
     kind: Kind

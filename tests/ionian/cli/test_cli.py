@@ -406,7 +406,7 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
         results.append(json.loads((tmp_path / name).read_text()))
         del results[-1]["seconds"], results[-1]["compile_seconds"]
     assert results[0] == results[1]
-    assert "; a shorter run may exist" in capsys.readouterr().out
+    assert "\na shorter run may exist" in capsys.readouterr().out
     assert run(["replay", str(tmp_path / "t.json")]) == 0
     for engine in ("native", "interpreter"):
         assert (

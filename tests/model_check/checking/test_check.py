@@ -387,7 +387,7 @@ def test_the_report_names_actions_and_witnesses_never_met():
     text = text_of(check(paxos(), engine="interpreter", max_depth=2))
     words = " ".join(text.split())
     assert "never taken: phase_2a, phase_2b" in words
-    assert "; but never reached: a_value_is_chosen, a_vote_is_adopted (raise --max-depth)" in words
+    assert " never reached: a_value_is_chosen, a_vote_is_adopted (raise --max-depth)" in words
 
 
 def test_a_terminal_gets_colour_and_progress(violated):
@@ -415,12 +415,11 @@ def test_assert_holds_passes_or_prints_the_counterexample():
 def test_a_verdict_names_what_the_scope_made_impossible():
     """With one level, nothing can rise."""
     small = check(Rising(Scope(level=1)), engine="interpreter")
-    wanted = (
-        "never possible in this scope: rise (raise --levels); never reached: "
-        "at_the_top (raise --levels)"
-    )
-    assert f"; but {wanted}" in " ".join(text_of(small).split())
-    assert "but never" not in text_of(check(Rising(Scope(level=2)), engine="interpreter"))
+    assert text_of(small).partition("HOLDS")[2].splitlines()[1:3] == [
+        "never possible in this scope: rise (raise --levels)",
+        "never reached: at_the_top (raise --levels)",
+    ]
+    assert "never" not in text_of(check(Rising(Scope(level=2)), engine="interpreter"))
 
 
 def test_assert_holds_wants_witnesses_and_actions():

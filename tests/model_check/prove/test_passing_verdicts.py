@@ -268,7 +268,7 @@ def test_the_verdict_names_temporal_properties(load, prove):
     }
     for printer, found in results.items():
         more = ", or add --liveness" if printer is print_proof else ""
-        assert f"; not checked: never (use `ionian check`{more})" in shown(printer, found)
+        assert f" not checked: never (use `ionian check`{more})" in shown(printer, found)
         assert found.to_json()["not_checked"] == ["never"]
 
 

@@ -81,7 +81,7 @@ def test_a_deep_state_of_any_spec_is_reached_or_named(load_spec, capsys, tmp_pat
     assert "never" not in capsys.readouterr().out
     assert run([*command, "--uniform", "--json", str(tmp_path / "out.json")]) == 0
     verdict = " ".join(capsys.readouterr().out.split()).partition("NO VIOLATION FOUND")[2]
-    assert "never taken: plant; never reached: planted" in verdict
+    assert "never taken: plant never reached: planted" in verdict
     found = json.loads((tmp_path / "out.json").read_text())
     assert (found["never_taken"], found["never_reached"]) == (["plant"], ["planted"])
 

@@ -308,5 +308,5 @@ def test_the_report_says_so(capsys: pytest.CaptureFixture[str], tmp_path: Path) 
     )
     printed = " ".join(capsys.readouterr().out.split())
     assert "partial-order reduction, dead messages dropped" in printed
-    assert "after 5 steps; --no-eager finds the shortest run" in printed
+    assert "after 5 steps --no-eager finds the shortest run" in printed
     assert json.loads(report.read_text())["eager"] is True

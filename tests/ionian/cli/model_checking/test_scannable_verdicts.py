@@ -1,0 +1,95 @@
+"""A check has one progress line, and prints each warning and caveat once, on a line of its own."""
+
+import sys
+
+import pytest
+
+from ionian.cli.main import run
+from ionian.cli.model_checking import check as command
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.shared.process import progress
+from ionian.report.model_checking import search_progress
+from tests.model_check.checking.test_default_check import CROWDED, SPEC
+
+FIGURES = Progress(3, 1_234_567, 9_999_999, 2.0, 3_000_000_000, 40_000, "", boxes=True)
+SPARE = "\n    def spare(self, n: Node) -> None:\n        self.inside -= {n}\n"
+NEVER = "\n    @witness\n    def crowded(self) -> bool:\n        return len(self.inside) > 9\n"
+
+
+@pytest.fixture(autouse=True)
+def without_compiling(monkeypatch):
+    checked = command.run_check
+
+    def interpreted(protocol, **options):
+        return checked(protocol, **options | {"engine": "interpreter"})
+
+    monkeypatch.setattr(command, "run_check", interpreted)
+
+
+def test_each_caveat_has_a_line(load_spec, capsys):
+    assert run(["check", load_spec(SPEC + SPARE + NEVER).__file__, "--nodes", "4"]) == 0
+    verdict, *others = capsys.readouterr().out.partition("HOLDS")[2].splitlines()
+    assert verdict == "  1 property, in every reachable state of this scope"
+    beginnings = [line.partition(":")[0] for line in others if not line.startswith(" ")]
+    assert beginnings == ["never reached", "nothing calls", "not covered"]
+
+
+@pytest.mark.parametrize("text", [SPEC, CROWDED], ids=["holds", "violated"])
+@pytest.mark.parametrize("options", [[], ["--thorough"]], ids=["bare", "thorough"])
+def test_a_warning_appears_once_if_both_streams_share_a_file(
+    text, options, load_spec, tmp_path, monkeypatch
+):
+    checked = command.run_check
+
+    def warning(protocol, **settings):
+        progress.announce("this is slow")
+        result = checked(protocol, **settings)
+        result.warnings += ["this is slow", "this is odd"]
+        return result
+
+    monkeypatch.setattr(command, "run_check", warning)
+    with (tmp_path / "output").open("w") as file, monkeypatch.context() as redirected:
+        redirected.setattr(sys, "stdout", file)
+        redirected.setattr(sys, "stderr", file)
+        run(["check", load_spec(text).__file__, *options])
+    printed = (tmp_path / "output").read_text()
+    assert (printed.count("this is slow"), printed.count("this is odd")) == (1, 1)
+
+
+def test_the_bare_check_has_one_display_that_names_each_scope(load_spec, monkeypatch):
+    displays, lines = [], []
+    display, checked = command.display, command.run_check
+
+    def recorded(out, line):
+        displays.append(line)
+        return display(out, line)
+
+    def looking(protocol, **settings):
+        lines.append(displays[-1]().plain.partition(";")[0])
+        return checked(protocol, **settings)
+
+    monkeypatch.setattr(command, "display", recorded)
+    monkeypatch.setattr(command, "run_check", looking)
+    assert run(["check", load_spec(SPEC).__file__]) == 0
+    assert len(displays) == 1
+    assert lines == ["scope 1 of 2  starting", "scope 2 of 2 (1 holds)  working"]
+
+
+def test_the_line_has_one_clock_and_no_old_figures(monkeypatch):
+    clock = iter(range(100))
+    monkeypatch.setattr(search_progress, "monotonic", lambda: next(clock))
+    line = search_progress.SearchLine()
+    line.enter_scope(1, 2)
+    line.update(FIGURES)
+    shown = [line.text()]
+    with progress.doing("checking the certificate"):
+        shown.append(line.text())
+    shown.append(line.text())
+    line.enter_scope(2, 2, passed=1)
+    line.update(FIGURES)
+    assert [text.plain for text in (*shown, line.text())] == [
+        "scope 1 of 2  1,234,567 boxes  1 s  memory 3.0 GB",
+        "scope 1 of 2  checking the certificate; 2 s so far",
+        "scope 1 of 2  working; 3 s so far",
+        "scope 2 of 2 (1 holds)  1,234,567 boxes  4 s  memory 3.0 GB",
+    ]
