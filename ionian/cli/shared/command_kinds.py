@@ -10,7 +10,7 @@ import click
 from ionian.cli.shared.long_search import former_defaults
 from ionian.cli.shared.option_clashes import without_clashes
 from ionian.cli.shared.option_groups import GroupedCommand
-from ionian.cli.shared.protocols import QUORUMS_HELP, build
+from ionian.cli.shared.protocols import QUORUMS_HELP, build, with_sizes_of_run
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -136,6 +136,8 @@ class SpecCommand(GroupedCommand):
                 ctx.params[name] = former
         names = {str(p.name) for p in ctx.meta["scope_options"]}
         sizes = {n.removeprefix("scope_"): ctx.params.pop(n) for n in names}
+        if from_file := ctx.params.get("from_file"):
+            sizes = with_sizes_of_run(ctx.params["spec"], sizes, from_file)
         ctx.params["protocol"] = build(
             ctx.params.pop("spec"), sizes, ctx.params.pop("without"), ctx.params.pop("quorum_texts")
         )

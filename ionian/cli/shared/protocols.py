@@ -151,6 +151,19 @@ def _found_from(folder: Path, origin: Origin) -> Origin:
     return origin
 
 
+def with_sizes_of_run(
+    reference: str, sizes: dict[str, int | None], path: str
+) -> dict[str, int | None]:
+    """The sizes that the user gave, and those of a saved run of the same spec for the rest."""
+    if not Path(path).is_file():
+        return sizes  # a pipe can be read only once, and the search needs its run
+    origin = read_trace(path)[1].origin
+    if origin.spec != spec_reference(find_protocol(reference)):
+        return sizes
+    of_run = origin.scope.sizes
+    return {name: of_run.get(name) if size is None else size for name, size in sizes.items()}
+
+
 def read_trace(path: str) -> tuple[Protocol, Trace]:
     """The trace in a file, and its protocol.
 

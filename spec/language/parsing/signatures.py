@@ -20,12 +20,21 @@ def check_signature(
     special = [*given.posonlyargs, *given.kwonlyargs, *filter(None, (given.vararg, given.kwarg))]
     if special:
         problem = f"the parameter `{special[0].arg}` of `{tree.name}` uses `*`, `**` or `/`"
-        source.error(special[0], problem, f"write {special[0].arg}: type")
+        source.error(special[0], problem, _instead_of(given, special[0]))
     if given.defaults and not has_defaults:
         problem = f"a parameter of `{tree.name}` has a default value"
         source.error(given.defaults[0], problem, "remove it")
     if method and not given.args:
         source.error(tree, f"`{tree.name}` has no `self`", "make `self` its first parameter")
+
+
+def _instead_of(given: ast.arguments, special: ast.arg) -> str:
+    if special is given.vararg:
+        member = "Node" if special.annotation is None else ast.unparse(special.annotation)
+        return f"write {special.arg}: Set[{member}]"
+    if special is given.kwarg:
+        return "give each parameter a name of its own"
+    return f"remove the `{'/' if special in given.posonlyargs else '*'}`"
 
 
 def annotation_of(source: Source, argument: ast.arg) -> ast.expr:

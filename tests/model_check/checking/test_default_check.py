@@ -61,6 +61,9 @@ def test_a_violation_in_a_further_scope_is_the_result(text, ionian_check, tmp_pa
     assert (status, found["verdict"], found["scope"]) == (1, "violated", {"node": 4})
     assert "VIOLATED orderly after 8 steps" in report
     assert run(["replay", str(tmp_path / "run.json")]) == 0
+    status, report, found = ionian_check(text, "--from", str(tmp_path / "run.json"), "--at", "7")
+    assert (status, found["scope"]) == (1, {"node": 4})
+    assert "VIOLATED orderly after 1 step" in report
 
 
 @pytest.mark.slow

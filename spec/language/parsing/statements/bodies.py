@@ -42,6 +42,14 @@ from ionian.spec.language.scope_bounds.conditions import assertion, choice, comp
 from ionian.spec.language.source import without_docstring
 from ionian.spec.language.types import BOOL, MapType, SeqType, SetType, Type, are_channels
 
+_SET_UPDATES = {"difference_update": "-=", "intersection_update": "&="}
+_IN_PLACE = {
+    *("update", "difference_update", "intersection_update", "symmetric_difference_update"),
+    *("add", "discard", "remove", "pop", "popitem", "setdefault", "clear"),
+    *("append", "extend", "insert", "reverse", "sort"),
+}
+"""The methods with which Python changes a set, a dict or a list."""
+
 
 class Statements(Part):
     """Turns blocks, guards and calls into IR, and hands all other lines to their parts."""
@@ -202,6 +210,8 @@ class Statements(Part):
             "Match": "use `if` and `else`",
             "Expr": f"it has no effect: write require({text}) to make it a guard",
         }
+        if isinstance(node, ast.Expr) and _may_change_something(node.value):
+            instead["Expr"] = "write each change as a statement, within `for` or `if` as needed"
         hint = instead.get(type(node).__name__, REFERENCE)
         self.source.error(node, f"`{text}` is not allowed in an action", hint)
 
@@ -216,6 +226,8 @@ class Statements(Part):
     def _refuse_call(self, call: ast.Call) -> NoReturn:
         instead = "write require(condition), or call a method of the protocol"
         instead = nearest_or(ast.unparse(call.func), ["require"], instead)
+        is_unknown = self.parser.global_value(call.func) is None
+        found = "has no effect in an action" if is_unknown else "is not allowed in an action"
         if isinstance(call.func, ast.Attribute):
             if call.func.attr in ("send", "receive"):
                 self.parser.parse(call)  # raises the error that says how to use channels
@@ -225,7 +237,9 @@ class Statements(Part):
             self.local_names.refuse_change_of_name(call, owner)
             match self.parser.value(call.func.value).type, call.func.attr:
                 case MapType(), _:
-                    instead = f"write {owner}[key] = value"
+                    instead = _instead_of_map_method(owner, call)
+                case SetType(), name if name in _SET_UPDATES and len(call.args) == 1:
+                    instead = f"write {owner} {_SET_UPDATES[name]} {given}"
                 case SetType(), _:
                     instead = f"write {owner} |= other, -= other or &= other"
                 case SeqType(), "extend":
@@ -235,7 +249,9 @@ class Statements(Part):
                     instead = f"write {owner} = {ast.unparse(call)}"
             if has_method(self.parser.type_of(call.func.value), call.func.attr):
                 self.source.error(call, other_form(call), instead)
-        self.source.refuse(call, "has no effect in an action", instead)
+            if call.func.attr in _IN_PLACE:
+                found = "changes a collection in a way that a spec cannot use"
+        self.source.refuse(call, found, instead)
 
     def _require(self, call: ast.Call) -> ir.Statement:
         rule = next((k.value for k in call.keywords if k.arg == "rule"), None)
@@ -245,6 +261,20 @@ class Statements(Part):
         name = self.definitions.rule(self.source, rule) if rule is not None else ""
         condition = self.parser.condition(call.args[0])
         return ir.Require(condition=condition, rule=name, place=self.source.place(call))
+
+
+def _instead_of_map_method(owner: str, call: ast.Call) -> str:
+    match call.args:
+        case [ast.Dict(keys=[ast.expr() as key], values=[value])]:
+            return f"write {owner}[{ast.unparse(key)}] = {ast.unparse(value)}"
+    return f"write {owner}[key] = value"
+
+
+def _may_change_something(value: ast.expr) -> bool:
+    """Whether Python may run an expression for its effect, as in `[s.add(n) for n in Node]`."""
+    called = (node.func for node in ast.walk(value) if isinstance(node, ast.Call))
+    has_method_call = any(isinstance(function, ast.Attribute) for function in called)
+    return has_method_call and not isinstance(value, ast.Compare | ast.UnaryOp)
 
 
 class HelperBody(Part):

@@ -226,12 +226,12 @@ MEMBERS = [
     ),
     (
         "@action\ndef other(self, *«n: Node) -> None:\n    self.flag = True",
-        "the parameter `n` of `other` uses `*`, `**` or `/`; write n: type",
-        ACTION,
+        "the parameter `n` of `other` uses `*`, `**` or `/`; write n: Set[Node]",
+        {"*n: Node": "n: Set[Node]"},
     ),
     (
         "@action\ndef other(self, *, «n: Node) -> None:\n    self.flag = True",
-        "the parameter `n` of `other` uses `*`, `**` or `/`; write n: type",
+        "the parameter `n` of `other` uses `*`, `**` or `/`; remove the `*`",
         ACTION,
     ),
     (

@@ -96,7 +96,7 @@ FUNCTIONS = [
     ),
     (
         "def helper(*«n: Node) -> bool:\n    return True",
-        "the parameter `n` of `helper` uses `*`, `**` or `/`; write n: type",
+        "the parameter `n` of `helper` uses `*`, `**` or `/`; write n: Set[Node]",
         FUNCTION,
     ),
     (

@@ -418,9 +418,29 @@ STATEMENTS = [
         "self.votes = self.votes | {n}",
     ),
     (
-        "«self.term.update({n: m.term})",
-        "`self.term.update({n: m.term})` has no effect in an action; write self.term[key] = value",
+        "«self.term.update({n: 0})",
+        "`self.term.update({n: 0})` changes a collection in a way that a spec cannot use; write self.term[n] = 0",
         "self.term[n] = 0",
+    ),
+    (
+        "«self.votes.difference_update({n})",
+        "`self.votes.difference_update({n})` changes a collection in a way that a spec cannot use; write self.votes -= {n}",
+        "self.votes -= {n}",
+    ),
+    (
+        "«self.votes.intersection_update({n})",
+        "`self.votes.intersection_update({n})` changes a collection in a way that a spec cannot use; write self.votes &= {n}",
+        "self.votes &= {n}",
+    ),
+    (
+        "«self.votes.pop()",
+        "`self.votes.pop()` changes a collection in a way that a spec cannot use; write self.votes |= other, -= other or &= other",
+        "self.votes -= {n}",
+    ),
+    (
+        "«[self.votes.add(k) for k in Node]",
+        "`[self.votes.add(k) for k in Node]` is not allowed in an action; write each change as a statement, within `for` or `if` as needed",
+        "for k in Node:\n    self.votes.add(k)",
     ),
     (
         "self.sent |= {«Message(n)}",
