@@ -234,6 +234,8 @@ def _end(behaviours: Behaviours, address: Address, goal: str, result: Result) ->
     if result.trace is None:
         if result.stopped:
             return Ended(None, f"The search has stopped: {result.stopped}.")
+        if result.hidden:
+            return Ended(None, f"The search is inconclusive: {result.hidden}.")
         what = "The task cannot be done" if goal else "No safety property can break"
         return Ended(
             None,

@@ -185,7 +185,7 @@ class _Search:
                 draft, proof = confirm(draft, self.limits, self._tick)
                 if not proof.open:
                     return Inference(draft, proof)
-                self._undecided = "the prover rejects the lemmas that fit all small scopes"
+                self._undecided = "the lemmas fit the small scopes, but are not proved"
                 if not larger:
                     break
                 self._sample(larger, predicates)

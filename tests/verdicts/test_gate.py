@@ -40,7 +40,7 @@ def test_liveness_is_checked_or_named(ionian, changed):
     assert ionian(f"check {both} --symmetry")[0] == 1
     assert ionian(f"check {both} --max-depth 5")[0] == 1
     assert ionian(f"check {both} --symmetry --property anywhere")[0] == 0
-    assert "but not checked in a bounded search: served" in ionian(f"check {both} --max-depth 0")[1]
+    assert " not checked in a bounded search: served" in ionian(f"check {both} --max-depth 0")[1]
     status, text = ionian("check passing.py --max-depth 0")
     assert (status, "INCONCLUSIVE not checked: served" in text) == (3, True)
 

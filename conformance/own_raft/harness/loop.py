@@ -79,7 +79,8 @@ class NodeLoop:
                 handle._run()
         else:
             fix = "let each loop await an event, or sleep for more than 0 seconds"
-            self.fail(IonianError(f"the node's tasks never wait, so no time can pass; {fix}"))
+            found = f"in {_MAX_AT_ONCE:,} callbacks, the node's tasks never wait"
+            self.fail(IonianError(f"{found}, so no time can pass; {fix}"))
         while self._ended:
             self._look_at(self._ended.pop(0))
         error, self._error = self._error, None

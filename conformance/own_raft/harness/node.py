@@ -335,9 +335,9 @@ class AsyncNode:
         if self._outbox:
             return loop.now - began
         raise IonianError(
-            f"{type(self).__name__} never calls a peer. Let `start` start the election timer, and "
-            "give the Raft `self.call`. Only the clocks of `asyncio` and `time` are virtual, "
-            "not those of `datetime` or threads"
+            f"{type(self).__name__} never calls a peer within {_MAX_TIMERS:,} timers. "
+            "Let `start` start the election timer, and give the Raft `self.call`. Only the clocks "
+            "of `asyncio` and `time` are virtual, not those of `datetime` or threads"
         )
 
     # --- Errors in the adapter

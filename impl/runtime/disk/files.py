@@ -71,7 +71,7 @@ class Folder:
             self.calls.lock(self.descriptor)
         except BlockingIOError:
             fix = "stop that one, or give each replica its own folder"
-            raise DiskError(f"{self.path} is locked by another replica; {fix}") from None
+            raise DiskError(f"{self.path} is locked by another replica or a tool; {fix}") from None
         except OSError as error:
             raise DiskError(f"{self.path}: cannot lock the folder; use a local disk") from error
 

@@ -243,4 +243,5 @@ def _simulate(reference: _Reference, seed: int) -> None:
     for finding in findings:
         raise finding
     for failure in filter(None, [outcome.error, *outcome.miscounted()]):
-        raise RuntimeError(f"in the simulation of seed {seed}, {failure}; this is a bug in Ionian")
+        found = f"in the simulation of seed {seed}, {failure}"
+        raise RuntimeError(f"{found}; this is probably a bug in Ionian")

@@ -180,7 +180,7 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
         )
     else:
         what = Text(
-            "breaks nothing"
+            "breaks nothing in the scope searched"
             if result.verdict == "holds"
             else f"not known: {result.stopped or result.objection}",
             style="bold red",

@@ -267,7 +267,7 @@ def _how_to_finish(result: Result, saved: Save | None) -> str:
     """The advice after a search has stopped at a limit."""
     lacks_memory = result.stopped.startswith("memory")
     if saved:
-        more = "the same limit would stop it again, so raise --max-memory\n"
+        more = "the same limit probably would stop it again, so raise --max-memory\n"
         return more * lacks_memory + resume_command(saved)
     is_native_by_states = result.engine == "native" and not (result.boxes or result.diagrams)
     if not (lacks_memory and is_native_by_states):

@@ -39,6 +39,8 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
         cost = f"about {step * math.ceil(scope_list.seconds / step)} s on two cores"
     else:
         cost = "the larger ones may take minutes"
+    if scope_list.seconds and scope_list.author is not scope_list.spec:
+        cost += f" for {scope_list.author.__name__} itself"
     command = f"ionian check {shlex.quote(origin.spec)} --thorough{removed}"
     return f"next: {command}\n  ({scopes}; {cost})"
 

@@ -67,6 +67,10 @@ def _where(result: BmcResult) -> str:
     """The meaning of the verdict."""
     if result.cross_check is not None and result.cross_check.refutation is not None:
         return refuted(result.cross_check.refutation)
+    if result.verdict == "violated" and result.bounds.constraints:
+        steps = counted(result.depth, "step")
+        start = f" from {result.bounds.start}" if result.bounds.start else ""
+        return f"{result.property} after {steps}{start}\na shorter run may exist"
     if result.verdict == "violated":
         return (
             f"{result.property} after {counted(result.depth, 'step')}, "
@@ -229,4 +233,6 @@ def _induction_where(result: InductionResult) -> str:
         return "the step above can happen; correct the spec"
     if result.counterexample is None:
         return f"within this scope: all {len(result.goals)} properties are inductive together"
+    if result.counterexample.reachable != "not reachable":
+        return "no violation found\nif state 0 is unreachable, add an invariant that excludes it"
     return "no violation found; add an invariant that excludes state 0"

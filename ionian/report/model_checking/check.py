@@ -155,7 +155,7 @@ def _print_reductions(out: Console, result: Result) -> None:
         loose = ", ".join(result.loose)
         put(
             out,
-            f"the boxes also hold unreachable states; over-approximated: {loose}",
+            f"the boxes may also hold unreachable states; over-approximated: {loose}",
             0,
             style="dim",
         )
@@ -310,6 +310,8 @@ def _shortest(result: Result) -> str:
     start = f" from {result.bounds.start}" if result.bounds.start else ""
     if result.found_by_walk:
         return f"{start}\na random walk found this run, so it may not be the shortest"
+    if result.bounds.constraints or result.bounds.actions:
+        return f"{start}\na shorter run may exist"
     protocol = result.origin.protocol
     if (
         result.eager
@@ -317,7 +319,7 @@ def _shortest(result: Result) -> str:
         and ScopeList.of(type(protocol)).unreduced_scope(protocol.scope) == protocol.scope
     ):
         return f"{start}\n--no-eager finds the shortest run"
-    if result.eager or result.bounds.constraints or result.bounds.actions:
+    if result.eager:
         return f"{start}\na shorter run may exist"
     # A depth limit does not matter: the search is breadth-first.
     return f", the fewest{start or ' possible'}"

@@ -91,7 +91,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
     next_steps = [command, _find_lemmas(proof)]
     if proof.verdict != "violated" and _only_lacked_memory(proof):
-        next_steps = [f"since the solvers ran out of memory: {MEMORY_ADVICE}"]
+        next_steps = [f"if the solvers ran out of memory: {MEMORY_ADVICE}"]
     for following in filter(None, next_steps):
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
 
@@ -119,7 +119,7 @@ def _find_lemmas(proof: Proof) -> str:
         lost = unproved(proof).difference(lemmas)
         if lost and lost <= {mapping.name for mapping in proof.protocol.ir.refinements}:
             names = "".join(f'"{name}", ' for name in sorted(lost)).rstrip()
-            return f"since only a refinement is lost: dropped_refinements = ({names})"
+            return f"to give up the refinement that stays open: dropped_refinements = ({names})"
         return "if there is none: add or restate a lemma (docs/how-to/write-a-variant.md)"
     obligations = [found.obligation for found in proof.open]
     facts = arithmetic_of(proof.protocol)

@@ -86,7 +86,8 @@ def unpack(saved: Path, backup: Path) -> None:
     """Write the replica's backup that a saved file holds. Raises ValueError or OSError."""
     with saved.open("rb") as source:
         if source.read(len(_MAGIC)) != _MAGIC:
-            raise ValueError("it was not saved from ionian serve, which cannot read etcd's files")
+            foreign = "it was not saved from ionian serve, which cannot read etcd's files"
+            raise ValueError(f"it is damaged, or {foreign}")
         source.seek(0)
         remaining = max(saved.stat().st_size - _DIGEST_BYTES, 0)
         digest = hashlib.sha256()

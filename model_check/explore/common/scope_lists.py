@@ -66,6 +66,11 @@ class ScopeList:
         return tuple(scope for scope in dict.fromkeys(marked) if not self.includes(default, scope))
 
     @property
+    def author(self) -> type:
+        """The class that declares the list: the spec itself, or one of its bases."""
+        return next(_owners(self.spec))
+
+    @property
     def seconds(self) -> float:
         """Roughly how long all the scopes take. 0 if the spec gives no time."""
         return sum(entry.seconds for entry in self.entries)

@@ -23,8 +23,9 @@ def blaming_nesting(protocol: ir.ProtocolIR) -> Iterator[None]:
         if _depth(deepest) <= _SURELY_FITS:
             raise
         raise deepest.place.error(
-            f"`{deepest.name}` and its helpers are nested {_depth(deepest)} deep, too deep for "
-            "this command; shorten the longest chain of `elif`, or use `ionian check`"
+            f"`{deepest.name}` and its helpers are nested {_depth(deepest)} deep, "
+            "probably too deep for this command; "
+            "shorten the longest chain of `elif`, or use `ionian check`"
         ) from None
 
 

@@ -29,7 +29,7 @@ _SETTINGS = [name for name in Protocol.__annotations__ if name not in ("ir", "sy
 def unused_declarations(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """The caveats for a class, whose IR at the current switches is `switched`."""
     mark = "mark it with @action or @invariant, or delete it"
-    crash = "write the crash as an action"
+    crash = "as far as Ionian can tell; write the crash as an action"
     return (
         *naming("never_reached", "nothing calls", uncalled_methods(spec), mark),
         *naming("never_reached", "no action clears the Volatile", uncleared(switched), crash),

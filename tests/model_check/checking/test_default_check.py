@@ -49,6 +49,11 @@ def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     assert found["untested_in_all_scopes"] == []
 
 
+def test_the_time_of_an_inherited_list_is_that_of_its_author(ionian_check):
+    report = ionian_check(f"{SPEC}\nclass Variant(Room): pass\n", name="Variant")[1]
+    assert report.endswith("(3 scopes; about 20 s on two cores for Room itself)")
+
+
 def test_the_existing_keys_describe_the_default_scope(ionian_check):
     bare, sized = (ionian_check(SPEC, *options)[2] for options in ([], ["--nodes", "2"]))
     varying = {"seconds", "compile_seconds", "memory", "audited_states"}

@@ -106,13 +106,13 @@ async def change_members(driver: Driver, wish: RequestedChange, deadline: float)
     except (NotApplied, OutcomeUnknown) as error:
         members = host.applied_members
         for node in set(members.next_voters) - set(members.voters):
-            fix = "it runs and is catching up, so repeat the call later"
+            fix = "apparently it runs and is catching up, so repeat the call later"
             if driver.peers.problem(node):
                 fix = f"start it with join=True, or call remove_member({node})"
             kind = OutcomeUnknown if node == wish.voter else type(error)
             raise kind(f"{error}; a change waits for node {node} to catch up: {fix}") from None
         if stranded:
-            why = f"no majority of {stranded} runs, so the change would stop the cluster"
+            why = f"no majority of {stranded} is reachable, so the change would stop the cluster"
             raise type(error)(f"{error}; {why}: first remove the nodes that are down") from None
         raise
 
