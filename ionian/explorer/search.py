@@ -184,6 +184,7 @@ def _from_here(
             workers=default_workers(),
             constraints=constraints,
             properties=(goal,) if goal else None,
+            rule_evidence=False,
         )
         return _soon(lambda engine, progress: run(engine=engine, progress=progress), pipe)
 
