@@ -52,9 +52,9 @@ def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False
     caveats = proof.caveats
     for line in routine_lines(caveats):
         put(out, line, 0)
-    print_findings(out, caveats)
     out.print()
     print_verdict(out, proof.verdict, meaning(found, caveats))
+    print_findings(out, caveats)
     if lasso is not None:
         print_next(out, f"next, for a short run: {command_for(lasso)}")
 

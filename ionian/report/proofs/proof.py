@@ -72,7 +72,6 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     caveats = proof.caveats
     for line in routine_lines(caveats):
         put(out, line, 0)
-    print_findings(out, caveats)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
     command = "" if proof.verdict == "violated" else print_open(out, proof)
@@ -89,6 +88,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
+    print_findings(out, caveats)
     next_steps = [command, _find_lemmas(proof)]
     if proof.verdict != "violated" and _only_lacked_memory(proof):
         next_steps = [f"if the solvers ran out of memory: {MEMORY_ADVICE}"]
