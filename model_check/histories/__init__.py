@@ -9,10 +9,11 @@ linearizable if and only if its part for each key is (Herlihy and Wing, 1990, th
 key is checked alone.
 
 The search (`search.py`) is Wing and Gong's, with memoization (Lowe, 2017), and with six reductions
-that never lose the last linearization. Its module and `needed_updates.py` say why. A linearization
-that it finds is checked once more without the search. If there is none, `explain.py` finds the
-shortest prefix of the history that has none, and the response that does not fit. If the time limit
-ends the search, the verdict is UNDECIDED.
+that never lose the last linearization. Its module and `needed_updates.py` say why. Updates of
+unknown outcome that no operation can observe are dropped first. A linearization that the search
+finds is checked once more without it. If there is none, `explain.py` finds the shortest prefix of
+the history that has none, and the response that does not fit. If the time limit ends the search,
+the verdict is UNDECIDED.
 
 Also in this folder:
 

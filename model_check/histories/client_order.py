@@ -12,7 +12,7 @@ from itertools import pairwise
 from ionian.model_check.histories.clock_checks import FINER_CLOCK, by_client
 from ionian.model_check.histories.history import Operation
 from ionian.model_check.histories.models import Model
-from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck
+from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck, relevant
 from ionian.model_check.shared.words.caveats import Caveat
 
 _STEPS, _STEPS_EACH = 20_000, 20
@@ -24,7 +24,7 @@ class _InClientOrder(Search):
     def __init__(
         self, operations: Sequence[Operation], model: Model, pairs: Iterable[Sequence[Operation]]
     ) -> None:
-        super().__init__(operations, model)
+        super().__init__(relevant(operations, model), model)
         numbers = {id(operation): number for number, operation in enumerate(self.operations)}
         self._waits_for = {numbers[id(second)]: numbers[id(first)] for first, second in pairs}
         # An operation of a pair cannot be moved freely within its time.

@@ -45,7 +45,8 @@ def doubts_about_clock(operations: Sequence[Operation]) -> Iterator[Caveat]:
     """The first reason why these times cannot support a passing verdict, if there is one."""
     finished = [o for o in operations if o.outcome == "ok"]
     if (long := _in_two_units(finished)) is not None:
-        what = f"returned is at least {_UNIT:,} times invoked ({long.place}), so operations overlap"
+        times = f"returned is at least {_UNIT:,} times invoked ({long.place})"
+        what = f"{times}, so operations may overlap"
         yield Caveat("assumed", what, fix=_ONE_UNIT, effect="not_green")
         return
     busy = [own for own in by_client(finished) if len(own) > 1]

@@ -12,7 +12,7 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.histories.history import Operation
 from ionian.model_check.histories.models import Model
-from ionian.model_check.histories.search import OutOfSteps, Search, Stuck, Timeout
+from ionian.model_check.histories.search import OutOfSteps, Search, Stuck, Timeout, relevant
 from ionian.model_check.histories.unknown_outcomes import decide
 
 _STEPS = 20_000
@@ -58,11 +58,11 @@ def explain(
             bad = middle
         else:
             good = middle
-    steps = (
-        _STEPS if sum(o.outcome == "unknown" for o in operations) < _MANY_UNKNOWN else _STEPS // 10
-    )
+    prefix = relevant(_prefix(operations, returns[:bad]), model)
+    has_few_unknown = sum(o.outcome == "unknown" for o in prefix) < _MANY_UNKNOWN
+    steps = _STEPS if has_few_unknown else _STEPS // 10
     try:
-        last = Search(_prefix(operations, returns[:bad]), model, ahead=False).run(deadline, steps)
+        last = Search(prefix, model, ahead=False).run(deadline, steps)
         orders = last.orders if isinstance(last, Stuck) and last.returns == good else ()
     except OutOfSteps:
         orders = ()

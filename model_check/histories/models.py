@@ -12,9 +12,10 @@ from __future__ import annotations
 import math
 from abc import ABC, abstractmethod
 from bisect import bisect_left
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from enum import Enum
+from itertools import pairwise
 from typing import ClassVar, Final, Literal, NamedTuple, Self, TypeAlias
 
 from ionian.model_check.histories.history import Operation, Value, shown
@@ -89,6 +90,13 @@ class Model(ABC):
         The search treats all other values as one state, because every operation rejects, overwrites
         and keeps them alike.
         """
+
+    def may_be_needed(self, operations: Sequence[Operation]) -> Callable[[Operation], bool]:
+        """A test of whether one of these operations may depend on an update of unknown outcome.
+
+        If not, the update can be taken out of any linearization, and the rest is still one.
+        """
+        return lambda _: True
 
     @abstractmethod
     def required(self, operation: Operation) -> tuple[Value, ...]:
@@ -198,6 +206,23 @@ class Register(Model):
                 tested.add(operation.arguments[0])
         return tested.__contains__
 
+    def may_be_needed(self, operations: Sequence[Operation]) -> Callable[[Operation], bool]:
+        """An operation may see the new value. Or a cas that did not swap may miss the old one."""
+        is_observed = self.observed(operations)
+        missed: dict[Value, float] = {}
+        for o in operations:
+            if o.outcome == "ok" and self.rules_out(o):
+                missed[o.arguments[0]] = max(o.end, missed.get(o.arguments[0], -math.inf))
+        last_miss = max(missed.values(), default=-math.inf)
+
+        def is_needed(update: Operation) -> bool:
+            # A write can replace any value, and a cas only the one that it expects.
+            is_cas = update.function == "cas"
+            until = missed.get(update.arguments[0], -math.inf) if is_cas else last_miss
+            return is_observed(update.arguments[-1]) or update.invoked <= until
+
+        return is_needed
+
     def required(self, operation: Operation) -> tuple[Value, ...]:
         """The value that was read, or that a successful cas expected."""
         if operation.outcome != "ok" or operation.function == "write" or operation.result is False:
@@ -294,6 +319,20 @@ class KeyValue(Model):
             return at < len(seen) and seen[at].startswith(text)
 
         return is_beginning
+
+    def may_be_needed(self, operations: Sequence[Operation]) -> Callable[[Operation], bool]:
+        """A get that observes a put begins with its string. One that observes an append has it."""
+        is_beginning = self.observed(operations)
+        seen = sorted({str(o.result) for o in operations if o.function == "get"})
+        # Most results are the beginning of another one, and need no search of their own.
+        longest = [text for text, after in pairwise([*seen, ""]) if not after.startswith(text)]
+        all_text = "\n".join(longest)
+
+        def is_needed(update: Operation) -> bool:
+            text = str(update.arguments[0])
+            return is_beginning(text) if update.function == "put" else text in all_text
+
+        return is_needed
 
     def required(self, operation: Operation) -> tuple[Value, ...]:
         """The result of a get."""

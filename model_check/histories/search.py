@@ -16,7 +16,8 @@ Six reductions go beyond these papers. Each keeps at least one linearization if 
   the second has placed more unknown operations. Then every linearization from the second also
   exists from the first. An unknown operation is not placed if it changes nothing, nor just before
   an operation that has the same effect without it.
-- *Among equal unknown operations, the one invoked first goes first.*
+- *Among equal unknown operations, the one invoked first goes first.* Writes of values that no
+  operation can observe are all equal.
 - *An operation is not placed if it makes a needed value impossible* (`needed_updates.py`).
 - *Idle operations come together, just before an operation that overwrites them.* They create no
   needed value, and nothing observes their value before it is overwritten. So an idle operation can
@@ -90,6 +91,29 @@ class Stuck:
     orders: Sequence[Sequence[Operation]]
 
 
+def relevant(operations: Sequence[Operation], model: Model) -> list[Operation]:
+    """The operations that a linearization may need.
+
+    An update of unknown outcome stays possible forever, so the search would consider it at each
+    step. It is left out if no operation can observe its effect. In a history with distinct values,
+    that holds for most timeouts.
+    """
+    happened = _happened(operations, model)
+    if all(o.outcome == "ok" for o in happened):
+        return happened
+    is_needed = model.may_be_needed(happened)
+    return [o for o in happened if o.outcome == "ok" or is_needed(o)]
+
+
+def _happened(operations: Sequence[Operation], model: Model) -> list[Operation]:
+    """Without the failed operations, and the reads that have no result."""
+    return [
+        o
+        for o in operations
+        if o.outcome == "ok" or (o.outcome == "unknown" and o.function != model.read)
+    ]
+
+
 class Search:
     """Searches for a linearization of operations on one object.
 
@@ -107,12 +131,7 @@ class Search:
         `ahead=False` disables the reductions that look ahead in the history, so that the search
         ends no earlier than necessary.
         """
-        happened = [
-            o
-            for o in operations
-            if o.outcome == "ok" or (o.outcome == "unknown" and o.function != model.read)
-        ]
-        self.operations = sorted(happened, key=lambda o: o.invoked)
+        self.operations = sorted(_happened(operations, model), key=lambda o: o.invoked)
         self.model = model
         self._invoked = [o.invoked for o in self.operations]
         self._returned = [o.end for o in self.operations]
@@ -128,7 +147,6 @@ class Search:
         self._bit = _positions([*finished, *unknown], count)
         for i in unknown:
             self._bit[i] -= len(finished)
-        self._calls = _Links(range(count), count)
         self._returns = _Links(self._by_return, count)
         self._needs = (
             NeededUpdates(self.operations, self._bit, model)
@@ -141,6 +159,7 @@ class Search:
         ]
         self._overwrites = [o.function == model.write for o in self.operations]
         self._prepare_states()
+        self._prepare_calls(unknown)
         self._explored: dict[tuple[int, int, int], list[int]] = {}
         self._furthest = -1
         self._dead_ends: dict[int, list[int]] = {}
@@ -161,6 +180,23 @@ class Search:
         self._unobserved = -1
         self._successors: list[dict[int, int]] = []
         self._updates = [update_of(o) for o in self.operations]
+
+    def _prepare_calls(self, unknown: Sequence[int]) -> None:
+        """List the operations that each step considers.
+
+        Unknown writes of unobserved values wait in a queue instead. A cas that did not swap may
+        need one of them, but never a particular one.
+        """
+        self._queue = [
+            i
+            for i in unknown
+            if self._overwrites[i] and not self._observed(self.operations[i].arguments[0])
+        ]
+        self._queue_bits = sum(1 << self._bit[i] for i in self._queue)
+        for i in self._queue:
+            self._kind[i] = self._kind[self._queue[0]]
+        queued = set(self._queue)
+        self._calls = _Links([i for i in range(self._end) if i not in queued], self._end)
 
     def _number(self, state: Value) -> int:
         """The number of a state. All states that nobody observes share one number."""
@@ -209,7 +245,7 @@ class Search:
             else:
                 options = [
                     o
-                    for o in self._options(state, self._state_without(stack))
+                    for o in self._options(state, self._state_without(stack), unknowns)
                     if not self._is_fatal(o, state, low, window)
                 ]
                 if not options:
@@ -248,7 +284,7 @@ class Search:
         """
         return stack[-1].state if stack and self._is_unknown[stack[-1].placed] else None
 
-    def _options(self, state: int, without: int | None) -> list[_Option]:
+    def _options(self, state: int, without: int | None, unknowns: int) -> list[_Option]:
         """The operations that may come next, the most urgent last. Only one if it only observes.
 
         An operation is left out if it leads to the same state from `without`, the state before the
@@ -277,6 +313,8 @@ class Search:
                 elif idle is None or option < idle:
                     idle = option
             operation = following[operation]
+        if self._queue and without is None:  # after an unknown operation, a write would undo it
+            options += self._next_in_queue(state, unknowns, first_return)
         if idle is not None:
             if state == self._unobserved:
                 return [idle]
@@ -286,6 +324,15 @@ class Search:
             ]
         options.sort(reverse=True)
         return options
+
+    def _next_in_queue(self, state: int, unknowns: int, first_return: float) -> list[_Option]:
+        """The first write of the queue that is not placed, if it may come next."""
+        placed = (unknowns & self._queue_bits).bit_count()
+        return [
+            _Option(self._urgency[write], write, after)
+            for write in self._queue[placed : placed + 1]
+            if self._invoked[write] <= first_return and (after := self._step(state, write)) != state
+        ]
 
     def _is_fatal(self, option: _Option, state: int, low: int, window: int) -> bool:
         """Whether placing an operation now rules out a value that a finished one still needs."""
@@ -337,14 +384,15 @@ class Search:
 class _Links:
     """A doubly linked list of the numbers below `end`, which is its head.
 
-    Numbers must be restored in reverse order of removal.
+    Numbers must be restored in reverse order of removal. Removing or restoring a number that was
+    never in the list changes nothing.
     """
 
     __slots__ = ("next", "previous")
 
     def __init__(self, order: Sequence[int], end: int) -> None:
-        self.next = [end] * (end + 1)
-        self.previous = [end] * (end + 1)
+        self.next = list(range(end + 1))
+        self.previous = list(range(end + 1))
         for before, after in zip([end, *order], [*order, end], strict=True):
             self.next[before], self.previous[after] = after, before
 

@@ -24,7 +24,14 @@ from typing import NamedTuple, TypeAlias
 from ionian.model_check.histories.first_value import possible_models
 from ionian.model_check.histories.history import Operation
 from ionian.model_check.histories.models import Model
-from ionian.model_check.histories.search import NO_STATE, OutOfSteps, Search, Stuck, Timeout
+from ionian.model_check.histories.search import (
+    NO_STATE,
+    OutOfSteps,
+    Search,
+    Stuck,
+    Timeout,
+    relevant,
+)
 
 _FIRST_STEPS, _FIRST_RESPONSES, _GROWTH = 1_000, 8, 3
 
@@ -43,7 +50,8 @@ def decide(
     operations: Sequence[Operation], model: Model, deadline: float = math.inf
 ) -> list[Operation] | Stuck:
     """A linearization, or how far the search got if there is none. Raises Timeout."""
-    if not any(o.outcome == "unknown" and o.function != model.read for o in operations):
+    operations = relevant(operations, model)
+    if all(o.outcome == "ok" for o in operations):
         return Search(operations, model).run(deadline)
     steps, width = _FIRST_STEPS + 4 * len(operations), 1
     while True:

@@ -6,6 +6,7 @@ It shows an order of the operations, the response that does not fit, and the ver
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
+from dataclasses import replace
 
 from rich.console import Console
 
@@ -14,7 +15,7 @@ from ionian.model_check.histories.checker import INTERRUPTED, Result, final_stat
 from ionian.model_check.histories.explain import NonLinearizable
 from ionian.model_check.histories.first_value import TIMEOUT_IS_NO_FAILURE, UNOBSERVED
 from ionian.model_check.histories.history import Operation, Value, shown
-from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.models import REFUSED, Model
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.report.implementations.files import print_file_caveats
 from ionian.report.shared.printing import print_verdict_on_file, put
@@ -98,7 +99,7 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
             out, order, value, "" if operation.key is None else f" of key {shown(operation.key)}"
         )
         _print_alternatives(out, result, violation)
-        reason = f": {model.refusal(value, operation)}"
+        reason = _why_not_after(order, operation, model)
         out.print()
     put(out, f"{_placed(operation)} does not fit{reason}.", 0, style="bold")
     if UNOBSERVED in reason:
@@ -113,6 +114,21 @@ def print_violation(out: Console, result: Result, violation: NonLinearizable) ->
     out.print()
 
 
+def _why_not_after(order: Sequence[Operation], response: Operation, model: Model) -> str:
+    """Why a response cannot come after an order. That may have its operation already."""
+    if any(_same_call(placed, response) for placed in order):
+        return ": in this order, it has taken effect"
+    value = final_state(order, model)
+    return f": {model.refusal(value, response)}" if model.apply(value, response) is REFUSED else ""
+
+
+def _same_call(one: Operation, other: Operation) -> bool:
+    """Whether two operations differ only in what is known of their outcome."""
+    return (
+        replace(one, outcome=other.outcome, result=other.result, returned=other.returned) == other
+    )
+
+
 def _print_causes(out: Console, causes: Causes) -> None:
     """Print the updates that would explain the response, if the history were logged wrongly."""
     if causes.refused:
@@ -122,7 +138,8 @@ def _print_causes(out: Console, causes: Causes) -> None:
         for line in abridged([_placed(update) for update in causes.refused], _MAX_REFUSED):
             put(out, line, 2)
     if any(update.outcome == "fail" for update in causes.refused):
-        put(out, f"Check the harness, because {TIMEOUT_IS_NO_FAILURE}.", 0)
+        it = "they" if causes.refused[1:] else "it"
+        put(out, f"Check whether {it} only timed out, because {TIMEOUT_IS_NO_FAILURE}.", 0)
     if causes.later:
         out.print()
         put(

@@ -50,3 +50,12 @@ def test_a_long_value_is_never_cut_within_an_escape(value):
     head, _, tail = json.loads(text).partition("...")
     assert (text.isprintable(), value.startswith(head), value.endswith(tail)) == (True, True, True)
     assert len(text) <= 23
+
+
+def test_a_cas_that_the_order_needs_is_not_said_to_have_met_its_own_value(tmp_path):
+    lines = [
+        op(1, "write", [1], 0),
+        op(1, "cas", [1, 2], 2, 9, result=False),
+        op(2, "read", [], 4, result=2),
+    ]
+    assert "does not fit: in this order, it has taken effect." in linearize(tmp_path, lines).said

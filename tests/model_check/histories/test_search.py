@@ -175,7 +175,7 @@ def _ignoring_the_unknown(original):
 
 
 def _first_option_only(original):
-    return lambda self, state, without: original(self, state, without)[-1:]
+    return lambda self, *configuration: original(self, *configuration)[-1:]
 
 
 def _looking_ahead_too_far(original):
