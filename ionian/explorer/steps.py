@@ -14,9 +14,10 @@ from typing import Any
 
 from ionian.explorer.address import Move
 from ionian.model_check.shared.explaining.columns import Columns
-from ionian.model_check.shared.explaining.explain import Focus, evaluate
+from ionian.model_check.shared.explaining.focus import Focus
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, nearest_of, refusal
 from ionian.model_check.shared.explaining.rule_notes import false_values
+from ionian.model_check.shared.explaining.source_parts import evaluate
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.words.wording import abridged
 from ionian.model_check.traces.reasons import rule_of

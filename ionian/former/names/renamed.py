@@ -417,7 +417,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.shared.running.fairness": "Move",
     },
     "model_check.shared.explaining.columns": {"": "Lanes=Columns"},
-    "model_check.shared.explaining.explain": {"spec.language.errors": "shown_place"},
+    "model_check.shared.explaining.explain": {
+        "spec.language.errors": "shown_place",
+        "model_check.shared.explaining.focus": "body_of condition_of with_conversions with_super",
+    },
     "model_check.shared.running.scope_bounds": {"": "unjudged_runs=unchecked_runs"},
     "model_check.shared.running.trace": {"": "first_wrong_step=first_invalid_step"},
     "model_check.shared.verdicts.no_effect": {"": "declared_in_vain=unused_declarations"},

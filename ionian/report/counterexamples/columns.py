@@ -14,6 +14,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.shared.explaining.columns import Diagram, Row, for_ever
+from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.report.shared.terminal import TextConsole
 
 _CAUSES = 3
@@ -21,6 +22,10 @@ _CAPTION = 34
 """The minimum width of a caption beside the nodes' columns."""
 _REASON = 18
 """The number of lines that notes, reason and verdict may need."""
+_MAX_OMITTED = 3
+"""The variables that are named as left out by a spec's own columns."""
+_CELL_IN_HTML = 19
+"""The number of characters after which `style.css` cuts a cell off."""
 
 
 class DrawingConsole(TextConsole, ABC):
@@ -44,8 +49,7 @@ def print_columns(out: Console, found: Diagram) -> None:
         for column in zip(found.columns, *(row.cells for row in found.rows), strict=True)
     ]
     if sum(widths) + _CAPTION > out.width:
-        # The terminal is too narrow for all columns. Show each step only with the state of its own
-        # node.
+        # The terminal is too narrow for all columns. Each row then lists what its cells would show.
         widths = []
     header = "".join(
         f" {name:<{width - 1}}" for name, width in zip(found.columns, widths, strict=bool(widths))
@@ -61,36 +65,65 @@ def print_columns(out: Console, found: Diagram) -> None:
                 f"{row.cells[column] if changed else '│':<{width - 1}}",
                 style="bold" if changed else "dim",
             )
-        beside = (
-            f"   {found.columns[row.acting]}: {row.cells[row.acting]}"
-            if not widths and row.acting is not None
-            else ""
-        )
-        _beside(out, columns, row.caption + beside)
+        if found.is_summary and not widths:
+            instead = _summaries(found, row, before)
+            lines = _packed(out, columns, f"{row.title}   {instead}".rstrip(), row.changes)
+        else:
+            changes = row.changes if widths else (*row.in_cells, *row.changes)
+            lines = _packed(out, columns, row.title or row.caption, changes)
+        _beside(out, columns, lines)
         if row.note:
-            _beside(out, Text(" " * len(columns)), f"^ with the rule: {row.note}", "yellow")
+            note = _packed(out, columns, f"^ with the rule: {row.note}")
+            _beside(out, Text(" " * len(columns)), note, "yellow")
         before = row.cells
     if widths and out.is_terminal and len(found.rows) + _REASON > out.height:
         out.print(Text(f"     {header}", style="bold"))  # the first line will scroll off the screen
     if found.loop is not None:
         out.print(Text(f"     then {for_ever(found.loop, len(found.rows) - 1)}"), soft_wrap=True)
     # Print the legend after the rows, so that it is still on the screen.
-    if found.legend and widths:
-        for line in textwrap.wrap(
-            f"key: {found.legend}", out.width, subsequent_indent="  ", break_on_hyphens=False
-        ):
+    for text in filter(None, [found.legend and f"key: {found.legend}", omissions(found)]):
+        for line in textwrap.wrap(text, out.width, subsequent_indent="  ", break_on_hyphens=False):
             out.print(Text(line, style="dim"), soft_wrap=True)
 
 
-def _beside(out: Console, columns: Text, text: str, style: str = "") -> None:
-    """Print text to the right of the columns, wrapped there."""
-    for line in textwrap.wrap(
-        text,
-        max(out.width - len(columns) - 1, _CAPTION // 2),
-        subsequent_indent="  ",
-        drop_whitespace=True,
-        break_on_hyphens=False,
-    ):
+def omissions(found: Diagram) -> str:
+    """What a table leaves out. Empty if it shows every change."""
+    names = abridged(found.omitted, _MAX_OMITTED) if found.is_summary else found.omitted
+    return f"not shown: changes of {listed(names)}" if names else ""
+
+
+def _summaries(found: Diagram, row: Row, before: tuple[str, ...]) -> str:
+    """The cells of the acting node and of each node that changes, as one text."""
+    if row.number == 0 and len(set(row.cells)) == 1:
+        return f"each: {row.cells[0]}"
+    return "   ".join(
+        f"{name}: {row.cells[column]}"
+        for column, name in enumerate(found.columns)
+        if column == row.acting or row.cells[column] != before[column]
+    )
+
+
+def _packed(out: Console, columns: Text, text: str, changes: Sequence[str] = ()) -> list[str]:
+    """Lines that fit to the right of the columns. A change is split only if it needs several."""
+    width = max(out.width - len(columns) - 1, _CAPTION // 2)
+
+    def wrapped(part: str, first: str, later: str) -> list[str]:
+        return textwrap.wrap(
+            part, width, initial_indent=first, subsequent_indent=later, break_on_hyphens=False
+        )
+
+    lines = wrapped(text, "", "  ") or [""]
+    for change in changes:
+        if len(longer := f"{lines[-1]}  {change}") <= width:
+            lines[-1] = longer
+        else:
+            lines += wrapped(change, "  ", "    ")
+    return lines
+
+
+def _beside(out: Console, columns: Text, lines: Sequence[str], style: str = "") -> None:
+    """Print lines to the right of the columns."""
+    for line in lines:
         out.print(columns + Text(f" {line}", style=style), soft_wrap=True)
         columns = Text(" " * len(columns))
 
@@ -130,7 +163,8 @@ def columns_in_html(
         )
         for row in found.rows
     )
-    legend = f"<caption>{escape(found.legend)}</caption>" if found.legend else ""
+    remarks = "<br>".join(escape(text) for text in (found.legend, omissions(found)) if text)
+    legend = f"<caption>{remarks}</caption>" if remarks else ""
     return (
         f'<table class="columns">{legend}<thead><tr><th scope="col">step</th>{head}<th '
         f'scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
@@ -190,10 +224,15 @@ def _row(found: Diagram, row: Row, columns: int, address: str, chosen: bool, eve
     far = f" <small>from step {row.sent}</small>" if row.sent and row.sent < row.number - 1 else ""
     note = f'<span class="note">with the rule: {escape(row.note)}</span>' if row.note else ""
     current = ' aria-current="step"' if chosen else ""
-    caption = escape(readable(row.caption))
+    caption = escape(readable(row.title or row.caption))
     if address:
         caption = f'<a class="row" href="{escape(address)}"{current}>{caption}</a>'
-    what = f"{event}{caption}{far}{note}"
+    is_cut = not found.is_summary and any(len(cell) > _CELL_IN_HTML for cell in row.cells)
+    changes = "".join(
+        f' <span class="change">{escape(readable(change))}</span>'
+        for change in (*(row.in_cells if is_cut else ()), *row.changes)
+    )
+    what = f"{event}{caption}{far}{changes}{note}"
     return (
         f'<tr><th scope="row">{"↻ " * found.repeats(row)}{row.number}</th>{cells}<td '
         f'class="what">{what}</td></tr>'

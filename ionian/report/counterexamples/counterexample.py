@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from rich.console import Console
 from rich.text import Text
 
-from ionian.model_check.shared.explaining.columns import diagram, for_ever
+from ionian.model_check.shared.explaining.columns import diagram, first_title, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
@@ -32,7 +32,9 @@ def print_end(out: Console, result: EngineResult, found: str, *, full: bool) -> 
 def print_trace(out: Console, trace: Trace, *, full: bool = False) -> None:
     """Print a run as a table. `full` shows all variables that each step changes."""
     if full or trace.origin.protocol is None:
-        print_steps(out, "initial state", [step for step, _ in trace.steps], trace.states)
+        protocol = trace.origin.protocol
+        start = "initial state" if protocol is None else first_title(protocol, trace.initial)
+        print_steps(out, start, [step for step, _ in trace.steps], trace.states)
         if trace.loop is not None:
             put(out, f"then {for_ever(trace.loop, len(trace.steps))}", 6)
     else:
@@ -87,18 +89,23 @@ def print_explanation(out: Console, found: Explanation) -> None:
     The text has its meaning, the failing conjunct with its place, and the values that falsify it.
     """
     put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
-    put(out, f"false: {found.conjunct}  ({found.conjunct_place})", 2)
+    for depth, line in reason_lines(found):
+        put(out, line, 2 + 2 * depth)
+
+
+def reason_lines(found: Explanation, depth: int = 0) -> Iterator[tuple[int, str]]:
+    """The lines of a reason, and of those within it, each with its depth of nesting."""
+    lines = [f"{found.label}: {found.conjunct}  ({found.conjunct_place})"]
     if found.given:
-        put(out, f"given: {' and '.join(found.given)}", 2)
-    shown = found.facts()
-    short = [text for text in shown if len(text) <= _SHORT]
-    if short:
-        put(out, ", ".join(short), 2)
-    for text in shown:
-        if text not in short:
-            put(out, text, 2)
-    if difference := _difference(found):
-        put(out, difference, 2)
+        lines.append(f"given: {' and '.join(found.given)}")
+    facts = found.facts()
+    lines.append(", ".join(text for text in facts if len(text) <= _SHORT))
+    lines += [text for text in facts if len(text) > _SHORT]
+    lines.append(_difference(found))
+    yield from ((depth, line) for line in lines if line)
+    for inner in found.inner:
+        yield depth, f"{inner.property}:"
+        yield from reason_lines(inner, depth + 1)
 
 
 def _difference(found: Explanation) -> str:
@@ -108,7 +115,7 @@ def _difference(found: Explanation) -> str:
     """
     values = dict(found.values)
     sides = [
-        re.fullmatch(r"(\w+)\(([^()]*)\)", values.get(side, ""))
+        re.fullmatch(r"(\w+)\(([^(){}\[\]]*)\)", values.get(side, ""))
         for side in found.conjunct.split(" == ")
     ]
     if len(sides) != 2 or sides[0] is None or sides[1] is None or sides[0][1] != sides[1][1]:
@@ -119,7 +126,7 @@ def _difference(found: Explanation) -> str:
     return (
         f"Not the same {sides[0][1]}: {', '.join(different)} differs. In this small scope, "
         f"both have {', '.join(same)}."
-        if same
+        if same and different
         else ""
     )
 

@@ -16,11 +16,13 @@ from typing import Any
 
 from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.explaining.columns import Diagram, diagram, for_ever
+from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
+from ionian.report.counterexamples.counterexample import reason_lines
 from ionian.report.counterexamples.recording import Recording, renamed
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import RecordType, SetType
@@ -126,8 +128,13 @@ def _reason(protocol: Protocol, trace: Trace) -> Json:
         "false": found.conjunct,
         "place": found.conjunct_place,
         "given": list(found.given),
-        "values": list[Json](found.facts()),
+        "is_statement": found.label == "reached",
+        "values": list[Json]([*found.facts(), *map(_in_one_line, found.inner)]),
     }
+
+
+def _in_one_line(inner: Explanation) -> str:
+    return f"{inner.property}: {'; '.join(line for _, line in reason_lines(inner))}"
 
 
 def _refinement_reason(abstract: str, trace: Trace, images: tuple[State, ...]) -> Json:

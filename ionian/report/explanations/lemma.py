@@ -20,7 +20,7 @@ from ionian.model_check.prove.lemma_dependencies.why import Why
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION
 from ionian.model_check.shared.explaining.columns import diagram
-from ionian.model_check.shared.explaining.explain import body_of, narrow
+from ionian.model_check.shared.explaining.focus import body_of, narrow
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
 from ionian.report.counterexamples.columns import print_columns

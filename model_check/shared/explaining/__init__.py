@@ -1,11 +1,14 @@
 """Says why a property is false, or why a step is disabled.
 
-`explain.py` evaluates the property's source part by part. A false `and` is
-narrowed to its first false operand, a false `all` to the first values that falsify it, a helper to
-its body. `refusal.py` does the same for the guard that forbids a step. `rule_notes.py` says, for a
-removed rule, at which steps it would have made a difference.
+`explain.py` finds the part of a property that is false, and the values that falsify it.
+`refusal.py` does the same for the guard that forbids a step. `rule_notes.py` says, for a removed
+rule, at which steps it would have made a difference.
 
+- `focus.py`: narrows a condition to the part that decides it.
+- `paths.py`: the `return` that a method with `if` and `for` reaches, and the tests on its path.
+- `source_parts.py`: evaluates and quotes one part of a method.
 - `deadlock.py`: the guard that each action comes closest to passing.
 - `columns.py`: the picture of a trace, with one row for each step and one column for each node.
+- `changes.py`: which variables that picture shows, and which it leaves out.
 - `senders.py`: which step sent a message in a channel.
 """

@@ -2,27 +2,39 @@
 
 The columns are the elements of one sort: the sort of the spec's `@column` method or, without one,
 the sort that keys most variables. A cell summarizes the state of one element. A caption says what
-happened. Both come from the spec, or are derived from its variables and steps.
+happened. Both come from the spec, or are derived from its variables and steps. A row
+also lists changes that no cell shows; `changes.py` decides which.
 """
 
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.model_check.shared.explaining.changes import (
+    changes_of,
+    followed,
+    read_by_violated,
+    summarized,
+    values_of,
+)
 from ionian.model_check.shared.explaining.rule_notes import rule_notes
 from ionian.model_check.shared.explaining.senders import senders
 from ionian.model_check.shared.running.switches import switched_off_values
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language import NotEnabled, Protocol, State, Step, ir
 from ionian.spec.language.declarations.captions import write_caption
+from ionian.spec.language.execution.action_arguments import initial_choices
 from ionian.spec.language.source import sources_of
 from ionian.spec.language.types import BOOL, EnumType, SetType, SortType
 from ionian.spec.language.values import elements, show
 from ionian.spec.language.values.context import activate
+
+_MAX_INITIAL_STATES = 2_000
+"""So many are compared with the first state of a trace. A spec may have millions."""
 
 
 @dataclass(frozen=True)
@@ -31,13 +43,17 @@ class Row:
 
     Attributes:
         number: The number of the step.
-        caption: What happened, in words.
+        caption: What happened, in words. Without a caption of the spec, it is the call with the
+            changes that belong to no column.
         cells: The state of each column.
         acting: The column in which the step happens; None if there is none.
         sent: The number of the step that sent the message received here; None if no message is
             received.
         note: How a removed rule would have forbidden or changed the step; empty if it would not
             have.
+        title: The caption without any changes.
+        changes: The changes that no cell shows. In row 0, these are initial values.
+        in_cells: The changes that the cells show, for a display that has no room for cells.
     """
 
     number: int
@@ -46,6 +62,9 @@ class Row:
     acting: int | None = None
     sent: int | None = None
     note: str = ""
+    title: str = ""
+    changes: tuple[str, ...] = ()
+    in_cells: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)
@@ -60,6 +79,10 @@ class Diagram:
     rows: tuple[Row, ...]
     loop: int | None = None
     """For an infinite behaviour, the number of the row after which the steps repeat forever."""
+    omitted: tuple[str, ...] = ()
+    """The variables with a change that no row shows. Those that the property reads come first."""
+    is_summary: bool = False
+    """Whether the cells come from the spec's `@column` method."""
 
     def repeats(self, row: Row) -> bool:
         """Whether a step repeats forever."""
@@ -76,6 +99,17 @@ def for_ever(loop: int, steps: int) -> str:
         if loop == steps
         else f"steps {loop + 1} to {steps} repeat forever"
     )
+
+
+def first_title(protocol: Protocol, state: State) -> str:
+    """What to call the first state of a trace. That of a resumed run is not an initial state."""
+    for number, arguments in enumerate(initial_choices(protocol.ir.init, protocol.context)):
+        if number == _MAX_INITIAL_STATES:
+            return "first state"
+        with suppress(NotEnabled):
+            if protocol.initial_state(*arguments) == state:
+                return "initial state"
+    return "some time later"
 
 
 def diagram(protocol: Protocol, trace: Trace) -> Diagram:
@@ -116,34 +150,75 @@ class Columns:
 
     def diagram(self, trace: Trace) -> Diagram:
         """The whole diagram. Each received message refers to the step that sent it."""
-        # If init has parameters, there may be too many initial states to search.
-        starts = bool(
-            self.protocol.ir.init.parameters
-        ) or trace.initial in self.protocol.initial_states(any_history=True)
-        rows = [
-            Row(
-                0,
-                "initial state" if starts else "some time later",
-                self.cells(trace.initial, trace.initial),
-            )
-        ]
+        activate(self.protocol.context)
+        in_cells = {variable.name for variable in self.in_cells}
+        for_property = followed(self.protocol, trace)
+        rows = [self._first_row(trace, for_property)]
         notes, by_channel = rule_notes(self.protocol, trace), senders(self.protocol, trace)
-        for number, (step, state) in enumerate(trace.steps, start=1):
-            caption = self.caption(step, trace.states[number - 1], state, trace.initial)
-            sent = by_channel.get(number) or self._sent(trace, number, step)
-            rows.append(
-                Row(
-                    number,
-                    caption,
-                    self.cells(trace.initial, state),
-                    self.acting(step),
-                    sent,
-                    notes.get(number, ""),
-                )
+        changed: set[tuple[str, object]] = set()
+        omitted: set[str] = set()
+        for number, (step, after) in enumerate(trace.steps, start=1):
+            before = trace.states[number - 1]
+            changed.update(self._changed_entries(in_cells, before, after))
+            cells = self.cells(trace.initial, after, changed)
+            caption = self.caption(step, before, after, trace.initial)
+            has_caption = bool(self.protocol.ir.action(step.action).caption)
+            beside = for_property.union(() if has_caption else (v.name for v in self.beside))
+            row = Row(
+                number,
+                caption,
+                cells,
+                self.acting(step),
+                by_channel.get(number) or self._sent(trace, number, step),
+                notes.get(number, ""),
+                title=caption if has_caption else str(step),
+                changes=changes_of(beside - in_cells, before, after),
+                in_cells=changes_of(in_cells, before, after),
             )
+            omitted |= self._not_in_cells(before, after, rows[-1].cells, cells) - beside
+            rows.append(row)
+        read = read_by_violated(self.protocol, trace)
+        in_order = [v.name for v in self.protocol.ir.variables if v.name in omitted]
         return Diagram(
-            tuple(map(show, self.elements)), legend(self.protocol), tuple(rows), trace.loop
+            tuple(map(show, self.elements)),
+            legend(self.protocol),
+            tuple(rows),
+            trace.loop,
+            omitted=tuple(sorted(in_order, key=lambda name: name not in read)),
+            is_summary=bool(self.method),
         )
+
+    def _first_row(self, trace: Trace, for_property: set[str]) -> Row:
+        """The first state, with the values from which the later changes start."""
+        first, varies = trace.initial, bool(self.protocol.ir.init.parameters)
+        title = first_title(self.protocol, first)
+        in_cells = {v.name for v in self.in_cells if varies or isinstance(v.value_type, EnumType)}
+        return Row(
+            0,
+            title,
+            self.cells(first, first),
+            title=title,
+            changes=tuple(values_of(for_property - in_cells, first)),
+            in_cells=tuple(values_of(in_cells, first)),
+        )
+
+    def _changed_entries(
+        self, names: Collection[str], before: State, after: State
+    ) -> Iterator[tuple[str, object]]:
+        """The entries of some variables of single nodes that a step changes."""
+        for name in names:
+            yield from ((name, key) for key, _, _ in before[name].changes(after[name]))
+
+    def _not_in_cells(
+        self, before: State, after: State, old_cells: tuple[str, ...], cells: tuple[str, ...]
+    ) -> set[str]:
+        """The variables with a change that does not show in the cells."""
+        own = summarized(self.protocol).union(variable.name for variable in self.in_cells)
+        same = [
+            e for e, old, new in zip(self.elements, old_cells, cells, strict=True) if old == new
+        ]
+        hidden = {name for name, key in self._changed_entries(own, before, after) if key in same}
+        return hidden | {name for name, value in before.items() if value != after[name]} - own
 
     def acting(self, step: Step) -> int | None:
         """The column in which a step happens; None if there is none."""
@@ -156,13 +231,15 @@ class Columns:
             None,
         )
 
-    def cells(self, initial: State, state: State) -> tuple[str, ...]:
-        """The state of each column."""
+    def cells(
+        self, initial: State, state: State, changed: Collection[tuple[str, object]] = ()
+    ) -> tuple[str, ...]:
+        """The state of each column. `changed` has the entries that a run has changed so far."""
         activate(self.protocol.context)
         if self.method:
             frame = self._frame(state, initial)
             return tuple(self._cell(frame, element) for element in self.elements)
-        return tuple(" ".join(self._parts(initial, state, element)) for element in self.elements)
+        return tuple(" ".join(self._parts(initial, state, e, changed)) for e in self.elements)
 
     def _cell(self, frame: Protocol, element: Any) -> str:
         """What the spec's `@column` method says. Raises SpecError if it fails."""
@@ -174,29 +251,36 @@ class Columns:
             raise place.error(f"the column `{self.method}` returns {show(text)}; return a string")
         return text.strip()
 
-    def _parts(self, initial: State, state: State, element: Any) -> Iterator[str]:
+    def _parts(
+        self, initial: State, state: State, element: Any, changed: Collection[tuple[str, object]]
+    ) -> Iterator[str]:
         """The contents of an element's variables.
 
-        Enumerations are shown by their value. Other variables are shown by name if they differ from
-        the initial state. If initial states vary, they are always shown.
+        An enumeration is shown by its value, unless that could belong to two variables. Any other
+        variable is shown by name once it has changed, so that a return to its initial value is
+        visible, too. If initial states vary, it is always shown.
         """
         for variable in self.in_cells:
-            value = state[variable.name][element]
+            name, value = variable.name, state[variable.name][element]
             if isinstance(variable.value_type, EnumType):
-                yield show(value)
-            elif self.protocol.ir.init.parameters or value != initial[variable.name][element]:
-                named = (
-                    variable.name
-                    if variable.value_type == BOOL and value
-                    else f"{variable.name}={show(value)}"
-                )
-                yield named if len(self.in_cells) > 1 else show(value)
+                yield f"{name}={show(value)}" if self._is_ambiguous(variable) else show(value)
+            elif (
+                self.protocol.ir.init.parameters
+                or value != initial[name][element]
+                or (name, element) in changed
+            ):
+                yield name if variable.value_type == BOOL and value else f"{name}={show(value)}"
+
+    def _is_ambiguous(self, variable: ir.Variable) -> bool:
+        others = (other for other in self.in_cells if other is not variable)
+        return any(_bare_words(variable) & _bare_words(other) for other in others)
 
     def caption(self, step: Step, before: State, after: State, initial: State | None = None) -> str:
         """What happens in a step, in the words of the spec."""
         text = self.protocol.ir.action(step.action).caption
         if not text:
-            return "  ".join([str(step), *self._beside(before).diff(self._beside(after))])
+            beside = [variable.name for variable in self.beside]
+            return "  ".join([str(step), *changes_of(beside, before, after)])
         activate(self.protocol.context)
         names: dict[str, Any] = {}
         for source in reversed(sources_of(type(self.protocol))):
@@ -213,10 +297,6 @@ class Columns:
         vars(frame).update(self._unchanged[initial])
         return frame
 
-    def _beside(self, state: State) -> State:
-        """The part of the state that the cells do not show."""
-        return State(tuple(v.name for v in self.beside), tuple(state[v.name] for v in self.beside))
-
     def _sent(self, trace: Trace, number: int, step: Step) -> int | None:
         """The number of the step that sent the message received by this one.
 
@@ -227,14 +307,9 @@ class Columns:
         ):
             match binder.domain:
                 case ir.SetDomain(set=ir.Read(variable=variable, keys=())):
-                    return next(
-                        (
-                            i
-                            for i, state in enumerate(trace.states[:number])
-                            if value in state[variable]
-                        ),
-                        None,
-                    )
+                    # A message that was taken out of the set may have been sent again.
+                    held = [False, *(value in state[variable] for state in trace.states[:number])]
+                    return max((i for i in range(number) if held[i + 1] > held[i]), default=None)
         return None
 
 
@@ -261,6 +336,13 @@ def _sort_of_most(protocol: ir.ProtocolIR) -> SortType | None:
         if isinstance(key, SortType) and not key.position
     )
     return max(keys, key=lambda key: (not key.ordered, keys[key]), default=None)
+
+
+def _bare_words(variable: ir.Variable) -> set[str]:
+    """What a cell may show of a variable without its name and `=`."""
+    if isinstance(variable.value_type, EnumType):
+        return {show(member) for member in variable.value_type.cls}
+    return {variable.name} if variable.value_type == BOOL else set()
 
 
 def _holds_messages(variable: ir.Variable) -> bool:

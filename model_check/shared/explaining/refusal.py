@@ -18,17 +18,15 @@ from itertools import islice
 from types import TracebackType
 from typing import Any
 
-from ionian.model_check.shared.explaining.explain import (
+from ionian.model_check.shared.explaining.focus import (
     Focus,
     body_of,
-    evaluate,
     narrow,
-    parts_of,
     reads,
-    text_of,
     with_conversions,
     with_super,
 )
+from ionian.model_check.shared.explaining.source_parts import evaluate, parts_of, text_of
 from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_scope, outcome
 from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
 from ionian.spec.language.errors import EmptyChannel, LeavesScope, shown_place
@@ -190,7 +188,9 @@ def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnab
     return _refusal(protocol, state, nearest, failures[nearest])
 
 
-def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]:
+def false_helpers(
+    protocol: Protocol, after: State, step: Step, *, true_in: Protocol | None = None
+) -> list[Refusal]:
     """Why a completed step had only a smaller effect.
 
     Returns the helpers that take all of its parameters and were false, each with the reason.
@@ -200,11 +200,17 @@ def false_helpers(protocol: Protocol, after: State, step: Step) -> list[Refusal]
         after: The state after the step. A helper that was false has left the variables that it
             reads unchanged.
         step: The step.
+        true_in: The protocol without a rule. A helper that is false there, too, is left out,
+            because the rule is not why it is false.
     """
+    values = [value for _, value in step.arguments]
+    helpers = _conditions(type(protocol), step.action)  # type: ignore[arg-type]  # classes are hashable
+    if true_in is not None:
+        activate(true_in.context)
+        helpers = tuple(h for h in helpers if getattr(true_in.frame(after), h)(*values))
     activate(protocol.context)
     frame, found = protocol.frame(after), []
-    values = [value for _, value in step.arguments]
-    for helper in _conditions(type(protocol), step.action):  # type: ignore[arg-type]  # classes are hashable
+    for helper in helpers:
         body = (
             None
             if getattr(frame, helper)(*values)

@@ -10,8 +10,9 @@ import re
 from collections.abc import Iterator
 from dataclasses import is_dataclass
 
-from ionian.model_check.shared.explaining.explain import Focus, condition_of, evaluate, parts_of
+from ionian.model_check.shared.explaining.focus import Focus, condition_of
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, refusal
+from ionian.model_check.shared.explaining.source_parts import evaluate, parts_of
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, State, Step
 from ionian.spec.language.values import show, sort_key
@@ -34,16 +35,23 @@ def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
         before = trace.states[number - 1]
         allowed = whole.attempt(before, step)
         if allowed != after:
-            found[number] = _note(whole, before, step, after, allowed)
+            found[number] = _note(whole, protocol, step, before, after, allowed)
     return found
 
 
-def _note(whole: Protocol, before: State, step: Step, after: State, allowed: State | None) -> str:
+def _note(
+    whole: Protocol,
+    broken: Protocol,
+    step: Step,
+    before: State,
+    after: State,
+    allowed: State | None,
+) -> str:
     """What the rule would have done to the step."""
     if allowed is None:
         reason = refusal(whole, before, step)
         return "not possible" + (_since(step, reason) or f" ({reason.conjunct} is false)")
-    reasons = false_helpers(whole, allowed, step)
+    reasons = false_helpers(whole, allowed, step, true_in=broken)
     since = _since(step, reasons[0]) if reasons else ""
     if allowed == before:
         return f"no effect{since}"

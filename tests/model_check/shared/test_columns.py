@@ -97,6 +97,7 @@ def test_raft_reads_like_the_paper() -> None:
         "   8  │     ●L1 []  │      n2 WINS the election of term 1",
         "key: L3 [1 2] c1 = leader in term 3, log entries of terms 1 and 2, 1 of them",
         "  committed; F = follower, C = candidate",
+        "not shown: changes of leaders, voted_for, votes_granted and 3 more",
     ]
 
 
