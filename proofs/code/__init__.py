@@ -36,9 +36,26 @@ such storage satisfies the invariant after the spec's `restart`.
 in a reachable state, so its lemmas hold. The call extends the spec's behaviour. No step of another
 node changes this node's variables, or removes a message that a clause names, so its invariant still
 holds at its next call. Hence all terms, votes, logs and applied entries are those of a safe
-behaviour. The spec tracks one arbitrary read, and each answer to it must be a step `answer_read`
-or `read_by_lease`. `raft/leases/` says how a node's clock relates to the spec's time.
-`paxos/obligations.py` says how Paxos treats crashes.
+behaviour. The spec tracks one arbitrary read. Each answer to it must follow its arrival, and be a
+step `answer_read` or `read_by_lease`. `raft/leases/` says how a node's clock relates to the spec's
+time. `paxos/obligations.py` says how Paxos treats crashes.
+
+**Each output is tied to its request**, as far as its receiver relies on that:
+
+| output | what the proof claims |
+|---|---|
+| an answer to a read | A read of that requester and context has arrived, also under a lease. |
+| a relayed answer | It has the context of a ReadReply for this node, and no lower index. |
+| a ReadRequest | It is sent within `read`, with that call's context. |
+| a vote | The spec has granted it to that receiver, for a request in that term. |
+| an acknowledgement, an echoed round | The spec has made it for a request of that term. |
+| a Proposal, the index from `propose` | They are those of the commands of this call. |
+| a notice of removal | A committed entry leaves its receiver out. That is so, asked or not. |
+| a Promise, an Accepted | The spec has made it for a request with that ballot. |
+
+An acknowledgement names its term, and a message of Paxos its ballot. The proof of the receiver
+assumes nothing about whom they were meant for, so they are safe at any node. Refusals and pre-votes
+promise nothing.
 
 **Any cluster size.** A path *watches* three nodes, and only counts the others. For Raft, these are
 the node itself, the sender and one arbitrary peer, so what all paths claim about that peer holds

@@ -34,6 +34,33 @@ def assignments_to(field: str, package: str) -> Assignments:
     return Assignments(tuple(annotations), len(found) == 1, all(found.values()))
 
 
+def names_in_tuples(field: str, package: str) -> list[list[str]]:
+    """What the code calls the values of each tuple that it puts into a field, or takes out of it.
+
+    `index, term = self._last` gives `index` and `term`. A value without a name gives "".
+    """
+    found = []
+    for _, file in _files_of(package):
+        for node in _uses_in(file, field):
+            tuples = [each.elts for each in node if isinstance(each, ast.Tuple)]
+            found += [[getattr(v, "id", getattr(v, "attr", "")) for v in each] for each in tuples]
+    return found
+
+
+@lru_cache(maxsize=256)
+def _uses_in(file: str, field: str) -> list[list[ast.AST]]:
+    """The nodes of each simple statement, and of each head of a loop, that mentions a field."""
+    uses: list[list[ast.AST]] = []
+    with suppress(OSError, SyntaxError):
+        text = Path(file).read_bytes()
+        for node in ast.walk(ast.parse(text)) if f".{field}".encode() in text else ():
+            if isinstance(node, ast.For | ast.comprehension):
+                uses.append([*ast.walk(node.target), *ast.walk(node.iter)])
+            elif isinstance(node, ast.Assign | ast.Expr):
+                uses.append(list(ast.walk(node)))
+    return [use for use in uses if any(getattr(each, "attr", "") == field for each in use)]
+
+
 def declared_type(cls: type, field: str) -> object:
     """The annotation of a field, in the body or a method of its class. None if it has none."""
     for base in cls.__mro__:

@@ -35,6 +35,12 @@ class Kind(Enum):
     STATEMENTS = "this statement"
     EXPRESSION = "a branch within this line"
     OMITTED_ELSE = "the case in which this condition is false"
+    IF_FALSE = "the case in which a condition in this line is false"
+    IF_TRUE = "the case in which a condition in this line is true"
+
+
+OUTCOMES = (Kind.IF_FALSE, Kind.IF_TRUE)
+"""Only a test reaches these blocks. A path covers both outcomes of a condition by itself."""
 
 
 class Mark(ast.Pass):
@@ -74,6 +80,8 @@ class Marked:
 
 MARKS: WeakKeyDictionary[ast.AST, Mark] = WeakKeyDictionary()
 """The marks that cannot be statements of the tree. Copy a marked tree only with `copied`."""
+CONDITIONS: WeakKeyDictionary[ast.AST, Mark] = WeakKeyDictionary()
+"""For each condition, the block of its outcome False. That of True has the next number."""
 
 
 def mark_of(node: ast.AST) -> Mark | None:
@@ -84,8 +92,9 @@ def mark_of(node: ast.AST) -> Mark | None:
 def copied(root: N) -> N:
     """A deep copy of a tree, with its marks."""
     new = copy.deepcopy(root)
-    pairs = zip(ast.walk(root), ast.walk(new), strict=True)
-    MARKS.update({twin: MARKS[node] for node, twin in pairs if node in MARKS})
+    pairs = list(zip(ast.walk(root), ast.walk(new), strict=True))
+    for marks in (MARKS, CONDITIONS):
+        marks.update({twin: marks[node] for node, twin in pairs if node in marks})
     return new
 
 
@@ -99,10 +108,41 @@ def mark_blocks(function: Definition, name: str) -> dict[Block, Piece]:
     body: Sequence[ast.AST] = [function]
     if isinstance(function, ast.FunctionDef):
         body = function.body = marker.marked(function.body)
-    for node in [inner for each in body for inner in ast.walk(each)]:
+    nodes = [inner for each in body for inner in ast.walk(each)]
+    for node in nodes:
         for branch in _branches_of(node):
             MARKS[branch] = marker.begin(Piece(Kind.EXPRESSION, [branch]), branch)
+    for condition in dict.fromkeys(each for node in nodes for each in _conditions_of(node)):
+        CONDITIONS[condition] = marker.begin(Piece(Kind.IF_FALSE, [condition]), condition)
+        marker.begin(Piece(Kind.IF_TRUE, [condition]), condition)
     return marker.pieces
+
+
+def _conditions_of(node: ast.AST) -> list[ast.expr]:
+    """The comparisons, and the other values whose truth decides what runs next."""
+    match node:
+        case ast.Compare():
+            return [node]
+        case ast.BoolOp():
+            tests = node.values[:-1]  # the last operand may be a value, as in `found and found[1]`
+        case ast.If() | ast.IfExp() | ast.While() | ast.Assert():
+            tests = [node.test]
+        case ast.UnaryOp(ast.Not()):
+            tests = [node.operand]
+        case ast.comprehension():
+            tests = node.ifs
+        case _:
+            return []
+    return [part for test in tests for part in _parts_of_a_test(test)]
+
+
+def _parts_of_a_test(test: ast.expr) -> list[ast.expr]:
+    match test:
+        case ast.BoolOp():
+            return [part for value in test.values for part in _parts_of_a_test(value)]
+        case ast.Constant() | ast.UnaryOp(ast.Not()):  # the operand of `not` counts by itself
+            return []
+    return [test]
 
 
 def _branches_of(node: ast.AST) -> list[ast.expr]:

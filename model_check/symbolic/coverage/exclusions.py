@@ -7,7 +7,15 @@ from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 
-from ionian.model_check.symbolic.code.blocks import Block, Kind, Mark, Marked, Piece, mark_of
+from ionian.model_check.symbolic.code.blocks import (
+    OUTCOMES,
+    Block,
+    Kind,
+    Mark,
+    Marked,
+    Piece,
+    mark_of,
+)
 from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.names import (
     Names,
@@ -50,21 +58,35 @@ class Unreached:
     piece: Piece
     exclusion: str
     """Empty if it belongs to none."""
+    is_only_tested: bool = False
+    """Whether its function depends on the examples of a test. It then belongs to no exclusion."""
 
 
 def unreached_in(
-    names: Names, reached: Collection[Block], exclusions: Mapping[str, Excluded]
+    names: Names,
+    reached: Collection[Block],
+    exclusions: Mapping[str, Excluded],
+    tested: Collection[Block] = (),
 ) -> list[Unreached]:
-    """All blocks that no path reaches."""
+    """All blocks that neither a path nor a test reaches.
+
+    Paths cover all inputs, so what none of them reaches cannot happen. A test has only examples.
+    If none reaches `if len(data) > 16 << 20: return None`, a larger input still does. So where a
+    function has a statement or a branch that only a test reaches, nothing in it is excluded, and
+    the examples must also give each of its conditions both values.
+    """
     owners = _Owners(names, exclusions)
-    entered = {block.function for block in reached}
+    entered = {block.function for block in (*reached, *tested)}
     owners.add_functions([each for each in names.functions if each.name not in entered])
-    return [
-        Unreached(function, piece, owners.of(piece.nodes))
-        for function in names.functions
-        for block, piece in function.pieces.items()
-        if block not in reached
-    ]
+    found = []
+    for function in names.functions:
+        code = {b: piece for b, piece in function.pieces.items() if piece.kind not in OUTCOMES}
+        is_only_tested = any(block in tested and block not in reached for block in code)
+        for block, piece in (function.pieces if is_only_tested else code).items():
+            if block not in reached and block not in tested:
+                exclusion = "" if is_only_tested else owners.of(piece.nodes)
+                found.append(Unreached(function, piece, exclusion, is_only_tested))
+    return found
 
 
 def _matches(function: Marked, patterns: str) -> bool:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, TypeAlias
 
 from ionian.model_check.symbolic.values.run import Fact, Run, T
-from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Violation
+from ionian.model_check.symbolic.values.signals import Claim, Guess, PathEnd, Violation
 
 Scalar: TypeAlias = int | bool | bytes | float
 Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]
@@ -41,6 +41,8 @@ class Replay(Run):
         """The inputs that it has read, without those that have their default."""
         self.lines: list[tuple[str, str]] = []
         self.observed: list[object] = []
+        self.guesses: dict[Guess, None] = {}
+        """The guesses that the run has depended on so far, in their order."""
         self.inspect: Callable[[object], None] = lambda _: None
         """Sees each object that the proof builds without its constructor."""
 
@@ -90,6 +92,10 @@ class Replay(Run):
     def note_built(self, thing: object) -> None:
         """Let `inspect` see the object before the code changes it."""
         self.inspect(thing)
+
+    def note_guess(self, guess: Guess) -> None:
+        """Keep it for the report."""
+        self.guesses[guess] = None
 
     def cite(self, lemma: str) -> None:
         """A lemma allows more messages than real nodes send."""

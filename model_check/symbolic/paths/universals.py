@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TypeAlias
 
@@ -45,6 +45,10 @@ class Universal(Fact):
         places = [(space, index + shift) for (space, _), shift in self.shifts.items()]
         return {(space, key_of(place)): place for space, place in places}
 
+    def with_sources(self, points: Points) -> Points:
+        """These points, and those that a read at one of them reads in turn (`subsequences.py`)."""
+        return points
+
     def instances(self, place: tuple[str, object], point: int) -> Facts:
         """Its instances that read a point."""
         found = _instances.get((self._key, place))
@@ -65,9 +69,11 @@ class Definition:
     universal: Universal
 
 
-def instances(universals: Iterable[Universal], points: Points) -> Facts:
+def instances(universals: Sequence[Universal], points: Points) -> Facts:
     """What some facts say of some points."""
     found: Facts = {}
+    for universal in reversed(universals):  # a later filter may read the result of an earlier one
+        points = universal.with_sources(points)
     for universal in universals:
         for place, point in points.items():
             found |= universal.instances(place, point)

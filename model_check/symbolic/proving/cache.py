@@ -37,6 +37,7 @@ class _Kept(msgspec.Struct, frozen=True):
     digests: dict[str, str]
     reached: set[Block]
     skipped: set[Block]
+    tested: set[Block]
     lemmas: set[str]
     paths: int
     replays: int
@@ -82,7 +83,8 @@ class Cache:
             return
         digests = self._digests_of(self._program.dependencies(outcome.executed))
         counts = outcome.paths, outcome.replays, outcome.compared
-        new = _Kept(digests, outcome.reached, outcome.skipped, outcome.lemmas, *counts)
+        blocks = outcome.reached, outcome.skipped, outcome.tested
+        new = _Kept(digests, *blocks, outcome.lemmas, *counts)
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
         with suppress(OSError, IonianError):
             if not self._folder.exists():

@@ -75,6 +75,10 @@ class Replayed:
     impossible: Impossible | None = None
     """With a broken claim: a part of the first state that the code cannot have."""
 
+    def shows(self, claim: Claim | None) -> bool:
+        """Whether it breaks this claim, in a possible state and without a guess."""
+        return self.broken == claim and not self.impossible and not self.run.guesses
+
 
 def replay(
     obligation: Obligation,
@@ -139,7 +143,7 @@ def explained(
     assert claim is not None, "the replay has failed"
     for name in list(found.run.used):
         fewer = again({k: v for k, v in found.run.used.items() if k != name})
-        if fewer.broken == claim and not fewer.impossible:
+        if fewer.shows(claim):
             found = fewer
     for name, table in list(found.run.used.items()):
         if isinstance(table, dict) and len(repr(table)) > _LONG_TABLE:
@@ -157,7 +161,7 @@ def _with_shorter(name: str, again: Callable[..., Replayed], found: Replayed) ->
         shorter = {i: value for i, value in found.run.used.get(name, {}).items() if i != index}
         other = again(found.run.used | {name: shorter}) if shorter else found
         is_no_longer = len(str(other.run.lines)) <= len(str(found.run.lines))
-        if other.broken == found.broken and is_no_longer:
+        if other.shows(found.broken) and is_no_longer:
             found = other
     return found
 

@@ -6,6 +6,7 @@ import gc
 import time
 from collections.abc import Callable, Container, Generator, Iterable
 from contextlib import closing
+from dataclasses import replace
 from functools import partial
 
 from ionian.model_check.shared.process.workers import Worker, share
@@ -23,6 +24,7 @@ from ionian.spec.language.errors import short_path
 
 Load = Callable[[], ProofTarget]
 """Builds the proof target. It must also work in another process."""
+_EXTEND_THE_TEST = "delete it, or give the proof's `run_test` an example that gets there"
 
 
 def prove_all(
@@ -130,13 +132,15 @@ def _names_in(program: Program) -> Names | None:
 
 
 def _note_lines(proof: CodeProof, names: Names) -> None:
-    coverage, blocks = proof.subject.coverage, _reached_by(proof)
+    coverage, on_paths = proof.subject.coverage, _reached_by(proof)
+    tested = {block for outcome in proof.proved for block in outcome.tested}
+    blocks = on_paths | tested
     if coverage and not coverage.obligations <= {each.name for each in proof.proved}:
         coverage = None  # the missing obligations may reach the rest
     # Of another package, only the functions count that the code calls.
     counted = {each.name for each in names.functions if each.name.startswith(proof.subject.package)}
     counted |= {block.function for block in blocks}
-    found = unreached_in(names, blocks, coverage.exclusions if coverage else {})
+    found = unreached_in(names, on_paths, coverage.exclusions if coverage else {}, tested)
     unreached = [each for each in found if each.function.name in counted]
     proof.reached = _lines((f, f.pieces[b]) for f in names.functions for b in blocks & {*f.pieces})
     proof.unreached = _lines((each.function, each.piece) for each in unreached)
@@ -168,6 +172,10 @@ def _gaps(unreached: list[Unreached], coverage: Coverage) -> list[Doubt]:
     found: dict[str, Doubt] = {}
     for each in sorted(unreached, key=lambda each: (each.function.file, each.piece.lines[0])):
         place = f"{short_path(each.function.file)}:{each.piece.lines[0]}"
-        reason = f"no path reaches {each.piece.kind.value}"
-        found.setdefault(place, Doubt(reason, advice, place, is_open_claim=True))
+        what = each.piece.kind.value
+        doubt = Doubt(f"no path reaches {what}", advice, place, is_open_claim=True)
+        if each.is_only_tested:
+            reason = f"this function is only tested, and no example reaches {what}"
+            doubt = replace(doubt, reason=reason, advice=_EXTEND_THE_TEST)
+        found.setdefault(place, doubt)
     return list(found.values())

@@ -46,7 +46,7 @@ from ionian.model_check.symbolic.values.records import field_names
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import Symbolic
-from ionian.model_check.symbolic.values.writes import fields_of, former_names
+from ionian.model_check.symbolic.values.writes import fields_of, present_name
 
 T = TypeVar("T")
 
@@ -107,7 +107,7 @@ def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Tab
 
 def declared_in(cls: type, name: str) -> object:
     """The annotation of a field, or None. A change of it repeats the obligation."""
-    name = next((new for new, old in former_names.get(cls, {}).items() if old == name), name)
+    name = present_name(cls, name)
     return _read_once(f"type in {cls.__qualname__}", name, lambda: declared_type(cls, name))
 
 

@@ -22,6 +22,7 @@ from ionian.model_check.symbolic.shapes.kinds import (
     compare_names,
 )
 from ionian.model_check.symbolic.shapes.monitoring import holds_counters
+from ionian.model_check.symbolic.shapes.renames import note_renames
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
@@ -73,6 +74,7 @@ class Objects:
         else:
             now.run.writes.allow(made, set(free))
         now.run.note_built(made)
+        note_renames(type(made))
         self._made[id(made)] = _Made(made, table, values)
         return made
 

@@ -18,7 +18,7 @@ from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.assignments import declared_type
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.values.lists import Earlier
-from ionian.model_check.symbolic.values.writes import fields_of, former_names
+from ionian.model_check.symbolic.values.writes import fields_of
 
 _ABOUT_A_PLAIN_CLASS = re.compile(r"\b(tuple|list|deque|dict|set|int|bool|bytes)\b|to unpack")
 _MAX_ITEMS = 4
@@ -36,8 +36,6 @@ class Impossible:
 def impossible_in(thing: object) -> Impossible | None:
     """A field of a built object with another class than it declares, or what it would refuse."""
     cls: type = type(thing)
-    for new, old in former_names.get(cls, {}).items():
-        return Impossible(cls, new, f"a claim fails if `{new}` means what `{old}` has meant")
     fields = thing._asdict() if hasattr(thing, "_asdict") else fields_of(thing)
     for name, value in fields.items():
         if not _is_a(value, declared_type(cls, name)):

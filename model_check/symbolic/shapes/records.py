@@ -1,19 +1,29 @@
 """A few values that the code may hold in a tuple, a named tuple or a dataclass.
 
 The annotation of the field says which. The clauses read the values in one fixed order. In a record,
-each is found by its type, then by a word in its name, then by its position. A wrong match only
-gives another invariant, which each call must preserve just the same.
+each is found by its name. If no field has that name, the proof takes one of the right type: first
+one with the word in its name, then the first that is left. In a tuple, it goes by position.
+
+Such a match is a guess. `Batch(first_index, expires)` has one float, but that is not `made`. A
+wrong guess only gives another invariant, which each call must preserve just the same, so it proves
+nothing false. But it could refute correct code, so a replay that reads such a record refutes
+nothing. A position in a tuple is no guess if the code itself names it, as in `index, term = pair`.
 """
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from typing import Any, NamedTuple, get_args, get_type_hints
 
+from ionian.model_check.symbolic.code.assignments import names_in_tuples
 from ionian.model_check.symbolic.shapes.inference import NoShape, declared_in, shape_of
 from ionian.model_check.symbolic.shapes.kinds import Guessed, Record, Shape, TupleOf, UnknownField
 from ionian.model_check.symbolic.values.choices import resolve
 from ionian.model_check.symbolic.values.records import field_names
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Guess
+from ionian.model_check.symbolic.values.writes import present_name
 
 
 class Part(NamedTuple):
@@ -21,6 +31,13 @@ class Part(NamedTuple):
 
     kind: type
     word: str
+    """Its name."""
+    also: tuple[str, ...] = ()
+    """Other names that mean exactly the same."""
+
+    def is_named(self, name: str) -> bool:
+        """Whether a name says that a value is this one."""
+        return name == self.word or name in self.also
 
 
 def record_in(owner: type, field: str) -> type:
@@ -35,14 +52,22 @@ def record_in(owner: type, field: str) -> type:
 class Parts:
     """What the clauses read of a record."""
 
-    def __init__(self, *parts: Part) -> None:
+    def __init__(
+        self, *parts: Part, held_in: tuple[type, str] | None = None, to_edit: str = ""
+    ) -> None:
+        """`held_in` is a class and its field with such records. `to_edit` names their clause."""
         self._parts = parts
+        self._held_in = held_in
+        self._to_edit = to_edit
+        self._guesses: dict[type, list[Guess]] = {}
         self._names: dict[type, list[str]] = {}
         self._others: dict[type, dict[str, Shape]] = {}
 
     def of(self, record: Any) -> tuple[Any, ...]:
         """The values in a record."""
         record = resolve(record)
+        for guess in () if now.is_symbolic else self.guesses(type(record)):
+            now.run.note_guess(guess)
         if type(record) is tuple:
             return record
         return tuple(getattr(record, name) for name in self._names_in(type(record)))
@@ -61,6 +86,35 @@ class Parts:
         named = dict(zip(self._names_in(cls), values, strict=True))
         return Record(cls, **self._others[cls]).any(name, **named)
 
+    def guesses(self, cls: type) -> list[Guess]:
+        """The values that no name identifies in records of a class."""
+        if cls not in self._guesses:
+            self._guesses[cls] = self._in_a_tuple() if cls is tuple else self._in_a_record(cls)
+        return self._guesses[cls]
+
+    def _in_a_record(self, cls: type) -> list[Guess]:
+        found = []
+        for part, name in zip(self._parts, self._names_in(cls), strict=True):
+            if not part.is_named(name):
+                hint = "a part of its name" if part.word in name else "its type and position"
+                taken = f"`{cls.__name__}.{name}`, matched by {hint}"
+                found.append(Guess(cls, name, taken, part.word, self._to_edit))
+        return found
+
+    def _in_a_tuple(self) -> list[Guess]:
+        if self._held_in is None:
+            return []  # the caller has found the field itself, and notes that guess
+        owner, field = self._held_in
+        field = present_name(owner, field)
+        package = sys.modules[owner.__module__].__package__ or owner.__module__
+        named = [each for each in names_in_tuples(field, package) if len(each) == len(self._parts)]
+        found = []
+        for place, part in enumerate(self._parts):
+            if not any(part.is_named(names[place]) for names in named):
+                taken = f"item {place} of a tuple in `{field}`, matched by its position"
+                found.append(Guess(owner, field, taken, part.word, self._to_edit))
+        return found
+
     def _names_in(self, cls: type) -> list[str]:
         if cls not in self._names:
             hints = get_type_hints(cls)
@@ -74,10 +128,10 @@ class Parts:
 def _matched(cls: type, parts: Sequence[Part], left: dict[str, object]) -> list[str]:
     """The field of each part. These are removed from `left`."""
     found: dict[Part, str] = {}
-    for needs_the_word in (True, False):
+    for fits in (Part.is_named, lambda part, name: part.word in name, lambda *_: True):
         for part in parts:
             names = [n for n, type_ in left.items() if part.kind in (type_, *get_args(type_))]
-            names = [n for n in names if part.word in n or not needs_the_word]
+            names = [n for n in names if fits(part, n)]
             if names and part not in found:
                 found[part] = names[0]
                 del left[names[0]]

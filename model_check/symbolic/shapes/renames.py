@@ -2,7 +2,7 @@
 
 If a class has lost a slot that its table lists, and has gained another, the proof takes the new one
 for the old. A wrong guess proves nothing false, because each call must still preserve the clauses.
-It refutes nothing either (`possible.py`).
+It refutes nothing either, because each replay with such an object notes the `Guess`.
 """
 
 from __future__ import annotations
@@ -17,6 +17,7 @@ from pathlib import Path
 
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Guess
 from ionian.model_check.symbolic.values.writes import former_names, slots_of
 
 Tables = Mapping[type, tuple[Collection[str], Collection[str]]]
@@ -40,6 +41,13 @@ def following_renames(tables: Tables) -> Iterator[None]:
         for cls in found:
             for old in former_names.pop(cls).values():
                 delattr(cls, old)
+
+
+def note_renames(cls: type) -> None:
+    """Tell the run that it depends on the renames that are followed in a class."""
+    for new, old in former_names.get(cls, {}).items():
+        taken = f"`{cls.__name__}.{new}`, the new field with the most similar name"
+        now.run.note_guess(Guess(cls, new, taken, old))
 
 
 def _renames(cls: type, known: Collection[str], followed: Collection[str]) -> dict[str, str]:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, TypeVar, cast
 
-from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.signals import Claim, Guess
 
 if TYPE_CHECKING:
     from ionian.model_check.symbolic.paths.path import Path
@@ -105,6 +105,9 @@ class Run(ABC):
 
     def note_built(self, thing: object) -> None:  # noqa: B027  # optional
         """Note an object that the proof has made without its constructor."""
+
+    def note_guess(self, guess: Guess) -> None:  # noqa: B027  # optional
+        """Note that the run depends on a guess. A replay then refutes nothing."""
 
     def show(self, label: str, text: Callable[[], str]) -> None:  # noqa: B027  # optional
         """Add a line to the report of a replay."""

@@ -238,13 +238,16 @@ class Stream(Lazy):
 
 
 def _filtered(items: Items[object], keep: Function) -> Items[object]:
-    """Only a filter that keeps one end of a list has a model, such as a limit on a sorted one."""
+    """The items that pass a test.
+
+    If they are one end of the list, as with a limit on a sorted one, the result is a slice. All
+    that is known of neighbouring items then still holds, and a replay takes the same path.
+    """
     if (size := passing_prefix(items, keep)) is not None:
         return items.part(0, size)
     if (size := passing_prefix(items, lambda item: not keep(item))) is not None:
         return items.part(size, items.size)
-    advice = "loop over the list, and test each item in the body"
-    raise Undecided("filtering a list of any length is not modelled", advice)
+    return now.path.subsequence(items, keep)
 
 
 def yielded_by(values: Iterator[T]) -> Items[T]:

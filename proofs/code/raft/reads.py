@@ -15,6 +15,7 @@ from ionian.model_check.symbolic.values.terms import all_of, greatest, implies, 
 from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.world import Variables, World
 
+_HAS_ARRIVED = Claim("A node answers only a read that has arrived from that requester.")
 _IS_NOT_BEHIND = Claim(
     "The index of a read is at least that at which the spec has begun it.",
     rule="read at the commit index or later",
@@ -33,6 +34,9 @@ def arrive(w: World, requester: int, context: bytes) -> None:
 def answer(w: World, requester: int, context: bytes, index: int, when: bool = True) -> None:
     """Claim that the spec can answer a read now, if it is the watched one."""
     is_watched = all_of(when, w.watched.is_read(requester, context))
+    # The spec's `read_by_lease` has no arrival of its own: the read begins and ends in that step.
+    # That is right only if the client began it earlier. `reading` records this, through `arrive`.
+    now.run.claim(_HAS_ARRIVED, implies(is_watched, w.mine.reading))
     is_watched = all_of(is_watched, not_(leases.answer(w, index, when=is_watched)))
     # The steps end the read, so a copy takes them: a duplicate may need them again.
     spec = w.spec.copy()

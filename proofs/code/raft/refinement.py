@@ -209,7 +209,9 @@ class Refinement:
         for read in self._new_in(self.answers):
             now.run.show("answers", read.__repr__)
             is_relayed = isinstance(reply, messages.ReadReply) and all_of(
-                reply.context == read.context, reply.read_index <= read.read_index
+                reply.context == read.context,
+                reply.context != removal.ANSWER,  # a notice of removal answers no read
+                reply.read_index <= read.read_index,
             )
             reads.answer(w, w.me, read.context, read.read_index, when=not_(is_relayed))
 

@@ -1,6 +1,7 @@
 """Code that no path reaches keeps a proof open, unless it belongs to an exclusion."""
 
 import ast
+import sys
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -12,7 +13,7 @@ from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import prover, runner
-from ionian.model_check.symbolic.proving.obligations import Coverage, Settings
+from ionian.model_check.symbolic.proving.obligations import Coverage, Obligation, Settings, run_test
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.model_check.symbolic.test_verdicts import tally, target
 
@@ -200,6 +201,59 @@ def test_blocks_that_obligations_leave_to_each_other_are_those_of_the_plain_sear
                 plain = prove(add, sign, clear, fresh=True)
             assert named_lines(found) == named_lines(plain)
             assert found.verdict == plain.verdict
+
+
+LONG = "len(data) > 99"
+
+
+def prove_with_a_test(tmp_path, body, add="pass"):
+    """Only a test calls `parse`, with short examples, unless `add` calls it too."""
+
+    def examples():
+        for data in (b"", b"x"):
+            sys.modules["tally"].parse(data)
+
+    test = Obligation("test", 1, lambda: lambda: run_test(examples))
+    coverage = Coverage(frozenset(["add", "clear", "test"]), EXCLUSIONS, "scope.py")
+    whole = replace(target(), obligations=[*target().obligations, test], coverage=coverage)
+    with tally(tmp_path, add=add, more="def parse(data):\n    " + body.replace("\n", "\n    ")):
+        return runner.prove_all(lambda: whole, Settings())
+
+
+@pytest.mark.usefixtures("prove")
+@pytest.mark.parametrize(
+    "body",
+    [
+        f"if {LONG}: return None  # here\nreturn data",
+        f"if {LONG}: raise ValueError  # here\nreturn data",
+        f"assert not {LONG}  # here\nreturn data",
+        f"if not data or {LONG}: return None  # here\nreturn data",
+        "fits = data and len(data) <= 99  # here\nreturn data if fits else None",
+        "if data:\n    if len(data) <= 99: return data  # here",
+        "return [n for n in data if n % 256 + 1]  # here",
+    ],
+)
+def test_nothing_is_excluded_in_a_function_that_is_only_tested(tmp_path, body):
+    for is_reused in (False, True):
+        proof = prove_with_a_test(tmp_path, body)
+        assert {outcome.is_reused for outcome in proof.outcomes} == {is_reused}
+        (line,) = named_lines(proof)
+        assert line.endswith("# here")
+        assert "only tested" in proof.gaps[0].reason
+
+
+@pytest.mark.usefixtures("prove")
+def test_a_path_through_a_part_of_a_tested_function_excludes_nothing(tmp_path):
+    body = f"if not data: return 0\nif {LONG}: return None  # here\nreturn 1"
+    (line,) = named_lines(prove_with_a_test(tmp_path, body, add="parse(b'')"))
+    assert line.endswith("# here")
+
+
+@pytest.mark.usefixtures("prove")
+def test_a_function_is_covered_by_enough_examples_or_by_paths(tmp_path):
+    assert prove_with_a_test(tmp_path, "return data and len(data)")
+    assert prove_with_a_test(tmp_path, "if len(data) > 0 and data: return 1\nreturn 0").gaps
+    assert prove_with_a_test(tmp_path, "if data is None: return\nreturn 1", add="parse(item)")
 
 
 def test_a_property_has_the_effects_of_those_that_it_reads(prove):

@@ -70,6 +70,7 @@ OF_RECORDS = [
     "bisect_left(rows, x, key=lambda row: row.b)",
     "len([row for row in rows if row.a <= x])",
     "[row.b for row in rows if row.a > x][0]",
+    "[row.a for row in rows if row.b != x][-1]",
     "last_taken(rows, x), len(rows)",
     "bisect_left(rows + [Row(9, 9)], x, lo=1, key=attrgetter('a'))",
     "sum(2 * n for n in up_to(x))",
@@ -150,10 +151,7 @@ def test_the_comparison_finds_a_wrong_result(tmp_path, monkeypatch):
         assert not any(compare_records(module, [(0, 0)], 1))
 
 
-@pytest.mark.parametrize(
-    "expression",
-    ["change_later(rows, x)", "list(up_to(x))", "len([row for row in rows if row.b == 1])"],
-)
+@pytest.mark.parametrize("expression", ["change_later(rows, x)", "list(up_to(x))"])
 def test_what_a_list_of_any_length_cannot_follow_is_refused(expression, tmp_path):
     with (
         imported(PROGRAM.format(CLASSES[1], expression), tmp_path) as module,

@@ -71,6 +71,17 @@ def test_a_bisection_allows_the_place_of_cpython_in_any_list(side, rest, tmp_pat
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(
+    "use", ["len({})", "{}[-1]", "{}[0]", "{}[1]", "len([m for m in {} if m != 2])", "2 in {}"]
+)
+def test_a_filter_allows_the_result_of_cpython(use, tmp_path):
+    """The longer lists are those in which the filter keeps neither end alone."""
+    lists = [*LISTS[::3], [0, 1, 2], [1, 2, 1], [2, 1, 0, 2], [1, 0, 1, 2, 0], [0, 2, 1, 2, 1]]
+    text = use.format("[n for n in g if n != h]")
+    compare(text, _list_and_number, [(g, 1) for g in lists], tmp_path, is_exact=False)
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize("shift", [0, 1])
 def test_the_last_index_that_passes_is_that_of_a_loop(shift):
     path = next(Search(30, "").paths())

@@ -145,6 +145,29 @@ def test_a_rare_bug_is_refuted(prove, add):
     assert (proof.verdict, bool(proof), proof.refuted.name) == ("refuted", False, "add")
 
 
+OTHERS = "kept = [x for x in self.items if x != item]\n"
+IS_SORTED = "all(a <= b for a, b in itertools.pairwise({}))"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("is_wrong", "verdict"),
+    [
+        ("item in kept", "proved"),
+        ("len(kept) > len(self.items)", "proved"),
+        ("kept and kept[-1] not in self.items", "proved"),
+        ("not kept and any(x > item for x in self.items)", "proved"),
+        ("kept and self.items[-1] not in (item, kept[-1])", "proved"),
+        ("any(x in (item, 7) for x in [y for y in kept if y != 7])", "proved"),
+        (f"{IS_SORTED.format('self.items')} and not {IS_SORTED.format('kept')}", "proved"),
+        ("len(kept) == 2 and kept[0] > item > kept[1] and self.items[1] == item", "refuted"),
+    ],
+)
+def test_a_filter_keeps_just_the_items_that_pass_in_their_order(prove, is_wrong, verdict):
+    proof = prove(add=f"{OTHERS}if {is_wrong}: self.count += 1", more="import itertools")
+    assert proof.verdict == verdict, proof.doubts
+
+
 WRONG_LATER = "if {}: self.count += 1"
 """No single call from a new process shows these bugs."""
 LEFT_OPEN = {

@@ -197,14 +197,3 @@ def test_a_logged_count_is_not_taken_for_the_quorum(monkeypatch):
     done = "self.phase, self.chosen ="
     with edited(Edit("paxos.proposer", done, f"log.info('%d', len(self._promises)); {done}")):
         assert prove_calls("paxos", "proposer, Accepted", nodes=ANY_SIZE)
-
-
-def test_the_advice_for_picking_a_record_works():
-    def with_vote(choice):
-        return edited(Edit("paxos.proposer", "max(votes).value", f"{choice}.value"))
-
-    with with_vote("sorted(votes)[-1]"):
-        (doubt,) = prove_calls("paxos", "proposer, Promise", nodes=ANY_SIZE).outcomes[0].doubts
-    assert "`max(items, key=...)`" in doubt.advice
-    with with_vote("max(votes, key=lambda vote: vote.ballot)"):
-        assert prove_calls("paxos", "proposer, Promise", nodes=ANY_SIZE)

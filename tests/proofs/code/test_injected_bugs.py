@@ -349,7 +349,80 @@ WITH_THE_CALLER = [
         "A quorum has voted",
     ),
 ]
-BUGS = [*DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER]
+_AT_ONCE = "        _answer(node, requester, context, read_index)\n        return\n"
+_NOT_BEGUN = "only a read that has arrived"
+WITHOUT_A_REQUEST = [
+    *[
+        Bug(
+            f"a lease answers {what}",
+            Edit(
+                "raft.reads",
+                _AT_ONCE,
+                f"        if not is_only_voter: _answer(node, {wrong}, read_index)\n{_AT_ONCE}",
+            ),
+            "ReadRequest, leading",
+            _NOT_BEGUN,
+            nodes=2,
+        )
+        for what, wrong in [
+            ("its own client instead", "node.id, context"),
+            ("another context", 'requester, b""'),
+        ]
+    ],
+    Bug(
+        "a quorum's answer goes to the leader's own client",
+        Edit("raft.reads", "requester, context))", "node.id, context))"),
+        "ReadRequest, leading",
+        "A read waits for a round",
+        nodes=2,
+    ),
+    Bug(
+        "a follower relays an answer under another context",
+        Edit("raft.reads", "ReadState(m.context, m.read_index)", 'ReadState(b"", m.read_index)'),
+        "ReadReply, not leading",
+        _NOT_BEGUN,
+        nodes=2,
+    ),
+    Bug(
+        "a follower asks for a read in the name of its sender",
+        Edit(
+            "raft.reads",
+            "        _begin(node, m.sender, m.context)\n",
+            "        _begin(node, m.sender, m.context)\n    elif node.leader is not None:\n"
+            "        request_read(node, m.context)\n",
+        ),
+        "ReadRequest, not leading",
+        "asks for a read when it arrives",
+        nodes=2,
+    ),
+    Bug(
+        "a vote goes to the known leader",
+        Edit("raft.election", "m.sender, granted, F", "node.leader or m.sender, granted, F"),
+        "RequestVote, not leading",
+        "The spec can send the same VoteReply",
+    ),
+    Bug(
+        "a reply confirms a round that was not asked for",
+        Edit(
+            "raft.replication",
+            "match_index, m.read_round, 0, 0, 0)\n    )\n\n\n# --- L",
+            "match_index, m.read_round + 1, 0, 0, 0)\n    )\n\n\n# --- L",
+        ),
+        "InstallSnapshot, not leading",
+        "only the round of its request",
+        nodes=2,
+    ),
+    Bug(
+        "an acceptor reports a vote for another value than it was asked for",
+        Edit("paxos.acceptor", "n, m.value)", 'n, b"")'),
+        "acceptor, Accept",
+        "The spec can send the same Accepted",
+    ),
+]
+BUGS = [
+    *DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER,
+    *WITHOUT_A_REQUEST,
+]  # fmt: skip
 
 
 @pytest.mark.slow

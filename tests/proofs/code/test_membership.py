@@ -186,6 +186,14 @@ def test_the_receiver_of_a_notice_has_its_claims(call, old, new):
 
 
 @pytest.mark.slow
+def test_a_notice_answers_no_read():
+    with edited(
+        Edit("raft.reads", "handle_answer(node, m)\n        return", "handle_answer(node, m)")
+    ):
+        assert "only a read that has arrived" in refuted("ReadReply, not leading")
+
+
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "test",
     ["list(voters) and list(voters)", "list(voters) and not learners"],

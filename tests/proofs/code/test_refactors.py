@@ -14,11 +14,14 @@ import pytest
 
 from ionian import prove_impl
 from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.model_check.symbolic.shapes.records import record_in
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.paxos import invariant as of_paxos
 from ionian.proofs.code.raft import invariant as of_raft
 from ionian.proofs.code.raft import reads, refinement, writes
+from ionian.proofs.code.raft.fields import READ, WRITE
+from ionian.proofs.code.raft.leases.fields import BATCH, NOTICED
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
@@ -231,6 +234,93 @@ def test_a_claim_names_only_rules_of_its_spec():
     }
     for name, found in claims.items():
         assert {claim.rule for claim in found} - {""} <= set(subject_of(name, 3).rules)
+
+
+LEASE, READS = "impl/raft/lease.py", "impl/raft/reads.py"
+HOLDS_ITS_END = [
+    (LEASE, "    made: float", "    expires: float"),
+    (LEASE, "self._clock()))", "self._clock() + self.duration))"),
+    (LEASE, ".made + self.duration", ".expires"),
+]
+WITH_A_GUESS = {
+    "a record's field": (
+        [(LEASE, "    made: float", "    half_time: float"),
+         (LEASE, "self._clock()))", "self._clock() + self.duration / 2))"),
+         (LEASE, ".made + self.duration", ".half_time + self.duration / 2")],
+        "propose, leading", "`made` is `Batch.half_time`", "`batches_precede_their_entries`",
+    ),
+    "a part of a name": (
+        [(LEASE, "    first_index: int", "    before_first_index: int"),
+         (LEASE, "Batch(first_index,", "Batch(first_index - 1,"),
+         (LEASE, ".first_index <= index", ".before_first_index < index")],
+        "propose, leading", "`Batch.before_first_index`", "`batches_precede_their_entries`",
+    ),
+    "a tuple's position": (
+        [(READS, "node.read_round, read_index,", "read_index, node.read_round,"),
+         (READS, "for read_round, read_index,", "for read_index, read_round,")],
+        "read, leading", "`round` is item 0 of a tuple", "`waiting_reads_need_later_rounds`",
+    ),
+    "a renamed field": (
+        [(LEASE, "old_end", "seen_at"), (LEASE, "() + self.wait", "()"),
+         (LEASE, ">= self.seen_at", ">= self.seen_at + self.wait")],
+        "tick, not leading", "`old_end` is `Lease.seen_at`", "`wait_is_the_specs`",
+    ),
+}  # fmt: skip
+
+
+def report_after(folder, edits, name, *calls, nodes=2):
+    """The verdict and the report for a copy with these edits."""
+    _copy_with(folder, *edits)
+    script = f"""if True:
+        from ionian.report.assertions.code_proof_result import CodeProofResult
+        from tests.proofs.code.editing import prove_calls
+        proof = prove_calls("{name}", *{calls}, nodes={nodes})
+        print(proof.verdict, CodeProofResult(proof))"""
+    ended = _python(folder, "-c", script)
+    assert ended.returncode == 0, ended.stderr
+    return " ".join(ended.stdout.split())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", WITH_A_GUESS)
+def test_a_guess_refutes_nothing_and_the_report_names_its_clause(name, tmp_path):
+    edits, call, guess, clause = WITH_A_GUESS[name]
+    report = report_after(tmp_path, edits, "raft", call)
+    assert report.startswith("inconclusive"), report
+    assert guess in report
+    assert clause in report
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(("more", "verdict"), [("", "proved"), (" + 1", "inconclusive")])
+def test_a_batch_may_hold_the_end_of_its_lease(more, verdict, tmp_path):
+    edits = [*HOLDS_ITS_END, (LEASE, ".expires", f".expires{more}")]
+    report = report_after(tmp_path, edits, "raft", "propose, leading", "advance, leading")
+    assert report.startswith(verdict), report
+
+
+@pytest.mark.parametrize("parts", [READ, WRITE, BATCH, NOTICED])
+def test_todays_records_need_no_guess_and_name_their_clauses(parts):
+    assert parts.guesses(record_in(*parts._held_in)) == []
+    clause, file = re.fullmatch(r"the clause `(\w+)` in (\S+)", parts._to_edit).groups()
+    assert f"def {clause}(" in (ROOT / file).read_text()
+
+
+@pytest.mark.long
+def test_filters_of_the_batches_and_the_reads_are_proved():
+    loop = (
+        "while self._batches and self._batches[0].first_index <= index:\n"
+        "            self.end = self._batches.popleft().made + self.duration"
+    )
+    filters = """done = [batch for batch in self._batches if batch.first_index <= index]
+        if done:
+            self.end = done[-1].made + self.duration
+        self._batches = deque([batch for batch in self._batches if batch.first_index > index])"""
+    waits = "    node.reads.append("
+    drops = "    node.reads = [r for r in node.reads if r[2] != requester or r[3] != context]\n"
+    with edited(Edit("raft.lease", loop, filters), Edit("raft.reads", waits, drops + waits)):
+        proof = prove_calls("raft", "advance, leading", "read, leading", nodes=2)
+    assert proof, CodeProofResult(proof)
 
 
 def _ionian(folder, *words):

@@ -13,7 +13,7 @@ from ionian.model_check.symbolic.values.lists import is_empty, items_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft.invariant import Facts
-from ionian.proofs.code.raft.leases.fields import BATCH, NOTICED
+from ionian.proofs.code.raft.leases.fields import BATCH, NOTICED, batches_hold_their_ends
 from ionian.proofs.code.raft.world import World, term_at
 
 OF_LEASES = Invariant[World]()
@@ -81,12 +81,13 @@ def lease_counts_from_the_making(w: World) -> Facts:
 @clause(rule="read only within the lease")
 def batches_precede_their_entries(w: World) -> Facts:
     """The time of a leader's batch is no later than the making of any entry from its first on."""
-    leads = _leads_with_leases(w)
+    leads, holds_the_end = _leads_with_leases(w), batches_hold_their_ends()
     for lease in w.leases if leads is not False else ():
         batches = items_of(lease._batches)
 
         def is_early(position: int, batches: Any = batches) -> bool:
-            first, made = BATCH.of(batches.read(position))
+            first, time = BATCH.of(batches.read(position))
+            made = time - w.time.lease if holds_the_end else time
             precedes = implies(_is_watched_from(w, first), made <= w.spec.lease_began)
             return implies(leads, made <= w.time.latest, precedes)
 

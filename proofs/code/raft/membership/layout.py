@@ -13,10 +13,12 @@ from ionian.model_check.symbolic.shapes.kinds import Scalar
 from ionian.model_check.symbolic.shapes.records import Part, Parts
 from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
 from ionian.model_check.symbolic.values.records import is_record
-from ionian.model_check.symbolic.values.run import running
+from ionian.model_check.symbolic.values.run import now, running
+from ionian.model_check.symbolic.values.signals import Guess
 from ionian.model_check.symbolic.values.writes import fields_of
 
-_ROW = Parts(Part(int, "index"), Part(Members, "member"))
+_TO_EDIT = "`Layout` in proofs/code/raft/membership/layout.py"
+_ROW = Parts(Part(int, "index"), Part(Members, "members"), to_edit=_TO_EDIT)
 _MEMBERS = Scalar(Members)
 
 
@@ -30,7 +32,17 @@ class Layout:
 
     @classmethod
     def of_the_code(cls) -> Layout:
-        """A new object shows it, because that has one row."""
+        """The layout that the code has. A list with another name than today's is a guess."""
+        found = cls._by_types()
+        for name, meant in ((found.indexes, "_indexes"), (found.members, "_members")):
+            if name != meant:
+                taken = f"in `Configurations.{name}`, matched by the type of its items"
+                now.run.note_guess(Guess(Configurations, name, taken, meant, _TO_EDIT))
+        return found
+
+    @classmethod
+    def _by_types(cls) -> Layout:
+        """A new object shows the types, because it has one row."""
         with running(None):
             fields = fields_of(Configurations((1,))).items()
         first = {type(v[0]): (name, v[0]) for name, v in fields if type(v) is list and v}
