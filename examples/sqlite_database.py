@@ -1,41 +1,148 @@
-"""A replicated SQLite database: `python sqlite_database.py 1`, 2 and 3. Each reads lines of SQL."""
+"""A replicated SQLite database: `python sqlite_database.py 1`, 2 and 3. Each reads lines of SQL.
+
+A statement must have the same effect at every node, and again after a restart. So this allows only
+what depends on nothing but the command and the database's file, and refuses the rest. All nodes
+need the same build of SQLite, 3.37 or later: another one may return rows in another order.
+"""
 
 import random
+import re
 import sqlite3
 import sys
 import time
+from contextlib import suppress
 from functools import partial
 
 from ionian import BlockingReplica, CommandFailed, Copy
 
 MEMBERS = {1: "127.0.0.1:7001", 2: "127.0.0.1:7002", 3: "127.0.0.1:7003"}
-CLOCKS = ["date", "time", "datetime", "julianday", "unixepoch", "strftime"]
-PLAIN = sqlite3.connect(":memory:", check_same_thread=False)
+REFUSAL = "this may differ between nodes or after a restart; use only tables and pure functions"
+
+# Pragmas, transactions, temporary objects and attached files belong to the connection, which is not
+# in the snapshot. They are refused because they are missing here.
+ALLOWED = """
+    SELECT READ RECURSIVE INSERT UPDATE DELETE ALTER_TABLE REINDEX CREATE_TABLE CREATE_INDEX
+    CREATE_VIEW CREATE_TRIGGER DROP_TABLE DROP_INDEX DROP_VIEW DROP_TRIGGER
+"""
+ACTIONS = {getattr(sqlite3, f"SQLITE_{name}") for name in ALLOWED.split()}
+PURE = """
+    abs ceil ceiling floor round sign sqrt trunc coalesce if ifnull iif nullif typeof
+    likelihood likely unlikely char concat concat_ws format glob hex instr length like lower ltrim
+    octet_length printf quote replace rtrim substr substring trim unhex unicode upper zeroblob
+    avg count group_concat max min string_agg sum total cume_dist dense_rank first_value lag
+    last_value lead nth_value ntile percent_rank rank row_number
+    -> ->> json json_array json_array_length json_extract json_group_array
+    json_group_object json_insert json_object json_patch json_quote json_remove json_replace
+    json_set json_type json_valid
+"""
+CLOCKS = ["date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"]
+# The authorizer sees neither `explain`, which shows the connection's internals, nor arguments.
+UNSEEN = re.compile(
+    r"(?:[\s;\ufeff]|--[^\n]*|/\*.*?\*/)*+(?:explain|create\s+(?:unique\s+)?index\b.*'now')",
+    re.IGNORECASE | re.DOTALL,
+)
 
 
 class Database:
     def __init__(self):
-        self.db = sqlite3.connect(":memory:", check_same_thread=False)
+        self.db = sqlite3.connect(":memory:", check_same_thread=False, cached_statements=0)
         self.db.execute("pragma user_version = 1")  # an empty database cannot be serialized
+        self.restore(self.db.serialize())  # a restored database has a size limit, so all get it
+        self.db.execute("pragma foreign_keys = on")
+        self.db.execute("pragma temp_store = memory")
+        self.scratch = sqlite3.connect(":memory:", check_same_thread=False, isolation_level=None)
+        self.random, self.now = random.Random(), None
+        self.is_refused, self.written = False, set()
+        functions = {name for name, *_ in self.db.execute("pragma function_list")}
+        modules = {name for (name,) in self.db.execute("pragma module_list")}
+        self.impure_tables = modules - {"json_each", "json_tree"}  # such as `dbstat`
+        self.impure = functions - set(PURE.split())
+        for name in self.impure:  # the authorizer may not see a column's default
+            self.db.create_function(name, -1, self.refuse)
         # Each node would get other values from these functions, so the command decides them.
-        self.random = random.Random()
-        self.db.create_function("random", 0, lambda: self.random.getrandbits(64) - 2**63)
-        self.db.create_function("randomblob", 1, self.random.randbytes)
-        self.db.create_function("current_timestamp", 0, lambda: self.now)
-        for name in [*CLOCKS, "current_date", "current_time"]:
-            self.db.create_function(name, -1, partial(self.at_time_of_command, name))
+        self.define("random", 0, lambda: self.random.getrandbits(64) - 2**63)
+        self.define("randomblob", 1, self.random.randbytes)
+        self.define("current_timestamp", 0, lambda: self.now or utc_now())
+        self.define("current_date", 0, partial(self.without_time, "date"))
+        self.define("current_time", 0, partial(self.without_time, "time"))
+        for name in functions.intersection(CLOCKS):
+            clock = partial(self.at_time_of_command, name)
+            self.define(name, -1, clock, deterministic=True)  # as in an index on `date(made)`
+            self.define(name, int(name == "strftime"), partial(self.without_time, name))
+
+    def define(self, name, arguments, function, deterministic=False):
+        self.impure.discard(name)
+        self.db.create_function(name, arguments, function, deterministic=deterministic)
+
+    def without_time(self, name, *values):
+        return self.at_time_of_command(name, *values, "now")
 
     def at_time_of_command(self, name, *values):
-        values += ("now",) * (len(values) == (name == "strftime"))  # an omitted time means now
-        values = [self.now if str(value).lower() == "now" else value for value in values]
-        call = f"{name.removeprefix('current_')}({','.join('?' * len(values))})"
-        return PLAIN.execute(f"select {call}", values).fetchone()[0]
+        now = self.now or utc_now()  # a read belongs to no command
+        values = [now if str(value).lower() == "now" else value for value in values]
+        # In a generated column, SQLite itself rejects any other use of the clock or the time zone.
+        table = f"{name}_{len(values)}"
+        columns = ", ".join(f"value_{n}" for n in range(len(values)))
+        create = f"create table if not exists {table} ({columns}, result as ({name}({columns})))"
+        store = f"replace into {table} (rowid, {columns}) values (1{', ?' * len(values)})"
+        try:
+            self.scratch.execute(create)
+            self.scratch.execute(store, values)
+        except sqlite3.OperationalError:
+            self.refuse()
+        return self.scratch.execute(f"select result from {table}").fetchone()[0]
+
+    def refuse(self, *_):
+        self.is_refused = True
+        raise ValueError(REFUSAL)
+
+    def authorize(self, action, table, detail, schema, _trigger):
+        if action in (sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE) and schema == "main":
+            self.written.add(table)
+        if action == sqlite3.SQLITE_FUNCTION:
+            is_safe = detail.lower() not in self.impure
+        elif action == sqlite3.SQLITE_PRAGMA:
+            is_safe = table == "quick_check"  # `alter table` runs it, and it only reads the file
+        elif action == sqlite3.SQLITE_INSERT and schema != "main":  # as in `create table temp.t`
+            is_safe = False
+        else:
+            is_safe = action in ACTIONS and str(table).lower() not in self.impure_tables
+        self.is_refused |= not is_safe
+        return sqlite3.SQLITE_OK if is_safe else sqlite3.SQLITE_DENY
 
     def apply(self, command):
         statement, parameters, self.now, seed = command
         self.random.seed(seed)
-        with self.db:
+        self.is_refused, self.written = False, set()
+        try:
+            with self.db:
+                self.db.execute("begin")
+                rows = self.run_authorized(statement, parameters)
+                self.check_rowids()
+                return rows
+        finally:
+            self.now = None
+
+    def run_authorized(self, statement, parameters):
+        if UNSEEN.match(statement):
+            self.refuse()
+        self.db.set_authorizer(self.authorize)
+        try:
             return self.db.execute(statement, parameters).fetchall()
+        except sqlite3.Error:
+            if self.is_refused:  # SQLite has replaced the message by one of its own
+                raise ValueError(REFUSAL) from None
+            raise
+        finally:
+            self.db.set_authorizer(None)
+
+    def check_rowids(self):
+        """After the largest rowid, SQLite would choose the next ones at random."""
+        for table in self.written:
+            with suppress(sqlite3.OperationalError):  # it has no rowids, or was renamed
+                largest = f"select 1 from {quoted(table)} where _rowid_ = {2**63 - 1}"
+                if self.db.execute(largest).fetchall():
+                    self.refuse()
 
     def snapshot(self):
         return Copy(self.db.serialize())
@@ -43,10 +150,31 @@ class Database:
     def restore(self, image):
         self.db.deserialize(image)
 
+    def comparable_state(self):
+        """The rows of all tables, including the schema. The files differ in their unused bytes."""
+        queries = {}
+        tables = "select name, wr from pragma_table_list where schema = 'main' and type = 'table'"
+        for table, has_no_rowid in self.db.execute(tables).fetchall():
+            names = self.db.execute("select name from pragma_table_info(?)", [table])
+            columns = [quoted(name) for (name,) in names] + ([] if has_no_rowid else ["_rowid_"])
+            queries[table] = f"select {', '.join(columns)} from {quoted(table)} not indexed"
+        self.db.text_factory = partial(str, encoding="latin-1")  # a text need not be valid UTF-8
+        try:
+            return Copy({table: self.db.execute(q).fetchall() for table, q in queries.items()})
+        finally:
+            self.db.text_factory = str
+
+
+def quoted(name):
+    return '"' + name.replace('"', '""') + '"'
+
+
+def utc_now():
+    return time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime())
+
 
 def execute(replica, statement, *parameters):
-    now = time.strftime("%Y-%m-%d %H:%M:%S", time.gmtime())
-    return replica.submit((statement, parameters, now, random.getrandbits(63)))
+    return replica.submit((statement, parameters, utc_now(), random.getrandbits(63)))
 
 
 if __name__ == "__main__":

@@ -2,10 +2,12 @@
 
 import re
 import runpy
+import sqlite3
 import subprocess
 import sys
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
+from random import Random
 
 import pytest
 
@@ -51,6 +53,165 @@ def test_no_function_reads_the_nodes_clock():
     calls = "current_date, current_time, date(), datetime('NOW', '+1 day'), strftime('%Y')"
     found = EXAMPLE["Database"]().apply((f"select {calls}", (), "2001-02-03 04:05:06", b""))
     assert found == [("2001-02-03", "04:05:06", "2001-02-03", "2001-02-04 04:05:06", "2001")]
+
+
+def outcome(database, statement, *parameters):
+    try:
+        return database.apply((statement, parameters, "2001-02-03 04:05:06", 1))
+    except (sqlite3.Error, ValueError) as error:
+        return str(error)
+
+
+def restored(database):
+    other = EXAMPLE["Database"]()
+    other.restore(database.snapshot().state)
+    return other
+
+
+def prepared():
+    database = EXAMPLE["Database"]()
+    for statement in SCHEMA:
+        assert outcome(database, statement) == [], statement
+    # Only later versions of SQLite would let the example refuse this table itself.
+    defaults = "b default (last_insert_rowid()), c default (date('now', 'localtime'))"
+    database.db.execute(f"create table odd (a, {defaults})")
+    return database
+
+
+SCHEMA = [
+    "create table users (id integer primary key autoincrement, mail unique, made default (date()))",
+    "create table orders (user references users on delete cascade, day as (date('now')))",
+    """create table "pa""irs é" (a, b, primary key (a, b)) without rowid""",
+    "insert into users (mail) values ('a'), ('b')",
+    "insert into orders values (1), (2)",
+]
+ALLOWED = [
+    "",
+    "create index by_day on users (date(made))",
+    "create table log as select 1 as changes",
+    "create view mails as select upper(mail) from users",
+    "create trigger greet after insert on users begin insert into orders values (new.id); end",
+    "insert into users (mail) values (hex(randomblob(900))) returning id, made",
+    "insert into users (mail) values ('a') on conflict do update set made = datetime('now')",
+    """replace into "pa""irs é" values (random(), cast(x'ff' as text))""",
+    "select row_number() over (order by mail), value from users, json_each('[1, 2]')",
+    "with recursive n(i) as (select 1 union select i + 1 from n where i < 3) select sum(i) from n",
+    "select 'explain', count(*) from sqlite_schema -- explain",
+    "create table copied as select * from users",
+    "alter table copied add column more default 1 check (more > 0)",
+    "alter table copied rename column mail to address",
+    "alter table copied drop column made",
+    "alter table copied rename to renamed",
+    "update users set mail = mail || 'x' where id % 2",
+    "delete from users where id % 3 = 1",
+    "select * from orders",
+    "drop trigger greet",
+    "drop view mails",
+    "drop index by_day",
+    "drop table renamed",
+]
+REFUSED = [
+    "pragma foreign_keys = off",
+    "pragma case_sensitive_like = on",
+    "select * from pragma_data_version",
+    "attach ':memory:' as other",
+    "begin",
+    "commit",
+    "savepoint here",
+    "analyze",
+    "create temp table kept (a)",
+    "create table temp.kept (a)",
+    "create view temp.kept as select 1",
+    "create temp trigger kept after insert on users begin select 1; end",
+    "create trigger temp.kept after insert on users begin select 1; end",
+    "create virtual table words using fts5 (a)",
+    "explain select * from users",
+    "; /* a\n */ -- b\n EXPLAIN /* c */ query plan select 1",
+    "select last_insert_rowid()",
+    "select CHANGES()",
+    "select total_changes()",
+    "select sqlite_version()",
+    "select datetime('now', 'localtime')",
+    "select datetime('2001-02-03', 'utc')",
+    "select julianday(cast('now' as blob))",
+    "select julianday('now' || char(0))",
+    "insert into odd (a, b) values (1, 1)",
+    "insert into odd (a, c) values (1, 1)",
+    "create index recent on users (mail) where made > date('now')",
+    "insert into orders (rowid) values (9223372036854775807)",
+    "update users set id = 9223372036854775807 where id = 2",
+]
+if sqlite3.sqlite_version_info >= (3, 42):
+    REFUSED.append("select unixepoch('subsec')")
+with closing(sqlite3.connect(":memory:")) as connection:
+    for (module,) in connection.execute("pragma module_list"):
+        if module in ("dbstat", "sqlite_stmt", "sqlite_dbpage"):
+            REFUSED.append(f"select count(*) from {module}")
+
+
+def test_each_statement_does_the_same_at_a_running_and_at_a_restored_database():
+    database = prepared()
+    for statement in ALLOWED:
+        other = restored(database)
+        result = outcome(database, statement)
+        assert type(result) is list, (statement, result)
+        assert outcome(other, statement) == result, statement
+        assert other.comparable_state() == database.comparable_state(), statement
+    assert outcome(database, "pragma integrity_check") == EXAMPLE["REFUSAL"]
+    assert database.db.execute("pragma integrity_check").fetchall() == [("ok",)]
+    assert outcome(database, "pragma integrity_check") == EXAMPLE["REFUSAL"]
+
+
+@pytest.mark.parametrize("statement", REFUSED)
+def test_the_rest_is_refused_with_one_message_and_has_no_effect(statement):
+    database = prepared()
+    outcome(database, "delete from orders")
+    before = database.comparable_state()
+    for each in (database, restored(database)):
+        assert outcome(each, statement) == EXAMPLE["REFUSAL"]
+        assert each.comparable_state() == before
+        assert "FOREIGN KEY" in outcome(each, "insert into orders values (9)")
+
+
+def test_restores_change_no_outcome_of_random_statements():
+    random = Random(0)
+    failing = ["insert or fail into users (mail) values (random()), ('b'), ('b')", "vacuum"]
+    running, restarting = prepared(), prepared()
+    for statement in random.choices([*ALLOWED * 3, *failing * 3, *REFUSED], k=300):
+        if random.random() < 0.2:
+            restarting = restored(restarting)
+        assert outcome(running, statement) == outcome(restarting, statement), statement
+    assert running.comparable_state() == restarting.comparable_state()
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "update orders set rowid = 7 where user = 2",
+        "update users set mail = cast(mail as blob)",
+        "update sqlite_sequence set seq = 9",
+        "create view nothing_else as select 1",
+    ],
+)
+def test_the_comparison_sees_what_a_later_statement_could(change):
+    database = prepared()
+    assert outcome(database, change) == []
+    assert database.comparable_state() != prepared().comparable_state()
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "julianday('2001-02-03 04:05:06.789')",
+        "datetime(1e9, 'unixepoch', 'start of month', '+1.5 days')",
+        "strftime('%s %f', '2001-02-03T04:05:06.5+01:00')",
+        "date('nonsense'), time(null), date(2451545)",
+    ],
+)
+def test_the_functions_of_time_agree_with_those_of_sqlite(call):
+    with closing(sqlite3.connect(":memory:")) as plain:
+        expected = plain.execute(f"select {call}").fetchall()
+    assert repr(outcome(EXAMPLE["Database"](), f"select {call}")) == repr(expected)
 
 
 @pytest.mark.slow
