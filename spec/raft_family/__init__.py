@@ -16,4 +16,5 @@ Also in this folder:
 - `elections.py`: does Raft ever elect a leader that commits?
 - `candidates.py`: who may start an election during membership changes; checked, not proved.
 - `comparison.py`: how replicas compare the results of their commands; checked, not proved.
+- `client_sessions.py`: how a client's retries apply a command at most once; checked, not proved.
 """

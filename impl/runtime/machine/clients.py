@@ -3,6 +3,8 @@
 A client registers a session through the log, and numbers its commands. The session keeps the
 results that the client may still ask for. To bound the memory, the least recently used session is
 evicted. A command of an evicted session is refused, since it may be a duplicate.
+
+The spec is `spec/raft_family/client_sessions.py`.
 """
 
 from __future__ import annotations
