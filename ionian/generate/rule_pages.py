@@ -12,6 +12,7 @@ from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted
 from ionian.proofs import HOMES, shipped_proof
+from ionian.report.counterexamples.columns import omissions
 from ionian.shipped_proofs.catalogue import anchor
 from ionian.shipped_proofs.rules.card import ASSUMED, Card, card
 from ionian.shipped_proofs.rules.excerpts import ROOT, Excerpt
@@ -138,7 +139,7 @@ def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:
 
 
 def _table(run: Trace) -> Iterator[str]:
-    """One row for each step, with the states that have changed."""
+    """One row for each step, with what has changed. A last line names what no row shows."""
     assert run.origin.protocol is not None, "CPython has replayed the run"
     table = diagram(run.origin.protocol, run)
     yield f"| step | {' | '.join(table.columns)} | what happens |"
@@ -147,12 +148,15 @@ def _table(run: Trace) -> Iterator[str]:
     for row in table.rows:
         changed = [new if new != old else "" for old, new in zip(before, row.cells, strict=True)]
         cells = " | ".join(f"`{cell.strip()}`" if cell.strip() else "" for cell in changed)
-        caption = " ".join(row.caption.replace("->", "→").split())
-        note = " **This step breaks the rule.**" if row.note else ""
-        yield f"| {row.number} | {cells} | {caption}{'.' if note else ''}{note} |"
+        caption = " ".join(row.title.replace("->", "→").split())
+        note = ". **This step breaks the rule.**" if row.note else ""
+        changes = "".join(f" `{change}`" for change in row.changes)
+        yield f"| {row.number} | {cells} | {caption}{note}{changes} |"
         before = row.cells
     if table.legend:
         yield f"\nKey: {table.legend}"
+    if left_out := omissions(table):
+        yield f"\n{left_out}"
 
 
 def _wrapped(text: str) -> str:
