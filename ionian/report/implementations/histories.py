@@ -37,7 +37,7 @@ def print_result(out: Console, result: Result, *, with_coverage: bool = False) -
 def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) -> None:
     """Print the verdict and its caveats."""
     count, name = counted(len(result.history.operations), "operation"), result.history.file
-    time, caveats = duration(result.seconds), result.caveats
+    time, caveats, remark = duration(result.seconds), result.caveats, ""
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
     elif result.objection and caveats[0].kind == "skipped" and result.history.open_line:
@@ -45,14 +45,18 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
     elif result.objection and caveats[0].kind == "assumed":
         where = f"{name}: a valid order exists, but on a doubtful assumption"
     elif result.objection:
-        where = f"{name}: {result.objection}; each operation failed or got no reply"
+        where = f"{name}: {result.objection}"
+        remark = "each operation failed or got no reply"
         caveats = caveats[1:]
     elif result.verdict == "undecided":
-        where = f"{name}: {result.stopped}; no violation found in {time}"
+        where = f"{name}: {result.stopped}"
+        remark = f"no violation found in {time}"
     else:
         where = f"{name}: {count} ({time})"
-        where += f"; {_not_located(result)}" if result.stopped else ""
+        remark = _not_located(result) if result.stopped else ""
     print_verdict_on_file(out, result.verdict, where)
+    if remark:
+        put(out, remark, 0)
     print_file_caveats(out, (caveat for caveat in caveats if caveat.kind == "skipped"))
     if with_coverage and result:
         print_coverage(out, [result])
@@ -63,11 +67,10 @@ def print_coverage(out: Console, results: Sequence[Result]) -> None:
     """Print what was checked in the histories that are linearizable."""
     outcomes = [operation.outcome for result in results for operation in result.history.operations]
     time = duration(sum(result.seconds for result in results))
-    covered = f"covered: {counted(len(outcomes), 'operation')} in {time}"
+    put(out, f"covered: {counted(len(outcomes), 'operation')} in {time}", 0)
     if unknown := outcomes.count("unknown"):
         both = "both cases were allowed: effect or no effect"
-        covered += f"; {number(unknown)} had no reply, so {both}"
-    put(out, covered, 0)
+        put(out, f"{number(unknown)} had no reply, so {both}", 0)
 
 
 def print_location(out: Console, result: Result) -> None:

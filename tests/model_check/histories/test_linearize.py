@@ -136,11 +136,10 @@ def test_a_good_verdict_says_what_it_covers(tmp_path, capsys) -> None:
     path = tmp_path / "history"
     path.write_text(WRITES + line(2, "write", [3], 5).replace('"ok"', '"unknown"'))
     assert linearize(str(path)) == 0
-    shown = " ".join(capsys.readouterr().out.split())
     assert (
-        "covered: 3 operations in 0.00 s; 1 had no reply, so both cases were allowed: "
-        "effect or no effect" in shown
-    )
+        "covered: 3 operations in 0.00 s\n"
+        "1 had no reply, so both cases were allowed: effect or no effect\n"
+    ) in capsys.readouterr().out
 
 
 def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:

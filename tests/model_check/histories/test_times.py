@@ -74,5 +74,5 @@ def test_a_history_without_a_response_is_undecided(outcome, tmp_path, capsys):
     assert (
         run(["linearize", str(path), "--model", "register", "--json", str(tmp_path / "json")]) == 3
     )
-    assert "no response was checked" in capsys.readouterr().out
+    assert "no response was checked\neach operation failed" in capsys.readouterr().out
     assert json.loads((tmp_path / "json").read_text())[0]["objection"] == "no response was checked"
