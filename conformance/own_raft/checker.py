@@ -108,4 +108,5 @@ def _refuse_compaction(name: str, before: Moment, now: Moment) -> None:
         is_compacted = before.shown.commit_index < len(before.log) <= now.shown.commit_index
     if is_compacted:
         fix = "switch compaction off, so that the log begins at index 1"
-        raise IonianError(f"{name} has compacted its log, but snapshots cannot be checked; {fix}")
+        found = f"{name} seems to have compacted its log"
+        raise IonianError(f"{found}, but snapshots cannot be checked; {fix}")

@@ -194,7 +194,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
             return report_error(
                 f"{error.filename or 'the output'} cannot be written: the disk is full"
             )
-        # Users edit the implementations. An exception from anywhere else is a bug in Ionian.
+        # Users edit the implementations. An exception from anywhere else is unexpected.
         *_, (frame, line) = traceback.walk_tb(error.__traceback__)
         if not frame.f_globals.get("__name__", "").startswith("ionian.impl."):
             return report_internal_error(error)

@@ -150,7 +150,7 @@ class Source:
         file = getattr(module, "__file__", None)
         if not file or file == "<stdin>":
             raise SpecError(
-                f"{thing.__qualname__} was defined in an interactive session; "
+                f"{thing.__qualname__} has no imported source file, as in an interactive session; "
                 "write the spec in a file, and import it (in a notebook: %%writefile my_spec.py)"
             )
         return cls(file, vars(module))

@@ -36,6 +36,23 @@ class Detour(Protocol):
         return self.level < 3
 """
 
+WITH_MESSAGES = f"""{DETOUR.replace("class Detour(", "class Plain(")}
+@record
+class Report:
+    level: Level
+
+class Detour(Plain, variant=True):
+    sent: Set[Report]
+
+    def init(self) -> None:
+        super().init()
+        self.sent = Set()
+
+    @action
+    def report(self) -> None:
+        self.sent |= {{Report(self.level)}}
+"""
+
 
 @pytest.mark.parametrize("command", ["check --engine interpreter", "bmc --max-depth 4"])
 def test_a_constraint_may_hide_a_shorter_run(command, ionian, load_spec):
@@ -43,3 +60,12 @@ def test_a_constraint_may_hide_a_shorter_run(command, ionian, load_spec):
     assert "VIOLATED low after 2 steps, the fewest" in ionian(whole)[1]
     constrained = ionian(f"{whole} --constraint walks")[1]
     assert "VIOLATED low after 3 steps a shorter run may exist" in constrained
+
+
+def test_a_search_without_eager_would_not_lift_a_constraint(ionian, load_spec):
+    """So `--no-eager` need not find the shortest run."""
+    whole = f"check {load_spec(WITH_MESSAGES).__file__}:Detour --engine interpreter --eager"
+    assert "--no-eager finds the shortest run" in ionian(whole)[1]
+    constrained = ionian(f"{whole} --constraint walks")[1]
+    assert "VIOLATED low after 3 steps a shorter run may exist" in constrained
+    assert "--no-eager" not in constrained

@@ -154,7 +154,7 @@ class PairedHosts:
         try:
             self._messages[id(message)] = message, self._old.rebuilt(message)
         except (AttributeError, ImportError, TypeError):
-            self._end(Obstacle(f"the old code has other fields in {type(message).__name__}"))
+            self._end(Obstacle(f"a {type(message).__name__} does not fit the old code"))
 
     def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
         """Let `handle` pass an event to its host. Then pass it to the old host, and compare."""
@@ -177,7 +177,7 @@ class PairedHosts:
         try:
             translated = self._translated(event)
         except (AttributeError, KeyError, TypeError):
-            self._end(Obstacle(f"the old code has no such event: {type(event).__name__}"))
+            self._end(Obstacle(f"an event does not fit the old code: {type(event).__name__}"))
             return
         old_host = self._old_hosts[event.host]
         try:

@@ -133,7 +133,8 @@ class _Reference:
                     apply(machine, decoded)
         if places:
             fix = "put the time into the command"
-            raise _Finding(f"{_NOT_DETERMINISTIC}: it reads the clock in {places[0]}; {fix}")
+            found = f"it reads the clock in {places[0]}"
+            raise _Finding(f"apply is probably not deterministic: {found}; {fix}")
 
     def compare(self, found: Seen, position: int, verdict: str, where: str) -> None:
         if wrong := difference(found, self.seen[position]):

@@ -175,7 +175,7 @@ class Explainer:
                     print_scenario(out, run, with_claims=False)
                     print_next_why(out, shown.spec, rule_id(scenario.without))
                     return 0
-        raise SpecError(f"the spec has changed, and the run of {title} breaks no property in it")
+        raise SpecError(f"the run of {title} breaks no property; perhaps the spec has changed")
 
     def _write(self, data: dict[str, Any]) -> None:
         write_json(self.json_file, {"spec": self.proof.ir.name, **data})

@@ -47,5 +47,5 @@ def _along(spec: type[Protocol], trace: Trace) -> BrokenLemmas:
 
     found = broken_lemmas_along(trace)
     if found is None:
-        raise IonianError("the lemmas do not fit this run; `ionian prove` says why")
+        raise IonianError("the lemmas do not fit this run; `ionian prove` may say why")
     return found

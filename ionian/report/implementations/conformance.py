@@ -266,7 +266,7 @@ def _print_error(out: Console, error: Exception) -> None:
                 2,
             )
     head = (
-        "A node rejected a message that no correct node sends"
+        "A node rejected a message as invalid"
         if rejected
         else f"The implementation raised {type(error).__name__}"
     )

@@ -199,8 +199,8 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
         more = len(simulation.refused) - 1
         put(
             out,
-            "A node sent a message that no correct node "
-            f"sends{f'; {number(more)} more followed' if more else ''}:",
+            "A node rejected a message as invalid"
+            f"{f'; {number(more)} more followed' if more else ''}:",
             0,
         )
         put(out, f"{capitalized(name_nodes(simulation.refused[0]))}.", 0, style="bold")
@@ -208,9 +208,7 @@ def _print_finding(out: Console, run: Run, full: bool) -> None:
             put(out, "The history of the clients is not linearizable.", 0)
         out.print()
         out.print(
-            verdict_line(
-                "diverges", f"{where}: a node sent an invalid message (seed {simulation.seed})"
-            )
+            verdict_line("diverges", f"{where}: a node rejected a message (seed {simulation.seed})")
         )
     elif (
         run.unserved_from is not None

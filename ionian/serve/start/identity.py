@@ -41,7 +41,7 @@ def stored(config: Config) -> Identity | None:
     """The identity in the data folder; None before the first start."""
     file = config.data_dir / IDENTITY_FILE
     if (config.data_dir / "member").is_dir():
-        problem = f"{config.data_dir} holds etcd's data, which Ionian cannot read"
+        problem = f"{config.data_dir} probably holds etcd's data, which Ionian cannot read"
         raise StartError(f"{problem}; choose another --data-dir")
     try:
         identity = json.decode(file.read_bytes(), type=Identity)

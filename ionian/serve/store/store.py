@@ -85,7 +85,8 @@ class Store:
         try:
             command = commands.decode(encoded)
         except DecodeError as error:  # skipping it would make this member diverge
-            raise SystemExit(f"the log has a command of a later release ({error})") from None
+            found = "the log has an unknown command, probably of a later release"
+            raise SystemExit(f"{found} ({error})") from None
         if type(command) is commands.Put:  # most commands are, and none is long
             return self._put(pb.PutRequest.FromString(command.request))
         return paced(self._effort(command), partial(self._result, command))
@@ -229,7 +230,7 @@ class Store:
     def restore(self, saved: _Saved) -> None:
         """Restore the state of a snapshot."""
         if saved["format"] != _FORMAT:
-            raise ValueError("the snapshot is from a later release of Ionian")
+            raise ValueError("the snapshot has an unknown format, probably of a later release")
         self.keyspace = Keyspace.restored(saved["keyspace"])
         leases = (Lease(*fields) for fields in saved["leases"])
         self.leases = Leases({lease.id: lease for lease in leases}, *saved["timing"])

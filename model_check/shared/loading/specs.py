@@ -47,6 +47,9 @@ GROUPS = {
 SHIPPED = tuple(name for group in GROUPS.values() for name in group)
 """The names of the shipped specs."""
 
+_IMPLEMENTATIONS = (("impl", "raft"), ("impl", "paxos"), ("impl", "multi_paxos"))
+"""The folders that `ionian refine impl` checks."""
+
 _MODULES = (
     "ionian.spec.{}",
     "ionian.spec.abstract.{}",
@@ -89,7 +92,7 @@ def _located(reference: str) -> tuple[Path | str, str]:
     )
     shipped = reference.replace("_", "-") in SHIPPED
     if path.endswith(".py") or os.sep in path or (not shipped and Path(path).exists()):
-        if Path(path).is_dir() and Path(path).parent.name == "impl":
+        if Path(path).is_dir() and Path(path).parts[-2:] in _IMPLEMENTATIONS:
             raise SpecError(
                 f"{path} is an implementation, not a spec; "
                 f"check it with `ionian refine impl {Path(path).name}`"

@@ -119,6 +119,13 @@ def test_operations_that_are_dated_in_two_units_are_an_error(tmp_path):
     )
 
 
+def test_responses_in_another_unit_only_suggest_an_overlap(tmp_path):
+    """Each response is 1,000 times its invocation, but the two operations do not overlap."""
+    lines = [op(1, "write", [1], 1, 1_000), op(2, "write", [2], 2_000, 2_000_000)]
+    answer = linearize(tmp_path, lines)
+    assert (answer.status, "so operations may overlap" in answer.said) == (3, True)
+
+
 @pytest.mark.parametrize(
     ("times", "status"), [([(7, 7)] * 3, 3), ([(7, 8)] * 3, 0), ([(7, 7), (7, 7), (7, 8)], 0)]
 )

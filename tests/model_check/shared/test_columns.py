@@ -197,6 +197,18 @@ def test_equal_commands_of_two_terms_are_told_apart() -> None:
     )  # type: ignore[attr-defined]  # a StringIO
 
 
+@pytest.mark.parametrize("members", ["{{n1, n{}}}", "[n1, n{}]", "(n1, n{})"])
+def test_the_members_of_a_collection_are_not_taken_for_fields(members) -> None:
+    values = tuple(
+        (side, f"Vote(term=1, voters={members.format(last)})")
+        for side, last in (("a", 2), ("b", 3))
+    )
+    out = Console(file=io.StringIO(), width=80)
+    print_explanation(out, Explanation("same", "", "x.py:1", "a == b", "x.py:2", (), values))
+    assert values[0][1] in out.file.getvalue()
+    assert "Not the same" not in out.file.getvalue()
+
+
 @pytest.mark.slow
 def test_a_message_leads_back_to_the_step_that_sent_it() -> None:
     trace = check(VOTE_TWICE, engine="interpreter", symmetry=True).trace

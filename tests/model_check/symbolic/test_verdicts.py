@@ -209,7 +209,7 @@ LEFT_OPEN = {
         WRONG_LATER.format("(item,) is (self.count,)"),
         "`is` between equal records",
     ),
-    "recursion": ("self.add(item)", "recurses without a bound"),
+    "recursion": ("self.add(item)", "recurses too deeply"),
     "another type": ("self.count = True", "Tally.count may hold a value outside its shape"),
 }
 

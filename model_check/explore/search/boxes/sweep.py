@@ -67,7 +67,7 @@ class Sweep:
         """Do the next round. `look` is as for `WorkerPool.do`."""
         is_thin = len(self.kept) > MANY_TASKS and self.states < FEWEST_STATES * len(self.kept)
         if is_thin and not self.relaxation.beam:
-            raise NotLocal("most states differ in variables that belong to no node")
+            raise NotLocal("boxes hold few states, perhaps since variables belong to no node")
         wanted = sum(self.worker_pool.engine.program.witness_flags.values()) & ~self.flags
         beam, tasks = self.relaxation.beam, []
         # A beam leaves room for the steps after its rows.

@@ -123,7 +123,7 @@ class RayWorkerGroup:
         for late in places.keys() - set(ready):
             ray.kill(places[late])
         if not ready:
-            raise WorkerLost("Ray has no free processor")
+            raise WorkerLost("Ray started no worker in time, and may have no free processor")
         self.workers = [places[place] for place in ready]
         return [machine for machine, _ in _answers(ready, LEAST_TIMEOUT)]
 

@@ -243,7 +243,7 @@ class Calls(Part):
             for loop in generator.generators:
                 if (fixed := self.fixed.find(loop.iter)) and fixed.has(list):
                     test = f"{ast.unparse(loop.target)} in {ast.unparse(loop.iter)}"
-                    problem = f"the result depends on the order of `{fixed.name}`"
+                    problem = f"the result may depend on the order of `{fixed.name}`"
                     problem += ", because `first` does not sort a list"
                     instead = f"iterate over the sort, with `if {test}`"
                     self.source.error(loop.iter, problem, instead)

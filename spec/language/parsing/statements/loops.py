@@ -150,7 +150,7 @@ def _error_of_order(
         return None
     variable = parser.definitions.variables[met]
     whole = map_form(variable.type) if variable.keys else "..."
-    problem = f"the result of this `for` would depend on its order, because of `{met}`"
+    problem = f"the result of this `for` may depend on its order, because of `{met}`"
     instead = f"set it without a `for`: self.{met} = {whole}"
     if met in ir.reads(*body):
         instead = f"give the old value a name above the `for`, or {instead}"

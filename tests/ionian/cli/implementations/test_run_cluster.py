@@ -134,12 +134,12 @@ def test_a_bug_that_nodes_see(monkeypatch, capsys, tmp_path):
     assert run(["run", "raft", "--runs", "20", "--json", str(tmp_path / "verdicts.json")]) == 1
     out = capsys.readouterr().out
     assert re.search(
-        r"A node sent a message that no correct node sends; \d+ more followed:\n"
+        r"A node rejected a message as invalid; \d+ more followed:\n"
         r"At \d+ µs n\d rejected AppendEntries\.\w+: .*\.\n",
         out,
     )
     assert re.search(
-        r"^DIVERGES  impl/raft: a node sent an invalid message \(seed \d+\)$", out, re.MULTILINE
+        r"^DIVERGES  impl/raft: a node rejected a message \(seed \d+\)$", out, re.MULTILINE
     )
     found = json.loads((tmp_path / "verdicts.json").read_text())[-1]
     assert found["refused"] > 0

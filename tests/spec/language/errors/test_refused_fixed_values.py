@@ -98,7 +98,7 @@ FIXED = [
     (
         "[Term(1), Term(0)]",
         "require(first(t for t in «S) == 0)",
-        "the result depends on the order of `S`, because `first` does not sort a list; iterate over the sort, with `if t in S`",
+        "the result may depend on the order of `S`, because `first` does not sort a list; iterate over the sort, with `if t in S`",
         "require(first(t for t in Term if t in S) == 0)",
     ),
     (

@@ -77,17 +77,17 @@ STATEMENTS = [
     ),
     (
         "«for k in Node: self.term[k] = self.term[n]",
-        "the result of this `for` would depend on its order, because of `term`; give the old value a name above the `for`, or set it without a `for`: self.term = Map({k: value for k in Node})",
+        "the result of this `for` may depend on its order, because of `term`; give the old value a name above the `for`, or set it without a `for`: self.term = Map({k: value for k in Node})",
         "old = self.term[n]\nfor k in Node: self.term[k] = old",
     ),
     (
         "«for k in Node:\n    if n not in self.votes:\n        self.votes |= {k}",
-        "the result of this `for` would depend on its order, because of `votes`; give the old value a name above the `for`, or set it without a `for`: self.votes = ...",
+        "the result of this `for` may depend on its order, because of `votes`; give the old value a name above the `for`, or set it without a `for`: self.votes = ...",
         "old = self.votes\nfor k in Node:\n    if n not in old:\n        self.votes |= {k}",
     ),
     (
         "«for k in Node:\n    self.votes |= {k}\n    self.votes -= {n}",
-        "the result of this `for` would depend on its order, because of `votes`; set it without a `for`: self.votes = ...",
+        "the result of this `for` may depend on its order, because of `votes`; set it without a `for`: self.votes = ...",
         "self.votes = set(Node) - {n}",
     ),
     (
