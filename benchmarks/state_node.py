@@ -18,6 +18,7 @@ from typing import Any
 from ionian import Replica
 
 VALUE_BYTES = 1000
+_PAUSE = 0.05
 
 
 class Stage(Enum):
@@ -100,13 +101,18 @@ class Node:
         return issued, time.monotonic() - began
 
     async def longest_wait(self, seconds: float) -> float:
-        """Submit 20 commands a second. Returns the seconds that the slowest one took."""
-        end = time.monotonic() + seconds
+        """Submit commands with pauses. Returns the seconds that the slowest one has waited.
+
+        A wait begins when its command is due, since this process may itself stall in a pause.
+        """
+        due = time.monotonic()
+        end = due + seconds
         longest = 0.0
-        while (began := time.monotonic()) < end:
+        while due < end:
             await self.replica.submit(b"sixteen bytes...")
-            longest = max(longest, time.monotonic() - began)
-            await asyncio.sleep(0.05)
+            longest = max(longest, time.monotonic() - due)
+            due = time.monotonic() + _PAUSE
+            await asyncio.sleep(_PAUSE)
         return longest
 
     async def snapshot(self) -> tuple[float, float]:
