@@ -9,12 +9,16 @@ import os
 import shutil
 import sys
 from asyncio.subprocess import PIPE
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from benchmarks.archives import unpack
 from ionian import BlockingReplica
+from ionian.impl.runtime.disk import markers
+from ionian.impl.runtime.disk.files import Folder
+from ionian.impl.runtime.replica.divergence import quarantine
 from ionian.impl.runtime.replica.divergence.state_comparison import MIXED_RELEASES
 from tests.impl.runtime.clusters import PATIENCE, items, with_cluster
 from tests.impl.runtime.replica.test_changing_classes import Old, journal_of
@@ -160,3 +164,27 @@ async def test_a_difference_between_the_releases_is_unknown(cluster, capsys):
         assert await mixed.compared(2) == (((2, 3),), {1: MIXED_RELEASES})
         assert (await mixed.compared(1))[0] == ((2, 3),)
         assert await mixed.ask(1, "replica.status().error") is None
+
+
+@pytest.mark.long
+@with_cluster
+async def test_the_release_can_end_a_quarantine_but_counts_no_vote_from_it(cluster):
+    async with Mixed(cluster) as mixed:
+        await mixed.use()
+        await mixed.stop(3)
+        with closing(Folder(cluster.folder(3))) as folder:
+            markers.write(folder, quarantine.NAME, 1)
+        await mixed.upgrade(3)
+        found = await cluster[3].compare_states()
+        while found.answer != "equal":  # a member may not be connected yet
+            found = await cluster[3].compare_states()
+        assert len(await cluster[3].read(items)) == 3
+        await mixed.stop(3)
+        with closing(Folder(cluster.folder(3))) as folder:
+            markers.write(folder, quarantine.NAME, 1 << 60)  # no comparison is later than that
+        await mixed.upgrade(3)
+        await cluster[3].compare_states()
+        groups, skipped = await mixed.ask(1, "compared()")
+        assert (groups, quarantine.QUARANTINED in skipped[3]) == (((1, 2),), True)
+        await mixed.run_release(3)
+        await mixed.use()
