@@ -152,10 +152,7 @@ class StateHash:
         summarize = self.summary.add_value
         for value in values:
             kind = type(value)
-            if kind is bytes and value.startswith(b"SQLite format 3\0"):
-                # Its header has SQLite's version, and a counter that a restore changes.
-                form = self._of_long(value[:24] + value[28:92]) + self._of_long(value[100:])
-            elif (kind is bytes or kind is str) and len(value) > _LONG:
+            if (kind is bytes or kind is str) and len(value) > _LONG:
                 form = self._of_long(value)
             elif kind is float and math.isnan(value):  # its bits differ between processors
                 form = b"\xc1N"
