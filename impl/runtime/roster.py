@@ -180,11 +180,11 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         for knower, peer in ((other, self), (self, other)):
             if knower.disowns(peer):
                 known = f"node {knower.node} knows node {peer.node} with another folder"
-                return f"{known}: a folder was wiped, or is from another cluster"
+                return f"{known}: perhaps a folder was wiped, or is from another cluster"
         acquainted = other.node in self.folders and self.node in other.folders
         for node in () if acquainted else self.folders.keys() & other.folders.keys():
             if len({self.folders[node], other.folders[node]} - {DISPUTED}) > 1:
-                return f"{nodes} know node {node} with different folders: these are two clusters"
+                return f"{nodes} know node {node} with different folders: perhaps two clusters"
         return ""
 
     def disowns(self, other: Roster) -> bool:

@@ -203,7 +203,8 @@ class Client:
 
     def _obstacle(self, call: _Call) -> str:
         if self._link.is_up:
-            return "the query has not become true" if call.waits else "the member has not answered"
+            unheard = "as far as the client has heard, the query has not become true"
+            return unheard if call.waits else "the member has not answered"
         return "; ".join(f"{at}: {problem}" for at, problem in self._link.problems.items())
 
     def _start(self) -> None:

@@ -186,7 +186,7 @@ class Claim:
         # If an answer was slow, as across an election, too little of the time is left.
         while system().uptime() - self.sent_at > self._seconds / 2:
             if self._left() + _GRACE < 0:
-                raise NotApplied(f"the cluster is too slow for a claim of {self._seconds:g} s")
+                raise NotApplied(f"the answers came too late for a claim of {self._seconds:g} s")
             expiry = self.sent_at + OWN_SHARE * self._seconds
             if not await self._renew(self._patience()):
                 return False
@@ -308,7 +308,7 @@ class Claim:
     def _lost(self) -> ClaimLost:
         kind, name = self._place
         late = f"the claim on the {kind} {name!r} was not renewed within {self._seconds:g} s"
-        return ClaimLost(f"{late}, so another process may have taken over")
+        return ClaimLost(f"{late}, or has ended, so another process may have taken over")
 
 
 async def _or_none(call: Awaitable[Any]) -> Any:

@@ -39,7 +39,7 @@ def state_by_state(prepared: Prepared, name: str, search: Search, options: Optio
     first = entry_of(prepared, name, search, replace(options, cover=False))
     if options.cover:
         reason = obstacle(options, prepared.request.on)
-        found = "--cover cannot be used (it is the default with --eager), so there are more states"
+        found = "--cover cannot be used (it is the default with --eager), which may add states"
         first = replace(first, warnings=(f"{found}: {reason}",))
     if not options.eager:
         return [first]

@@ -67,7 +67,8 @@ def _look(folder: Folder) -> Contents:
         contents.stored = _stored(log)
         if log.torn_at is not None:
             unfinished = f"{NAME} ends in an unfinished write at byte {log.torn_at}"
-            contents.notes.append(f"{unfinished}; it was never acknowledged, and a start drops it")
+            harmless = "unless the file was cut or damaged later, it was never acknowledged"
+            contents.notes.append(f"{unfinished}, which a start drops; {harmless}")
         check_files(log)
         verdict = pending_verdict(log)
         contents.diverged_at = read_quarantine(folder) if verdict is None else verdict.index

@@ -74,7 +74,7 @@ class PartsSearch(Resumable):
                 self.losses += 1
                 if self.checkpoints is None:
                     raise Stopped(
-                        f"{lost}; with --save DIR, the others would have continued"
+                        f"{lost}; with --save DIR, the others could have continued"
                     ) from None
                 if self.losses == _MAX_LOSSES:
                     held = (

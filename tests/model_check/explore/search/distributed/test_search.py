@@ -155,7 +155,7 @@ def test_a_worker_that_hangs_again_and_again_ends_the_search(
     assert found.stopped.startswith("no answer, 3 times at depth 3; the largest worker held ")
     assert waited == [10_000, 40_000, 160_000]
     unsaved = in_parts(Paxos(PAXOS), Options(), group=Hanging)
-    assert unsaved.stopped == "no answer; with --save DIR, the others would have continued"
+    assert unsaved.stopped == "no answer; with --save DIR, the others could have continued"
     assert unsaved.distinct_states == found.distinct_states == sum(expected("holds")["levels"][:4])
 
 
