@@ -108,7 +108,7 @@ class Log:
             return
         if self.torn_at is not None:
             path = self.folder.path / NAME
-            logger.warning("%s: dropping an unfinished write at byte %d", path, self.torn_at)
+            logger.warning("%s: dropping a seemingly torn write at byte %d", path, self.torn_at)
         self._file = File(self.folder, NAME, new=False)
         # After a failed sync, the system may show this record, and yet never write it.
         self._file.write(self._last_record, self._end - len(self._last_record))
